@@ -16,6 +16,7 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;
+import io.gobridge.mqtt.topic.CodePoints;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,9 +184,7 @@ public final class TopicDeadLetterStore implements DeadLetterStore {
 			return null;
 		}
 		StringBuilder printable = new StringBuilder(text.length());
-		text.codePoints()
-			.forEach((c) -> printable.appendCodePoint(
-					(Character.isISOControl(c) || (c & 0xFFFE) == 0xFFFE || c >= 0xFDD0 && c <= 0xFDEF) ? ' ' : c));
+		text.codePoints().forEach((c) -> printable.appendCodePoint(CodePoints.isDisallowed(c) ? ' ' : c));
 		return printable.toString();
 	}
 

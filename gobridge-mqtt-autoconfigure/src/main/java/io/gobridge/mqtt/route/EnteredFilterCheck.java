@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route;
 
 import java.util.Locale;
 
+import io.gobridge.mqtt.topic.CodePoints;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;
 
@@ -9,9 +10,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Refuses the legal filters for which brokers end the connection. One user's entry would
- * otherwise stop all routes, even after its removal, since the UNSUBSCRIBE fails too.
- * Only for provided routes: a released program may use such a filter at a broker that
- * allows it.
+ * otherwise stop all routes until it is corrected. Only for provided routes: a released
+ * program may use such a filter at a broker that allows it.
  */
 final class EnteredFilterCheck {
 
@@ -23,7 +23,7 @@ final class EnteredFilterCheck {
 
 	static void check(MqttRouteDefinition route) {
 		for (TopicFilter filter : route.filters()) {
-			filter.value().codePoints().filter(EnteredFilterCheck::isDisallowed).findFirst().ifPresent((character) -> {
+			filter.value().codePoints().filter(CodePoints::isDisallowed).findFirst().ifPresent((character) -> {
 				throw refusal(route, filter, String.format(Locale.ROOT, "the invisible character U+%04X", character),
 						"Remove that character.");
 			});
@@ -31,12 +31,6 @@ final class EnteredFilterCheck {
 				throw refusal(route, filter, "more than " + MAX_LEVELS + " levels", "Use fewer levels.");
 			}
 		}
-	}
-
-	/** Control characters and non-characters (MQTT 5, section 1.5.4). */
-	private static boolean isDisallowed(int character) {
-		return Character.isISOControl(character) || (character >= 0xFDD0 && character <= 0xFDEF)
-				|| (character & 0xFFFE) == 0xFFFE;
 	}
 
 	private static InvalidRouteException refusal(MqttRouteDefinition route, TopicFilter filter, String fault,

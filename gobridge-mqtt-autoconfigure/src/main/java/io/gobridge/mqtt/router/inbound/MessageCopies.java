@@ -66,7 +66,7 @@ final class MessageCopies {
 			.filter((earlier) -> Arrays.stream(identifiers).noneMatch(earlier.named::contains))
 			.findFirst()
 			.orElseGet(Original::new);
-		if (message.packets++ == 0) {
+		if (!message.hasCopies()) {
 			message.retained = packet.retained();
 			equal.add(message);
 			this.bytes += content.weight();
@@ -144,8 +144,6 @@ final class MessageCopies {
 		/** The QoS of the copy that each route has, by route id. */
 		private final Map<String, Integer> served = new HashMap<>(4);
 
-		private int packets;
-
 		private boolean retained;
 
 		/** Whether all its copies so far are settled. */
@@ -163,7 +161,7 @@ final class MessageCopies {
 
 		/** Whether it comes in several copies, or may do so. */
 		boolean hasCopies() {
-			return this.packets > 0;
+			return !this.named.isEmpty();
 		}
 
 		/**

@@ -42,6 +42,9 @@ final class RouteVersions {
 	 */
 	static List<RouteRegistration> returned(Collection<RouteRegistration> removed,
 			Collection<RouteRegistration> current) {
+		if (removed.isEmpty()) {
+			return List.of();
+		}
 		Set<String> ids = new HashSet<>();
 		for (RouteRegistration route : current) {
 			ids.add(route.id());
