@@ -61,7 +61,7 @@ enum BrokerState {
 	 */
 	WATCHED,
 
-	/** Proven: the broker has nothing left of it. */
+	/** The broker is proven to have nothing left of it, or cannot be asked. */
 	CLEARED;
 
 	/**
@@ -125,6 +125,7 @@ enum BrokerState {
 				case ASKED, ASKED_AGAIN, REMOVING, EVICTING, VERIFYING -> after(FilterEvent.RESUME);
 				default -> null;
 			};
+			case ABANDON -> (this == UNKNOWN || this == INHERITED) ? CLEARED : null;
 			case FOUND -> isGone() ? INHERITED : this;
 			// The ledger only forgets filters that the broker does not have.
 			case FORGET -> isGone() ? this : null;

@@ -51,6 +51,9 @@ enum FilterEvent {
 	/** A packet was not answered. */
 	SILENCE,
 
+	/** Its UNSUBSCRIBE ends the connection, so it counts as gone. */
+	ABANDON,
+
 	/** The ledger is told to remember it. */
 	RECORD,
 

@@ -49,6 +49,8 @@ final class FilterUpkeep {
 
 	private final UnsubscribeRepair repair;
 
+	private final SuspectFilters suspects;
+
 	/** Run when something may be due. */
 	private final Runnable afterwards;
 
@@ -90,7 +92,12 @@ final class FilterUpkeep {
 		this.ports = ports;
 		this.book = book;
 		this.repair = new UnsubscribeRepair(ports.session(), book);
+		this.suspects = new SuspectFilters(ports, book);
 		this.afterwards = afterwards;
+	}
+
+	SuspectFilters suspects() {
+		return this.suspects;
 	}
 
 	/** Any thread. */
@@ -136,6 +143,7 @@ final class FilterUpkeep {
 		for (ManagedFilter filter : this.book.all()) {
 			this.book.put(filter.connected(resumed ? window : null));
 		}
+		this.suspects.connected();
 		List<String> removed = this.book.all()
 			.stream()
 			.filter((filter) -> filter.wanted() == null && filter.broker() == BrokerState.INHERITED)

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.reconcile;
 
+import java.util.concurrent.CompletableFuture;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.session.MigrationRequired;
@@ -23,6 +25,16 @@ public interface ReconcileListener {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	void reconnectDue();
+
+	/**
+	 * What a SUBSCRIBE waits for besides the ledger.
+	 * @return completes normally once the next leader would know the present routes, or
+	 * they cannot be stored
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	default CompletableFuture<Void> routesStored() {
+		return CompletableFuture.completedFuture(null);
+	}
 
 	/**
 	 * The session must not continue until an operator has decided.

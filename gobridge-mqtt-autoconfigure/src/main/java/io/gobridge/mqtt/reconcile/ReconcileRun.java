@@ -16,10 +16,12 @@ import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.reconcile.Answer.Refusal;
 import io.gobridge.mqtt.router.support.BrokerQuirks;
 import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionTimer;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnAck;
+import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.ReasonCodes;
@@ -75,6 +77,9 @@ final class ReconcileRun {
 	/** Whether something was not answered, so that another run is needed. */
 	private boolean incomplete;
 
+	/** Whether each filter is sent alone, to see which one ends the connection. */
+	private boolean singly;
+
 	private final SessionTimer timeout;
 
 	ReconcileRun(ReconcilePorts ports, ConnectionEpoch epoch, SubscriptionPlan plan, FilterBook book,
@@ -102,7 +107,9 @@ final class ReconcileRun {
 		// between. An ephemeral session keeps nothing between connections: there,
 		// removing first makes room if the broker limits the number of filters.
 		boolean first = this.ports.settings().durable();
-		this.upkeep.record(this.plan).whenComplete((done, failure) -> this.ports.loop().execute(() -> {
+		CompletableFuture<Void> stored = CompletableFuture.allOf(this.upkeep.record(this.plan),
+				this.ports.listener().routesStored());
+		stored.whenComplete((done, failure) -> this.ports.loop().execute(() -> {
 			if (failure != null) {
 				end(Outcome.FAILED);
 			}
@@ -133,6 +140,7 @@ final class ReconcileRun {
 			if (filter.isAsIn(this.plan) && steps.isDue(filter,
 					subscribe ? NextSteps.Step.Kind.SUBSCRIBE : NextSteps.Step.Kind.UNSUBSCRIBE)) {
 				Refusal exclusion = Packet.exclusion(filter, broker);
+				exclusion = (exclusion != null) ? exclusion : this.upkeep.suspects().exclusion(filter, steps.now());
 				if (exclusion == null) {
 					due.add(filter);
 				}
@@ -141,16 +149,19 @@ final class ReconcileRun {
 				}
 			}
 		}
-		this.unsent.addAll(Packet.of(subscribe, due, broker, this.ports.settings().maxFiltersPerPacket()));
+		this.singly = due.stream().anyMatch(this.upkeep.suspects()::includes);
+		this.unsent
+			.addAll(Packet.of(subscribe, due, broker, this.singly ? 1 : this.ports.settings().maxFiltersPerPacket()));
 		this.then = then;
 		proceed();
 	}
 
 	private void proceed() {
-		while (this.unanswered.size() < WINDOW && !this.unsent.isEmpty() && goesOn()) {
+		while (this.unanswered.size() < (this.singly ? 1 : WINDOW) && !this.unsent.isEmpty() && goesOn()) {
 			Packet packet = stillMeant(this.unsent.remove());
 			if (!packet.filters().isEmpty()) {
 				this.unanswered.add(packet);
+				this.upkeep.suspects().sent(packet);
 				InboundActivity before = this.ports.displaced().activity();
 				send(packet).whenComplete((ack, failure) -> {
 					if (ack != null) {
@@ -252,6 +263,9 @@ final class ReconcileRun {
 	private void answered(Packet packet, InboundActivity before, @Nullable SubscriptionAck ack,
 			@Nullable Throwable failure) {
 		this.unanswered.remove(packet);
+		if (failure == null || !(Futures.unwrap(failure) instanceof ConnectionClosedException)) {
+			this.upkeep.suspects().survived(packet);
+		}
 		if (!goesOn()) {
 			return;
 		}
@@ -307,6 +321,7 @@ final class ReconcileRun {
 							+ "({}reconcile.timeout). It is asked again",
 					this.ports.session(), LogText.duration(this.ports.settings().timeout()),
 					this.ports.settings().prefix());
+			this.unanswered.forEach(this.upkeep.suspects()::survived);
 			this.unanswered.forEach((packet) -> unanswered(packet, "no answer in time"));
 			end(Outcome.FAILED);
 		}

@@ -61,6 +61,7 @@ class ManagedFilterTests {
 		EVENTS.put(FilterEvent.GONE, (filter) -> filter.gone(true, WINDOW));
 		EVENTS.put(FilterEvent.STAY, (filter) -> filter.stayed(0x83, null, 10));
 		EVENTS.put(FilterEvent.SILENCE, (filter) -> filter.unanswered(10, RECHECK));
+		EVENTS.put(FilterEvent.ABANDON, (filter) -> filter.on(FilterEvent.ABANDON));
 		EVENTS.put(FilterEvent.RECORD, ManagedFilter::recording);
 		EVENTS.put(FilterEvent.FORGET, (filter) -> filter.on(FilterEvent.FORGET));
 		EVENTS.put(FilterEvent.WRITTEN, (filter) -> filter.on(FilterEvent.WRITTEN));
@@ -191,7 +192,7 @@ class ManagedFilterTests {
 
 						- `WANTED` waits for its route.
 						- `HELD` waits until it is decided whether the filter stays.
-						- `LATE` is dropped and counted, since the broker is only completing earlier deliveries.
+						- `LATE` is dropped and counted, since the broker is only completing earlier deliveries. [An edit keeps it](../provided-routes.md#topics-that-an-edit-drops).
 						- `DISPLACED` becomes a dead letter, or waits for an operator.
 						- `NONE` is not accounted for by this filter.
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.reconcile;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,17 @@ class PublishedCoverageTests {
 		assertThat(this.fixture.coverage().covers("b")).isFalse();
 		this.fixture.reconciler.plan(plan());
 		assertThat(this.fixture.coverage().covers("a/1")).as("never asked for").isFalse();
+	}
+
+	@Test
+	void filterIsCoveredButNotSubscribedUntilItsRouteIsStored() {
+		this.fixture.routesStored = new CompletableFuture<>();
+		this.fixture.start(plan("a"));
+		assertThat(this.fixture.coverage().covers("a")).isTrue();
+		assertThat(this.fixture.takeSent()).isEmpty();
+		this.fixture.routesStored.complete(null);
+		this.fixture.loop.runReady();
+		assertThat(this.fixture.takeSent()).hasSize(1);
 	}
 
 	@Test

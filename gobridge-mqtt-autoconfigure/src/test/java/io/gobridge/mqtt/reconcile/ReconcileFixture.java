@@ -65,6 +65,8 @@ final class ReconcileFixture implements ReconcileListener {
 	/** How often the reconciler asked for a run. */
 	int asked;
 
+	CompletableFuture<Void> routesStored = CompletableFuture.completedFuture(null);
+
 	ConnectionEpoch epoch;
 
 	CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -231,6 +233,11 @@ final class ReconcileFixture implements ReconcileListener {
 			return new InboundActivity(this.load, this.packets, this.burst, this.inFlight, 20);
 		}
 
+	}
+
+	@Override
+	public CompletableFuture<Void> routesStored() {
+		return this.routesStored;
 	}
 
 	@Override
