@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.engine;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.reconcile.DisplacedMessages;
@@ -71,6 +72,11 @@ record ReconcilerAdapter(SessionHandle session, Router router, RequestReplies re
 	@Override
 	public void subscriptionChanged(TopicFilter filter, boolean subscribed) {
 		this.router.subscriptionChanged(filter, subscribed);
+	}
+
+	@Override
+	public CompletableFuture<Void> routesStored() {
+		return this.router.routesStored();
 	}
 
 	@Override

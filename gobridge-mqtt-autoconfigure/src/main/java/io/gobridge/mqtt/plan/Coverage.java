@@ -37,6 +37,9 @@ public final class Coverage {
 	/** Those that overlap another. Built at the first delivery, which may never come. */
 	private volatile @Nullable TopicTrie<TopicFilter> overlapping;
 
+	/** The router asks before it takes its lock, and again under it. */
+	private volatile @Nullable Overlap lastOverlap;
+
 	private Coverage(Collection<TopicFilter> held, Collection<TopicFilter> removed,
 			Map<TopicFilter, Integer> displaced) {
 		this.dotted = DottedFilters
@@ -143,6 +146,15 @@ public final class Coverage {
 	}
 
 	/**
+	 * The filters behind {@link #isRemoved}.
+	 * @param topic the topic name
+	 * @return the filters, with {@code $share} prefix if shared
+	 */
+	public List<String> removedOn(String topic) {
+		return this.removed.match(topic);
+	}
+
+	/**
 	 * Whether a filter is held or displaced, so that the broker may have it.
 	 * @param filter the filter
 	 * @return whether it may deliver
@@ -158,6 +170,10 @@ public final class Coverage {
 	 * topic is covered
 	 */
 	public List<TopicFilter> overlappingOn(String topic) {
+		Overlap last = this.lastOverlap;
+		if (last != null && last.topic.equals(topic)) {
+			return last.filters;
+		}
 		TopicTrie<TopicFilter> known = this.overlapping;
 		if (known == null) {
 			TopicTrie.Builder<TopicFilter> builder = TopicTrie.builder();
@@ -167,12 +183,19 @@ public final class Coverage {
 		}
 		List<TopicFilter> matching = known.match(topic);
 		// The removal of each displaced filter watches its own dead letters.
-		return (matching.size() > 1 && covers(topic)) ? matching : List.of();
+		if (matching.size() < 2 || !covers(topic)) {
+			return List.of();
+		}
+		this.lastOverlap = new Overlap(topic, matching);
+		return matching;
 	}
 
 	private boolean overlapsAnother(TopicFilter filter) {
 		return this.held.anyIntersecting(filter, (other) -> !other.equals(filter.value()))
 				|| this.displaced.anyIntersecting(filter, (other) -> !other.filter.equals(filter.value()));
+	}
+
+	private record Overlap(String topic, List<TopicFilter> filters) {
 	}
 
 	private record Displaced(String filter, int identifier) {

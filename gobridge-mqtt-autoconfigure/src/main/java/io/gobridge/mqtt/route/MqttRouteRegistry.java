@@ -38,9 +38,15 @@ public interface MqttRouteRegistry {
 
 	/**
 	 * Gives a route a new handler or new settings, on this instance only. Unlike
-	 * {@link #unregister} and {@link #register}, it loses no message: the filters that
+	 * {@link #unregister} and {@link #register}, it leaves no gap: the filters that
 	 * remain stay subscribed, and the route keeps its backlog, order, pause and counts.
 	 * Calls that are running end first.
+	 * <p>
+	 * The new version also gets the backlog of a filter that it drops, and what the
+	 * broker still sends for it. Messages that it cannot read stay in the inbox or become
+	 * dead letters; with neither store, they are dropped and counted. Without
+	 * subscription identifiers, a message behind the UNSUBACK belongs to any other filter
+	 * that matches it.
 	 * @param definition the new version of the route with its id
 	 * @return completes after the broker has answered and the calls of the previous
 	 * version have returned, so a handler must not wait for its own replacement. If only

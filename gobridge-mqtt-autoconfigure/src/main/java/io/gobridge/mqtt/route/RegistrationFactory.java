@@ -20,7 +20,8 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 
 	/**
 	 * How many topics of still earlier versions an edited route can read, besides those
-	 * of the version that it replaces. Without a bound, they would pile up for months.
+	 * of the version that it replaces. Without a bound, they would pile up for months. A
+	 * route with a backlog keeps them all.
 	 */
 	private static final int MAX_OLDER_TOPICS = 8;
 
@@ -65,6 +66,7 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 	 * drops, whose last messages would otherwise be stranded by every edit under traffic.
 	 */
 	RouteRegistration nextVersion(RouteRegistration previous, MqttRouteDefinition edited) {
+		previous.markEdited();
 		List<TopicTemplate> dropped = droppedTopics(previous, edited);
 		if (!dropped.isEmpty() && previous.session().equals(sessionOf(edited, previous.origin()))) {
 			try {
@@ -85,8 +87,9 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 	/** The most recently dropped come first. */
 	private static List<TopicTemplate> droppedTopics(RouteRegistration previous, MqttRouteDefinition edited) {
 		List<TopicTemplate> readable = previous.definition().templates();
-		List<TopicTemplate> dropped = new ArrayList<>(readable.subList(0,
-				Math.min(readable.size(), previous.definition().topics().size() + MAX_OLDER_TOPICS)));
+		int most = previous.definition().topics().size() + MAX_OLDER_TOPICS;
+		List<TopicTemplate> dropped = new ArrayList<>(
+				(readable.size() <= most || previous.hasBacklog()) ? readable : readable.subList(0, most));
 		Set<TopicFilter> kept = new HashSet<>(edited.filters());
 		dropped.removeIf((template) -> kept.contains(template.filter()));
 		return dropped;

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
@@ -44,6 +45,8 @@ public final class RouteRegistration {
 	private volatile RouteState state;
 
 	private volatile boolean held;
+
+	private volatile boolean edited;
 
 	/** The definition without the filters that the route has given up. */
 	private volatile MqttRouteDefinition wanted;
@@ -365,6 +368,30 @@ public final class RouteRegistration {
 		return this.origin;
 	}
 
+	/**
+	 * Whether a next version of the route was made, in any session.
+	 * @return {@code true} even if that version was refused
+	 */
+	public boolean isEdited() {
+		return this.edited;
+	}
+
+	void markEdited() {
+		this.edited = true;
+	}
+
+	/**
+	 * Lets an edit find out whether messages wait for the route.
+	 * @param waiting asked on the editing thread, also for later versions
+	 */
+	public void backlogIs(BooleanSupplier waiting) {
+		this.counts.backlog = waiting;
+	}
+
+	boolean hasBacklog() {
+		return this.counts.backlog.getAsBoolean();
+	}
+
 	/** What the application has asked for, to compare it with an edit. */
 	MqttRouteDefinitionBuilder values() {
 		return this.wanted.values();
@@ -436,6 +463,8 @@ public final class RouteRegistration {
 		private final LongAdder storedForLater = new LongAdder();
 
 		private final LongAdder expired = new LongAdder();
+
+		private volatile BooleanSupplier backlog = () -> false;
 
 	}
 

@@ -52,7 +52,8 @@ public final class RouteTable {
 	 * The table of other routes. A route that is no longer wanted keeps the identifiers
 	 * of its filters, which have left the plan, as long as it is in the table: what the
 	 * broker still sends for them is for this route, and not a second copy for those
-	 * whose filters overlap.
+	 * whose filters overlap. An edited route keeps those of its dropped filters until
+	 * they are wanted again, since the broker's queue follows its UNSUBACK.
 	 */
 	public RouteTable next(Collection<RouteDispatch> routes, SubscriptionPlan plan) {
 		TopicTrie.Builder<RouteDispatch> byTopic = TopicTrie.builder();
@@ -77,13 +78,44 @@ public final class RouteTable {
 			}
 		}
 		this.filters.byIdentifier.forEach((identifier, before) -> {
-			List<RouteDispatch> owners = byFilter.get(before.subscription.filter().value());
-			if (owners != null) {
+			String filter = before.subscription.filter().value();
+			List<RouteDispatch> owners = byFilter.getOrDefault(filter, List.of());
+			if (owners.isEmpty() && plan.get(filter) == null) {
+				owners = stillReading(before, byId);
+			}
+			if (!owners.isEmpty()) {
 				byIdentifier.putIfAbsent(identifier, new OfFilter(before.subscription, false, List.copyOf(owners)));
 			}
 		});
 		return new RouteTable(byTopic.build(), new OfFilters(byIdentifier, byFilter, byId, plan), Set.of(),
 				this.naming);
+	}
+
+	/** The present versions of a filter's routes, if an edit has dropped it. */
+	private static List<RouteDispatch> stillReading(OfFilter dropped, Map<String, RouteDispatch> byId) {
+		List<RouteDispatch> readers = new ArrayList<>(1);
+		for (RouteDispatch earlier : dropped.routes) {
+			RouteDispatch present = byId.get(earlier.route().id());
+			if (present != null && present.route().registration().isVersionOf(earlier.route().registration())
+					&& present.route().registration().droppedFilters().contains(dropped.subscription.filter())) {
+				readers.add(present);
+			}
+		}
+		return readers;
+	}
+
+	/**
+	 * The routes that get a topic through some filters, even if edits have dropped those.
+	 */
+	public List<RouteDispatch> reading(String topic, List<String> filters) {
+		return filters.isEmpty() ? List.of()
+				: this.filters.byTopic()
+					.match(topic)
+					.stream()
+					.filter((known) -> filters.contains(known.subscription.filter().value()))
+					.flatMap((known) -> known.routes.stream())
+					.distinct()
+					.toList();
 	}
 
 	/** The provided routes that the table may lack. */

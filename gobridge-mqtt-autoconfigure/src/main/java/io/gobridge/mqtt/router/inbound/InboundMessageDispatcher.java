@@ -180,7 +180,9 @@ final class InboundMessageDispatcher {
 			if (inbox != null) {
 				inbox.awaited().update(plan.awaited(), next);
 			}
+			this.unmatched.planned(this.routes.registrations(), plan);
 			boolean removed = this.routes.update(next);
+			next.forEach((route) -> route.backlogIs(() -> this.lock.get(() -> this.routes.hasBacklog(route))));
 			swap(this.routes.table(this.table, plan));
 			if (removed && this.connection != null) {
 				// Another handler may be about to take over.
@@ -338,7 +340,23 @@ final class InboundMessageDispatcher {
 	private List<RouteDispatch> wanting(RouteTable by, PendingBuffer.Entry entry) {
 		boolean waits = by.awaited().any() && entry.receipt != null && inboxFor(entry) == null
 				&& !this.coverage.coveredBy(entry.topic()).stream().allMatch(by::knows);
-		return waits ? List.of() : by.wanting(entry.delivery, entry.identifiers);
+		if (waits) {
+			return List.of();
+		}
+		List<RouteDispatch> routes = by.wanting(entry.delivery, entry.identifiers);
+		if (routes.isEmpty() && entry.identifiers.length == 0 && !this.coverage.covers(entry.topic())) {
+			// Only a recent removal shows that it is not a message of the topic's next
+			// user.
+			return by.reading(entry.topic(), this.coverage.removedOn(entry.topic()));
+		}
+		return routes;
+	}
+
+	/** Such a message has no coverage, so it can wait only in the lanes of its routes. */
+	private boolean isOfDroppedFilter(String topic, List<RouteDispatch> routes) {
+		return !this.coverage.covers(topic) && routes.stream()
+			.flatMap((route) -> route.route().registration().droppedFilters().stream())
+			.anyMatch((filter) -> filter.matches(topic));
 	}
 
 	/** The inbox, if a message can wait there for its route. */
@@ -449,7 +467,7 @@ final class InboundMessageDispatcher {
 			Recipients to = recipients(new PendingBuffer.Entry(delivery, receipt, identifiers));
 			// The inbox holds the backlog of a paused route like that of any other.
 			boolean paused = !to.routes().isEmpty() && to.awaited().isEmpty() && inboxOf(to.routes(), receipt) == null
-					&& this.table.running(to.routes()).isEmpty();
+					&& this.table.running(to.routes()).isEmpty() && !isOfDroppedFilter(delivery.topic(), to.routes());
 			if (to.waits() || paused) {
 				this.unmatched.take(to.packet(), paused);
 				return;

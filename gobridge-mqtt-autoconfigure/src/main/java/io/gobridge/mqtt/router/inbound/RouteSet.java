@@ -337,6 +337,19 @@ final class RouteSet {
 		}
 	}
 
+	/**
+	 * Whether messages may wait for a route, in the inbox or in the lanes of any version.
+	 */
+	boolean hasBacklog(RouteRegistration registration) {
+		RouteDispatch dispatch = this.dispatches.get(registration);
+		if (dispatch == null) {
+			return this.draining.containsKey(registration);
+		}
+		InboxRouting inbox = inbox();
+		return this.behindPrevious.contains(dispatch) || dispatch.queued() > 0
+				|| (inbox != null && inbox.hasBacklog(dispatch));
+	}
+
 	/** All routes, including those that are only draining. */
 	List<RouteDispatch> all() {
 		List<RouteDispatch> all = new ArrayList<>(this.draining.values());

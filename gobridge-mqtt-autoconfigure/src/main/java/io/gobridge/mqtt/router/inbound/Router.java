@@ -394,6 +394,12 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.dispatcher.subscriptionChanged(filter, subscribed);
 	}
 
+	/** See {@link InboxRouting#routesStored}. */
+	public CompletableFuture<Void> routesStored() {
+		InboxRouting inbox = this.routes.inbox();
+		return (inbox != null) ? inbox.routesStored() : CompletableFuture.completedFuture(null);
+	}
+
 	/** Sets what runs when this instance is elected for an exclusive session. */
 	public void onElected(Runnable listener) {
 		this.elected = listener;

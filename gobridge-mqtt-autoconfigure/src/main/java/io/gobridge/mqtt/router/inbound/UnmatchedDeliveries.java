@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.inbound;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.settlement.Receipt;
@@ -47,6 +50,8 @@ final class UnmatchedDeliveries {
 
 	private final PendingBuffer pending;
 
+	private final DroppedFilters dropped = new DroppedFilters();
+
 	private Coverage coverage = Coverage.unknown();
 
 	private long displacedSettled;
@@ -63,6 +68,11 @@ final class UnmatchedDeliveries {
 		this.displaced = displaced;
 		this.log = log;
 		this.lines = new UnmatchedLog(this.settings);
+	}
+
+	/** See {@link DroppedFilters#planned}. */
+	void planned(Collection<RouteRegistration> before, SubscriptionPlan plan) {
+		this.dropped.planned(before, plan);
 	}
 
 	/** Sets where deliveries wait instead of in memory. */
@@ -133,6 +143,9 @@ final class UnmatchedDeliveries {
 
 	private @Nullable String displacedBy(PendingBuffer.Entry entry) {
 		String filter = this.coverage.displacedBy(entry.topic(), entry.identifiers);
+		if (filter == null && this.displaced != null && !this.coverage.covers(entry.topic())) {
+			filter = this.dropped.matching(entry.topic());
+		}
 		return (filter == null && this.settings.emptying() && !this.grace.isOpen()) ? "#" : filter;
 	}
 

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -70,6 +71,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InboxRouting {
 
+	private static final Duration STALL_CHECK = Duration.ofSeconds(1);
+
 	private final RouterContext context;
 
 	private final Inbox inbox;
@@ -122,6 +125,11 @@ public final class InboxRouting {
 	private boolean complete;
 
 	private @Nullable Supplier<RecordSorter> sorter;
+
+	/** Whether the history has provided routes that no checkpoint was asked to store. */
+	private boolean routesUnstored;
+
+	private volatile CompletableFuture<Void> routesStored = CompletableFuture.completedFuture(null);
 
 	private volatile boolean graceOver;
 
@@ -264,6 +272,7 @@ public final class InboxRouting {
 			this.behindOnQos0.add(feed);
 		}
 		this.feeds.put(route, feed);
+		this.routesUnstored |= registration.isProvided();
 		if (isStopping()) {
 			feed.stop();
 		}
@@ -326,6 +335,11 @@ public final class InboxRouting {
 		}
 	}
 
+	/** Whether the open inbox may have a message for a route. */
+	public boolean hasBacklog(RouteDispatch route) {
+		return isOpen() && !feed(route).isEmpty();
+	}
+
 	/** Whether a removed route gets nothing more. */
 	public boolean isFinished(RouteDispatch route) {
 		return feed(route).isFinished(this.inbox.isBlocked());
@@ -350,11 +364,39 @@ public final class InboxRouting {
 			Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		this.leaving = null;
+		// The checkpoint at the opening has ended the routes that are awaited now.
+		this.routesUnstored |= this.sorter == null && table.awaited().any();
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
 		feeds.values().forEach(this::recordDroppedFilters);
 		this.sorter = () -> new BacklogSorter(table, feeds, coverage, graceOver, this.inbox.history(),
 				expectations(table.awaited()), this.waiting, this.deadLetters != null, orphans);
 		sortAgain();
+		if (this.routesUnstored) {
+			this.routesUnstored = false;
+			// After a failure, the inbox's timer tries again and reports.
+			this.routesStored = this.inbox.withRecordsDurably((records) -> true).handle((done, failure) -> null);
+			endIfStalled(this.routesStored);
+		}
+	}
+
+	/**
+	 * Subscribing must not wait for a disk that hangs, since the broker can keep
+	 * messages.
+	 */
+	private void endIfStalled(CompletableFuture<Void> wait) {
+		if (wait.isDone() || isStalled()) {
+			wait.complete(null);
+		}
+		else {
+			this.context.loop().schedule(() -> endIfStalled(wait), STALL_CHECK);
+		}
+	}
+
+	/**
+	 * The next leader can keep messages only for the provided routes that were stored.
+	 */
+	public CompletableFuture<Void> routesStored() {
+		return this.routesStored;
 	}
 
 	/** The next leader must not store messages for filters that a route has given up. */
