@@ -4,8 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
-import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.session.SessionMode;
@@ -24,18 +25,19 @@ final class MissingInboxWarning implements SmartInitializingSingleton {
 	private static final Logger logger = LoggerFactory.getLogger(MissingInboxWarning.class);
 
 	/** The sessions that still have to warn, by name. */
-	private final Map<String, SessionMode> unwarned = new ConcurrentHashMap<>();
+	private final Map<String, EngineSettings> unwarned = new ConcurrentHashMap<>();
 
 	private final DefaultMqttRouteRegistry registry;
 
 	MissingInboxWarning(SessionEngines engines, MqttProperties properties, DefaultMqttRouteRegistry registry) {
 		this.registry = registry;
-		for (SessionEngine engine : engines.all()) {
+		engines.set().watch((engine) -> {
 			SessionSettings session = engine.settings().session();
-			if (session.mode().isDurable() && PresetKeys.lacksInboxByDefault(properties.connection(session.name()))) {
-				this.unwarned.put(session.name(), session.mode());
+			if (session.mode().isDurable()
+					&& PresetKeys.lacksInboxByDefault(properties.connectionOrCommon(session.name()))) {
+				this.unwarned.put(session.name(), engine.settings());
 			}
-		}
+		}, (engine) -> this.unwarned.remove(engine.session().name()));
 	}
 
 	@Override
@@ -48,9 +50,10 @@ final class MissingInboxWarning implements SmartInitializingSingleton {
 	}
 
 	private void warn(String session) {
-		SessionMode mode = this.unwarned.remove(session);
-		if (mode != null) {
-			String prefix = SessionSettings.prefix(session);
+		EngineSettings settings = this.unwarned.remove(session);
+		if (settings != null) {
+			SessionMode mode = settings.session().mode();
+			String prefix = SessionSettings.prefix(settings.provided() ? MqttSessionNames.DEFAULT : session);
 			logger.warn("Session '{}' has routes but no inbox. While a handler is slow or its database is down, "
 					+ "messages wait at the broker, which drops what exceeds its queue. {} {}preset=resilient for one "
 					+ "instance with a volume, or preset=replicated for several with a database. To do without an "

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreOwner;
@@ -43,6 +43,9 @@ public final class ProvidedDirectory implements Turn {
 
 	/** The reservation; never completes while there is none. */
 	private volatile CompletableFuture<Grant> held = new CompletableFuture<>();
+
+	/** Guarded by this. */
+	private boolean stopping;
 
 	/**
 	 * Touches no file.
@@ -92,14 +95,16 @@ public final class ProvidedDirectory implements Turn {
 	}
 
 	/** A process that is stopping must not take the directory. */
-	void stopWaiting() {
+	synchronized void stopWaiting() {
+		this.stopping = true;
 		Takeover shared = this.takeover;
 		if (shared != null) {
 			shared.cancelReservation();
 		}
 	}
 
-	void stopped() {
+	synchronized void stopped() {
+		this.stopping = false;
 		Takeover shared = this.takeover;
 		if (shared != null) {
 			shared.endReservation();
@@ -119,13 +124,24 @@ public final class ProvidedDirectory implements Turn {
 		if (!reservation.isDone() || reservation.isCancelled()) {
 			return null;
 		}
-		Futures.join(reservation);
-		return Grant.PERMANENT;
+		try {
+			reservation.join();
+			return Grant.PERMANENT;
+		}
+		catch (CompletionException ex) {
+			// Another attempt would take the directory from the process that it was left
+			// to.
+			throw new IllegalStateException("This process could not take over the store " + this.directory.path()
+					+ ". Correct the cause in the log, and restart the application", ex.getCause());
+		}
 	}
 
 	/** A session that is started by hand may be the first to need the directory. */
 	@Override
-	public void standBy(String session) {
+	public synchronized void standBy(String session) {
+		if (this.stopping) {
+			return;
+		}
 		try {
 			this.held = Objects.requireNonNull(this.takeover).reserve();
 		}

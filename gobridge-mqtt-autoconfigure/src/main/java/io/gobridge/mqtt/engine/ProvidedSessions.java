@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,8 +43,6 @@ public final class ProvidedSessions implements SessionTarget {
 	private final ProvidedRoutes routes;
 
 	private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
-
-	private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
 	/** Guards the changes of the fields below, and of each {@link Slot}. */
 	private final Mutex lock = new Mutex();
@@ -95,19 +92,25 @@ public final class ProvidedSessions implements SessionTarget {
 				.collect(Collectors.toSet());
 			Set<String> changing = new HashSet<>(this.wanted.keySet());
 			changing.addAll(this.slots.keySet());
-			this.slots.values().stream().filter((slot) -> !slot.leaving).forEach((slot) -> changing.remove(slot.name));
+			this.slots.values()
+				.stream()
+				.filter((slot) -> !slot.engine.isLeaving())
+				.forEach((slot) -> changing.remove(slot.name));
 			return new Outcome(refused, this.wanted.keySet(), changing);
 		});
 	}
 
 	private void change(Map<String, Cause> refused) {
-		List<Slot> stopped = this.slots.values().stream().filter((slot) -> slot.leaving && slot.work.isDone()).toList();
+		List<Slot> stopped = this.slots.values()
+			.stream()
+			.filter((slot) -> slot.engine.isLeaving() && slot.work.isDone())
+			.toList();
 		stopped.forEach(this::discard);
 		this.slots.values().stream().filter((slot) -> slot.version != this.wanted.get(slot.name)).forEach(Slot::leave);
 		Map<String, Version> viable = new LinkedHashMap<>(this.wanted);
 		this.wanted.forEach((name, version) -> {
 			Slot slot = this.slots.get(name);
-			if (slot == null || slot.leaving) {
+			if (slot == null || slot.engine.isLeaving()) {
 				this.unstarted.computeIfAbsent(name, (absent) -> new CompletableFuture<>());
 				try {
 					createUnlessBlocked(name, version);
@@ -130,7 +133,7 @@ public final class ProvidedSessions implements SessionTarget {
 	private void createUnlessBlocked(String name, Version version) {
 		if (this.slots.values()
 			.stream()
-			.anyMatch((slot) -> slot.leaving
+			.anyMatch((slot) -> slot.engine.isLeaving()
 					&& SessionAdmission.clash(version.settings(), slot.engine.settings()) != null)) {
 			return;
 		}
@@ -160,25 +163,20 @@ public final class ProvidedSessions implements SessionTarget {
 
 	@Override
 	public void start() {
-		boolean changed = this.lock.get(() -> {
+		this.lock.run(() -> {
 			this.slots.values().forEach((slot) -> slot.routed = true);
 			this.slots.values().forEach(Slot::begin);
 			List.copyOf(this.unstarted.keySet())
 				.stream()
 				.filter(this::isSettled)
 				.forEach((name) -> Objects.requireNonNull(this.unstarted.remove(name)).complete(null));
-			Set<String> before = this.declared;
 			this.declared = this.names;
-			return !this.names.equals(before);
 		});
-		if (changed) {
-			this.listeners.forEach(Runnable::run);
-		}
 	}
 
 	private boolean isSettled(String name) {
 		Slot slot = this.slots.get(name);
-		return !this.wanted.containsKey(name) || (slot != null && !slot.leaving && !slot.starting);
+		return !this.wanted.containsKey(name) || (slot != null && !slot.engine.isLeaving() && !slot.starting);
 	}
 
 	@Override
@@ -217,13 +215,8 @@ public final class ProvidedSessions implements SessionTarget {
 			if (slot == null || slot.engine != engine) {
 				return CompletableFuture.completedFuture(null);
 			}
-			return slot.leaving ? slot.work : slot.then(step);
+			return slot.engine.isLeaving() ? slot.work : slot.then(step);
 		});
-	}
-
-	boolean isLeaving(SessionEngine engine) {
-		Slot slot = this.slots.get(engine.session().name());
-		return slot == null || slot.engine != engine || slot.leaving;
 	}
 
 	EngineSettings blueprint() {
@@ -241,10 +234,6 @@ public final class ProvidedSessions implements SessionTarget {
 	boolean isDeclared(String name) {
 		Set<String> known = this.declared;
 		return known == null || known.contains(name);
-	}
-
-	void onDeclared(Runnable listener) {
-		this.listeners.add(listener);
 	}
 
 	/**
@@ -293,8 +282,6 @@ public final class ProvidedSessions implements SessionTarget {
 
 		private volatile boolean starting;
 
-		private volatile boolean leaving;
-
 		Slot(Version version, SessionEngine engine) {
 			this.version = version;
 			this.engine = engine;
@@ -302,7 +289,7 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 
 		void begin() {
-			if (isRunning() && this.routed && !this.begun && !this.leaving) {
+			if (isRunning() && this.routed && !this.begun && !this.engine.isLeaving()) {
 				this.begun = true;
 				this.starting = true;
 				then((session) -> {
@@ -318,8 +305,8 @@ public final class ProvidedSessions implements SessionTarget {
 
 		/** Takes the steps of a shutdown, so the broker keeps the subscriptions. */
 		void leave() {
-			if (!this.leaving) {
-				this.leaving = true;
+			if (!this.engine.isLeaving()) {
+				this.work = CompletableFuture.allOf(this.work, this.engine.leave());
 				logger.info("Session '{}' stops, since the topology providers have {} it", this.name,
 						ProvidedSessions.this.wanted.containsKey(this.name) ? "changed" : "removed");
 				then(SessionEngine::quiesce);

@@ -82,6 +82,8 @@ public final class SessionEngine implements AutoCloseable {
 
 	private volatile Takeover takeover;
 
+	private volatile boolean leaving;
+
 	/**
 	 * Assembles an engine.
 	 * @param election decides who uses an exclusive session; {@code null} for others
@@ -100,6 +102,10 @@ public final class SessionEngine implements AutoCloseable {
 				new Mutex());
 		assembly.parts.topology().standsByWhile(this::waitsForAnother);
 		assembly.session.controlledBy(() -> inOrder(() -> {
+			if (this.leaving) {
+				throw new IllegalStateException("The session '" + this.name + "' has been changed or removed by its "
+						+ "provider. Ask the MqttTopologyManager for the present one");
+			}
 			start();
 			return CompletableFuture.completedFuture(null);
 		}), () -> inOrder(this::stop));
@@ -119,6 +125,20 @@ public final class SessionEngine implements AutoCloseable {
 			this.takeover = shared;
 			this.assembly.turn = shared.turn;
 		}
+	}
+
+	/**
+	 * Refuses further starts by the application, before the session stops for good.
+	 * @return completes after the starts and stops that it has asked for so far
+	 */
+	synchronized CompletableFuture<Void> leave() {
+		this.leaving = true;
+		return this.requested.exceptionally((failure) -> null);
+	}
+
+	/** Whether it stops for good, since its provider has changed or removed it. */
+	public boolean isLeaving() {
+		return this.leaving;
 	}
 
 	public Takeover takeover() {

@@ -118,14 +118,6 @@ public final class SessionEngines implements AutoCloseable {
 		return provided().map(ProvidedSessions::blueprint).orElse(null);
 	}
 
-	/**
-	 * Whether a provided session is stopping for good, since its entry has changed or
-	 * gone.
-	 */
-	public boolean isLeaving(SessionEngine engine) {
-		return engine.settings().provided() && provided().filter((sessions) -> sessions.isLeaving(engine)).isPresent();
-	}
-
 	/** Whether the providers have answered in this process, or there are none. */
 	public boolean isAnswered() {
 		return provided().map(ProvidedSessions::isAnswered).orElse(true);
@@ -135,11 +127,6 @@ public final class SessionEngines implements AutoCloseable {
 	public boolean isDeclared(String name) {
 		return this.engines.find(name) != null
 				|| provided().filter((sessions) -> sessions.isDeclared(name)).isPresent();
-	}
-
-	/** Runs a task, which must not block, whenever {@link #isDeclared} has changed. */
-	public void onDeclared(Runnable task) {
-		provided().ifPresent((sessions) -> sessions.onDeclared(task));
 	}
 
 	/**

@@ -44,6 +44,9 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 
 	String session = "";
 
+	/** Tells a user's empty name from a route that leaves its session to the default. */
+	boolean namesSession;
+
 	int qos = 1;
 
 	@Nullable String group;
@@ -151,6 +154,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public MqttRouteDefinitionBuilder session(String session) {
 		this.session = session;
+		this.namesSession = true;
 		return this;
 	}
 

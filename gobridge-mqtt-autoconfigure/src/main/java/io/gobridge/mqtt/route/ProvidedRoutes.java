@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.plan.AwaitedRoutes;
@@ -18,8 +19,6 @@ import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import org.springframework.util.StringUtils;
 
 /**
  * Makes the provided routes in the registry equal to an answer of the topology providers.
@@ -108,7 +107,7 @@ public final class ProvidedRoutes {
 	 * @return the name as the entry spells it, or {@code null} if it names none
 	 */
 	public static @Nullable String sessionOf(MqttRouteDefinitionBuilder entry) {
-		return StringUtils.hasLength(entry.session) ? entry.session : null;
+		return entry.namesSession ? entry.session : null;
 	}
 
 	AwaitedRoutes awaitedBy(String session) {
@@ -134,8 +133,8 @@ public final class ProvidedRoutes {
 	 */
 	public Outcome apply(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid,
 			Set<String> changing) {
-		Answer answer = new Answer(mark, invalid, changing);
-		answer.prepare(entries);
+		Answer answer = new Answer(mark, entries, invalid, changing);
+		answer.prepare();
 		Outcome outcome = this.lock.get(answer::commit);
 		answer.announce();
 		return outcome;
@@ -157,6 +156,8 @@ public final class ProvidedRoutes {
 
 		private final long mark;
 
+		private final Map<String, MqttRouteDefinitionBuilder> entries;
+
 		private final Set<String> invalid;
 
 		private final Set<String> changing;
@@ -175,7 +176,8 @@ public final class ProvidedRoutes {
 
 		private CompletableFuture<Void> carriedOut = CompletableFuture.completedFuture(null);
 
-		Answer(long mark, Set<String> invalid, Set<String> changing) {
+		Answer(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid, Set<String> changing) {
+			this.entries = entries;
 			this.changing = changing;
 			this.mark = mark;
 			this.invalid = new HashSet<>(invalid);
@@ -186,10 +188,10 @@ public final class ProvidedRoutes {
 		}
 
 		/** Needs no lock, since nobody else changes provided routes. */
-		void prepare(Map<String, MqttRouteDefinitionBuilder> entries) {
+		void prepare() {
 			RegistrationFactory factory = ProvidedRoutes.this.factory;
 			Map<String, MqttRouteDefinitionBuilder> valid = new LinkedHashMap<>();
-			entries.forEach((id, entry) -> {
+			this.entries.forEach((id, entry) -> {
 				if (!this.invalid.contains(id) && attempt(id, () -> entry.configure(factory.configuration()))) {
 					valid.put(id, entry);
 				}
@@ -243,11 +245,11 @@ public final class ProvidedRoutes {
 			updateBook();
 			Set<String> absent = Set
 				.copyOf(this.invalid.stream().filter((id) -> !this.running.containsKey(id)).toList());
-			AwaitedRoutes awaited = new AwaitedRoutes(false, absent);
 			Set<String> sessions = new LinkedHashSet<>(ProvidedRoutes.this.factory.sessions());
 			sessions.addAll(ProvidedRoutes.this.factory.providedSessions());
 			sessions.removeAll(this.changing);
 			for (String session : sessions) {
+				AwaitedRoutes awaited = new AwaitedRoutes(false, missingIn(session, absent));
 				if (!isOutdatedFor(session) && !awaited.equals(awaitedBy(session))) {
 					ProvidedRoutes.this.awaited.put(session, awaited);
 					this.exchanges.put(session, new RouteExchange(awaited));
@@ -261,6 +263,17 @@ public final class ProvidedRoutes {
 			Stream<CompletableFuture<Void>> routed = this.exchanges.values().stream().map(RouteExchange::routed);
 			return new Outcome(this.refused, ProvidedRoutes.this.leads > this.mark,
 					CompletableFuture.allOf(routed.toArray(CompletableFuture[]::new)));
+		}
+
+		/** A user's session does not wait for the entries that name another session. */
+		private Set<String> missingIn(String session, Set<String> absent) {
+			if (!ProvidedRoutes.this.factory.providedSessions().contains(session)) {
+				return absent;
+			}
+			return absent.stream().filter((id) -> {
+				MqttRouteDefinitionBuilder entry = this.entries.get(id);
+				return entry == null || session.equals(entry.session);
+			}).collect(Collectors.toUnmodifiableSet());
 		}
 
 		private boolean isOutdatedFor(String session) {

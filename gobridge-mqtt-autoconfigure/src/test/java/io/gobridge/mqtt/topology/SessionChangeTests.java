@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.topology;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.broker.TestCertificates;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -23,7 +25,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -198,10 +207,12 @@ class SessionChangeTests extends SiteFixture {
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void anInboxThatCannotBeOpenedFailsOnlyItsOwnSession(boolean inTakeover) throws IOException {
-		site("a", this.url);
-		Instance first = subscribed(start(), "a");
+		site("sound", this.url);
+		Instance first = subscribed(start(), "sound");
+		Path inbox = this.directory.resolve("store/inbox").toFile().listFiles()[0].toPath();
 		Instance instance = inTakeover ? start() : first;
-		Path obstacle = Files.createFile(this.directory.resolve("store/inbox/damaged"));
+		Path obstacle = Files
+			.createFile(inbox.resolveSibling(inbox.getFileName().toString().replace("sound", "damaged")));
 		site("damaged", this.url);
 		instance.refresh().join();
 		if (inTakeover) {
@@ -210,7 +221,7 @@ class SessionChangeTests extends SiteFixture {
 		}
 		await().until(() -> manager(instance).session("damaged").state() == SessionState.FAILED);
 		publish("1");
-		awaitHandled("a:1");
+		awaitHandled("sound:1");
 		assertThat(instance.isReady()).isTrue();
 
 		Files.delete(obstacle);
@@ -231,6 +242,76 @@ class SessionChangeTests extends SiteFixture {
 		await().until(() -> sessions(instance).equals(List.of("a", "c")));
 		this.gate.complete(null);
 		assertThat(sessions(subscribed(instance, "b"))).containsExactly("c", "b");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "resilient, embedded", "replicated, jdbc" })
+	void aDurablePublishOutlastsAWrongPassword(String preset, String outbox) {
+		try (MosquittoBroker guarded = MosquittoBroker.builder().user("site", "right").start();
+				TestClient device = TestClient.connect(guarded.port(), "device",
+						(connect) -> connect.simpleAuth()
+							.username("site")
+							.password("right".getBytes(StandardCharsets.UTF_8))
+							.applySimpleAuth())) {
+			site("a", guarded.url(), "username", "site", "password", "wrong");
+			Instance instance = subscribed(start(with(preset), "publish.outbox.store=" + outbox));
+			device.subscribe("command", 1);
+			manager(instance).template("a").publishDurably("command", "kept").stored().join();
+			await().until(() -> manager(instance).session("a").snapshot().lastError() != null);
+			await().until(instance::isReady);
+			site("a", guarded.url(), "username", "site", "password", "right");
+			subscribed(instance, "a");
+			await().until(() -> device.count() == 1);
+		}
+	}
+
+	@Test
+	void onlyASessionThatNamesAnSslBundleUsesItAndFollowsItsReloads() throws IOException {
+		TestCertificates certificates = TestCertificates.in(Files.createDirectory(this.directory.resolve("tls")));
+		SslBundle trust = SslBundle.of(new PemSslStoreBundle(null,
+				PemSslStoreDetails.forCertificate(certificates.authority().toUri().toString())));
+		DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("own", trust);
+		try (MosquittoBroker secure = MosquittoBroker.builder()
+			.tlsListener(certificates.issue("broker", "localhost"))
+			.start()) {
+			site("named", "mqtts://localhost:" + secure.tlsPort(), "ssl.bundle", "own");
+			site("other", "mqtts://localhost:" + secure.tlsPort());
+			Instance instance = subscribed(
+					start(application().initializers(bean(SslBundles.class, bundles)), "ssl.bundle=own"), "named");
+			await().until(() -> manager(instance).session("other").snapshot().lastError() != null);
+			long epoch = manager(instance).session("named").snapshot().epoch();
+			bundles.updateBundle("own", trust);
+			await().until(() -> manager(instance).session("named").snapshot().epoch() > epoch);
+		}
+	}
+
+	@Test
+	void aClusterIdLetsAUserEnterAnotherAddressOfTheSameBroker() {
+		site("a", "mqtt://127.0.0.1:" + this.mosquitto.port(), "cluster-id", "a");
+		site("b", "mqtt://127.0.0.1:" + this.mosquitto.port());
+		Instance instance = subscribed(start(), "a", "b");
+		String other = "mqtt://localhost:" + this.mosquitto.port();
+		site("a", other, "cluster-id", "a");
+		site("b", other);
+		subscribed(instance, "a");
+		await().until(() -> manager(instance).session("b").state() == SessionState.MIGRATION_REQUIRED);
+		assertThat(instance.isReady()).isTrue();
+		site("b", other, "ledger.unknown-history", "clean");
+		subscribed(instance, "b");
+		publish("1");
+		awaitHandled("a:1", "b:1");
+	}
+
+	@Test
+	void aRefusedSessionDoesNotHoldUpTheMessagesOfAnotherUser() {
+		site("a", this.url);
+		site("bad", "nonsense");
+		Instance instance = subscribed(start("preset=none"), "a");
+		this.topic = "t/1";
+		site("a", this.url, "username", "changed");
+		instance.refresh().join();
+		publish("1");
+		await().until(() -> this.handled.contains("a:1"));
 	}
 
 	private void publish(String... texts) {

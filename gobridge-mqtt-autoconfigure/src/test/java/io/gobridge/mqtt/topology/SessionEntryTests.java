@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
@@ -66,13 +67,11 @@ class SessionEntryTests extends SiteFixture {
 
 	@Test
 	void placeholdersAndExpressionsInASessionsValuesStayText() {
-		site("a", this.url, "client-id", "../x", "username", "#{1 + 1}", "password", "${spring.datasource.password}",
-				"session.will.topic", "${spring.datasource.password}");
+		site("a", this.url, "client-id", "../x", "username", "#{1 + 1}", "password", "${spring.datasource.password}");
 		subscribed(start(application().properties("spring.datasource.password=" + SECRET)), "a");
 		ReceivedPacket.Connect connect = connectOf("../x");
 		assertThat(connect.username()).isEqualTo("#{1 + 1}");
 		assertThat(connect.password()).asString().isEqualTo("${spring.datasource.password}");
-		assertThat(connect.will().topic()).isEqualTo("${spring.datasource.password}");
 	}
 
 	@Test
@@ -210,6 +209,44 @@ class SessionEntryTests extends SiteFixture {
 			assertThat(refused(instance).get("a")).contains("Leave that customizer out");
 			assertThat(real.connections()).isEmpty();
 		}
+	}
+
+	@Test
+	void aProvidedSessionWithoutAPresetWarnsAndNamesTheCommonKey(CapturedOutput output) {
+		site("a", this.url);
+		subscribed(start("preset="), "a");
+		assertThat(output).contains("Session 'a' has routes but no inbox", "Set gobridge.mqtt.preset=resilient");
+	}
+
+	@Test
+	void theRouteOfASessionWithAnEmptyNameDoesNotRunInTheDefaultSession() {
+		this.answer = (topology) -> {
+			topology.session("", (keys) -> keys.put("url", this.url));
+			topology.route("user", on("#").andThen((route) -> route.session("")));
+			topology.route("own", on("own"));
+		};
+		assertThat(subscribed(start("url=" + this.url)).routes()).containsExactly("own");
+	}
+
+	@Test
+	void aChangeToAnExclusiveSessionIsRefusedBeforeTheSessionStops() {
+		site("a", this.url);
+		Instance instance = subscribed(start("preset=none"), "a");
+		site("a", this.url, "session.mode", "exclusive");
+		assertThat(refused(instance)).containsOnlyKeys("a");
+		assertThat(sessions(instance)).containsExactly("a");
+	}
+
+	@Test
+	void aSessionThatIsBeingRemovedCannotBeStarted() {
+		site("a", this.url);
+		Instance instance = subscribed(start("shutdown.drain-timeout=1h"), "a");
+		deliver("t/1", "slow");
+		awaitHandled("a:slow");
+		this.sites.clear();
+		instance.refresh().join();
+		assertThatThrownBy(() -> manager(instance).session("a").start().get(30, TimeUnit.SECONDS))
+			.hasMessageContaining("has been changed or removed");
 	}
 
 	@Test

@@ -22,8 +22,10 @@ import static org.awaitility.Awaitility.await;
 /** An application without a configured session, whose provider reads a table of sites. */
 abstract class SiteFixture extends ProviderFixture {
 
-	/** The keys of each session. Its route has the same name, and takes {@code t/#}. */
+	/** The keys of each session. Its route has the same name. */
 	final Map<String, Map<String, Object>> sites = new ConcurrentSkipListMap<>();
+
+	volatile String topic = "t/#";
 
 	private DataSource database;
 
@@ -34,12 +36,13 @@ abstract class SiteFixture extends ProviderFixture {
 	void provideSites(MqttTopology topology) {
 		this.sites.forEach((name, row) -> {
 			topology.session(name, (keys) -> keys.putAll(row));
-			topology.route(name, (route) -> route.session(name).topic("t/#").handler(String.class, (text, context) -> {
-				this.handled.add(name + ":" + text);
-				if (text.equals("slow")) {
-					this.gate.join();
-				}
-			}));
+			topology.route(name,
+					(route) -> route.session(name).topic(this.topic).handler(String.class, (text, context) -> {
+						this.handled.add(name + ":" + text);
+						if (text.equals("slow")) {
+							this.gate.join();
+						}
+					}));
 		});
 	}
 

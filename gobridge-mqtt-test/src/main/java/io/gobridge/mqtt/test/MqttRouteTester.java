@@ -175,7 +175,7 @@ public final class MqttRouteTester {
 	private List<ManagedSession> sessions() {
 		return this.engines.all()
 			.stream()
-			.filter((engine) -> !this.engines.isLeaving(engine))
+			.filter((engine) -> !engine.isLeaving())
 			.map(SessionEngine::session)
 			.toList();
 	}

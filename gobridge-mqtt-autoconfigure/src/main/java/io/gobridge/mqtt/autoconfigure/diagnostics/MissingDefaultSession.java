@@ -15,7 +15,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Warns about keys that only the session {@code default} would use, in an application
- * that has named sessions alone.
+ * that has named or provided sessions alone.
  */
 public final class MissingDefaultSession {
 
@@ -31,8 +31,11 @@ public final class MissingDefaultSession {
 			.filter((key) -> isNotInherited(key) && !key.value().toString().isEmpty())
 			.toList();
 		for (ConfiguredKey key : Placeholders.unreferenced(own, sources)) {
-			logger.warn("{} has no effect: without gobridge.mqtt.url there is no session 'default', and {} do not "
-					+ "inherit it. Set it under gobridge.mqtt.sessions.<name>", key.written(), sessions);
+			logger.warn(
+					"{} has no effect: without gobridge.mqtt.url there is no session 'default', and {} do not "
+							+ "inherit it. Set it under gobridge.mqtt.sessions.<name>{}",
+					key.written(), sessions.isEmpty() ? "provided sessions" : sessions,
+					sessions.isEmpty() ? ", or in the provider's map" : "");
 		}
 	}
 

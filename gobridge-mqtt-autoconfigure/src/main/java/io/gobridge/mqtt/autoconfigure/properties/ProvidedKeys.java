@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.SessionMode;
 
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -31,8 +32,8 @@ import org.springframework.util.StringUtils;
 public final class ProvidedKeys {
 
 	/**
-	 * The keys that describe a connection. None names a store, imports or discards
-	 * records, or can stop the process, as a huge payload could.
+	 * The keys that describe a connection. None names a store, imports records, or can
+	 * stop the process, as a huge payload could.
 	 */
 	public static final List<String> ALLOWED = List.of("url", "cluster-id", "client-id", "client-id-suffix", "username",
 			"password", "allow-plaintext-credentials", "ssl.bundle", "ssl.verify-hostname", "ssl.alpn", "proxy.url",
@@ -42,7 +43,7 @@ public final class ProvidedKeys {
 			"session.will.delay", "session.birth.topic", "session.birth.payload", "session.birth.qos",
 			"session.birth.retain", "reconnect.initial-delay", "reconnect.max-delay", "reconnect.multiplier",
 			"reconcile.max-filters-per-packet", "publish.own-connection", "publish.rate-limit", "publish.reply-topic",
-			"subscriptions.filter", "subscriptions.qos");
+			"subscriptions.filter", "subscriptions.qos", "ledger.unknown-history");
 
 	private static final Set<ConfigurationPropertyName> NAMES = ALLOWED.stream()
 		.map(KnownKeys.ROOT::append)
@@ -68,14 +69,20 @@ public final class ProvidedKeys {
 				own.bind(PREFIX + "proxy.url", String.class).isBound());
 		// One user's broker must not fail the application.
 		properties.getSession().setFailFast(false);
+		boolean exclusive = properties.getSession().getMode() == SessionMode.EXCLUSIVE;
 		try {
 			own.bind(KnownKeys.ROOT, Bindable.ofInstance(properties), new EmptyValues()
 				.apply(new BareZero().apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT))));
-			return properties;
 		}
 		catch (BindException ex) {
 			throw unbound(ex);
 		}
+		if (exclusive != (properties.getSession().getMode() == SessionMode.EXCLUSIVE)) {
+			throw new InvalidSettingException("session.mode",
+					"can be 'exclusive' only for all provided sessions, since it needs other stores",
+					"Remove it, or set it directly under gobridge.mqtt.");
+		}
+		return properties;
 	}
 
 	private static String checked(String key) {
