@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.SessionSet;
+import io.gobridge.mqtt.topology.ProviderPoll;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -80,8 +81,31 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 		if (type == OperationType.DELETE || !ExposedEndpoints.OPERATED.contains(endpoint)) {
 			return invoker;
 		}
-		return (context) -> this.leaders.get().replicated().isEmpty() ? invoker.invoke(context)
-				: invoke(describe(endpoint, type, parameters, context), context, invoker);
+		return (context) -> {
+			LeaderAnswer refusal = catchUp(endpoint, type, context);
+			if (refusal != null) {
+				return refusal.toResponse();
+			}
+			return this.leaders.get().replicated().isEmpty() ? invoker.invoke(context)
+					: invoke(describe(endpoint, type, parameters, context), context, invoker);
+		};
+	}
+
+	private @Nullable LeaderAnswer catchUp(String endpoint, OperationType type, InvocationContext context) {
+		if (caller(context) instanceof LeaderRequest.Remote) {
+			return null;
+		}
+		TopologyCatchUp catchUp = new TopologyCatchUp(this.beans.getBean(ProviderPoll.class),
+				this.leaders.get().sessions());
+		if (MQTT.equals(endpoint)) {
+			return (context.getArguments().get("session") instanceof String name) ? catchUp.beforeRequestFor(name)
+					: null;
+		}
+		// A dead letter may be of any session. It stays if its session remains unknown.
+		if (type == OperationType.WRITE && "redrive".equals(context.getArguments().get("action"))) {
+			catchUp.refresh();
+		}
+		return null;
 	}
 
 	private LeaderRequest describe(String endpoint, OperationType type, OperationParameters parameters,
@@ -123,7 +147,8 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 		if (forwardable != null && result instanceof WebEndpointResponse<?> response
 				&& response.getBody() instanceof Referral referral) {
 			Leaders all = this.leaders.get();
-			return all.ask(Objects.requireNonNull(all.find(referral.session)), request).toResponse();
+			MqttSessionParts parts = all.find(referral.session);
+			return (parts != null) ? all.ask(parts, request).toResponse() : result;
 		}
 		if (!read || result == null) {
 			return result;
@@ -140,8 +165,11 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 
 	private WebEndpointResponse<Object> view(LeaderRequest request, @Nullable LeaderRequest forwardable, Object own) {
 		LeaderView view = new LeaderView(this.leaders.get(), forwardable);
+		if (request.selectors() == 0) {
+			return view.ofAll(own).toResponse();
+		}
 		MqttSessionParts one = this.leaders.get().find(request.arguments().get("session"));
-		return ((one != null) ? view.of(one, own) : view.ofAll(own)).toResponse();
+		return (one != null) ? view.of(one, own).toResponse() : Responses.notFound();
 	}
 
 	/** Runs the request of a standby. */

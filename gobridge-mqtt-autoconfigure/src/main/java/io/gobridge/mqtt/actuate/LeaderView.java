@@ -1,9 +1,10 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -14,7 +15,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Answers one request with {@code view=leader}. A session whose leader cannot be asked
- * stays as this replica sees it, and makes the answer a 503.
+ * stays as this replica sees it, and makes the answer a 503, unless it is vacant. The
+ * leaders that are asked also add the provided sessions that this replica does not know
+ * yet.
  */
 final class LeaderView {
 
@@ -24,6 +27,8 @@ final class LeaderView {
 
 	private static final String SESSIONS = "sessions";
 
+	private static final String APPLICATION = "application";
+
 	private final Leaders leaders;
 
 	/** Asks a leader for all its sessions, or is {@code null} if a standby has asked. */
@@ -31,6 +36,9 @@ final class LeaderView {
 
 	/** By the name of the leader, so that each is asked once. */
 	private final Map<String, JsonNode> answers = new HashMap<>();
+
+	/** The leaders whose first failure was not taken for all their sessions. */
+	private final Set<String> excused = new HashSet<>();
 
 	private @Nullable String problem;
 
@@ -44,7 +52,9 @@ final class LeaderView {
 		ObjectNode view = tree(own);
 		ObjectNode sessions = view.withObjectProperty(SESSIONS);
 		for (MqttSessionParts parts : this.leaders.replicated()) {
-			JsonNode leader = replace(parts, sessions.withObjectProperty(parts.name()));
+			// A session may have entered since the description.
+			JsonNode leader = (sessions.get(parts.name()) instanceof ObjectNode session) ? replace(parts, session)
+					: null;
 			if (leader != null) {
 				// Only a leader ends sessions, and it may show fewer values.
 				ArrayNode retired = view.withArrayProperty("retired").removeIf((entry) -> isOf(parts, entry));
@@ -54,7 +64,35 @@ final class LeaderView {
 				}
 			}
 		}
+		for (JsonNode leader : this.answers.values()) {
+			addUnknownSessions(sessions, leader);
+			addProblems(view, leader);
+		}
 		return answer(view);
+	}
+
+	private static void addUnknownSessions(ObjectNode sessions, JsonNode leader) {
+		leader.path(SESSIONS).forEachEntry((name, session) -> {
+			if (session.path("provided").asBoolean(false) && session.hasNonNull("replicaName")
+					&& !session.has(PROBLEM)) {
+				sessions.putIfAbsent(name, session);
+			}
+		});
+	}
+
+	/** A provider may fail on the leader alone, where it matters most. */
+	private static void addProblems(ObjectNode view, JsonNode leader) {
+		for (JsonNode problem : leader.path(APPLICATION).path("degraded")) {
+			ArrayNode known = view.withObjectProperty(APPLICATION).withArrayProperty("degraded");
+			if (known.valueStream().noneMatch((other) -> isSameProblem(problem, other))) {
+				known.add(((ObjectNode) problem).put("problem",
+						"Replica " + leader.path("answeredBy").asString() + ": " + problem.path("problem").asString()));
+			}
+		}
+	}
+
+	private static boolean isSameProblem(JsonNode one, JsonNode other) {
+		return one.path("reason").equals(other.path("reason")) && one.path("subject").equals(other.path("subject"));
 	}
 
 	private static boolean isOf(MqttSessionParts parts, JsonNode retired) {
@@ -85,22 +123,38 @@ final class LeaderView {
 		}
 		LeaderRequest request = this.question;
 		if (request != null && parts.isLedElsewhere()) {
-			JsonNode body = this.answers.computeIfAbsent(Leaders.leaderName(parts),
-					(leader) -> this.leaders.ask(parts, request).body());
+			JsonNode body = askOnce(parts, request);
 			if (body.path(SESSIONS).path(parts.name()) instanceof ObjectNode described && !described.has(PROBLEM)) {
 				session.removeAll().setAll(described);
 				return body;
 			}
 			why = body.has(SESSIONS) ? why : body.path("message").asString(why);
 		}
-		session.put(PROBLEM, why);
-		this.problem = Objects.requireNonNullElse(this.problem, why);
+		if (!parts.isVacant()) {
+			session.put(PROBLEM, why);
+			this.problem = Objects.requireNonNullElse(this.problem, why);
+		}
 		return null;
 	}
 
+	/**
+	 * A leader is reached through the lease of one session. It may just have removed a
+	 * provided one, so its other sessions get one more request between them.
+	 */
+	private JsonNode askOnce(MqttSessionParts parts, LeaderRequest request) {
+		String leader = Leaders.leaderName(parts);
+		JsonNode body = this.answers.computeIfAbsent(leader, (any) -> this.leaders.ask(parts, request).body());
+		if (parts.provided() && !leader.equals(body.path("answeredBy").asString("")) && this.excused.add(leader)) {
+			this.answers.remove(leader);
+		}
+		return body;
+	}
+
 	private LeaderAnswer answer(ObjectNode view) {
-		List<MqttSessionParts> replicated = this.leaders.replicated();
-		view.put("answeredBy", Leaders.replica(replicated.get(0)).name());
+		this.leaders.replicated()
+			.stream()
+			.findFirst()
+			.ifPresent((any) -> view.put("answeredBy", Leaders.replica(any).name()));
 		return (this.problem != null)
 				? LeaderAnswer.of(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE,
 						view.put("message", this.problem).put(LeaderAnswer.OUTCOME, LeaderAnswer.NOT_RUN))

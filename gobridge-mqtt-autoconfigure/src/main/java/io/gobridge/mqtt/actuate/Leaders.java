@@ -32,8 +32,12 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 		return (session != null) ? this.sessions.find(session) : null;
 	}
 
-	List<MqttSessionParts> ledElsewhere() {
-		return this.sessions.all().stream().filter(MqttSessionParts::isLedElsewhere).toList();
+	/** Leaves out vacant sessions, unless the request names one. */
+	List<MqttSessionParts> ledElsewhere(@Nullable String named) {
+		return this.sessions.all()
+			.stream()
+			.filter((parts) -> parts.isLedElsewhere() && (!parts.isVacant() || parts.name().equals(named)))
+			.toList();
 	}
 
 	/** One of these sessions for each leader, and one of those without a leader. */

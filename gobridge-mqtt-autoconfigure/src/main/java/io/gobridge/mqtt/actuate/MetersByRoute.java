@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * than a hundred thousand when there are thousands of routes.
  */
 final class MetersByRoute {
+
+	/** Follows a session's name in the timers of its connection for publishing. */
+	private static final String PUBLISHING = "/publishing";
 
 	private final MeterRegistry registry;
 
@@ -39,7 +43,9 @@ final class MetersByRoute {
 
 	/** Returns {@code null} for a meter that is not one of a session. */
 	static @Nullable String session(Meter.Id id) {
-		return id.getName().startsWith(MeterBinding.PREFIX) ? id.getTag(MeterBinding.SESSION) : null;
+		String name = id.getName().startsWith(MeterBinding.PREFIX) ? id.getTag(MeterBinding.SESSION) : null;
+		return (name != null && name.endsWith(PUBLISHING)) ? name.substring(0, name.length() - PUBLISHING.length())
+				: name;
 	}
 
 	private void added(Meter meter) {
@@ -80,6 +86,10 @@ final class MetersByRoute {
 		if (gone != null) {
 			gone.values().forEach((route) -> route.forEach(this.registry::remove));
 		}
+	}
+
+	void removeSessions(Predicate<String> chosen) {
+		this.meters.keySet().stream().filter(chosen).forEach(this::remove);
 	}
 
 	/** Stops following the registry, which may outlive the application. */

@@ -35,7 +35,8 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
  * carried out.
  */
 @WebEndpoint(id = "mqtt")
-@RegisterReflectionForBinding({ SessionDescription.class, SessionDescription.Retired.class })
+@RegisterReflectionForBinding({ SessionDescription.class, SessionDescription.Retired.class,
+		SessionDescription.Application.class })
 public final class MqttEndpoint {
 
 	/**
@@ -44,6 +45,8 @@ public final class MqttEndpoint {
 	private static final String ID_IN_FIELD = "-";
 
 	private final SessionSet<MqttSessionParts> sessions;
+
+	private final @Nullable ApplicationParts application;
 
 	private final SessionDescriber describer;
 
@@ -71,13 +74,14 @@ public final class MqttEndpoint {
 	public MqttEndpoint(Collection<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
 			@Nullable Retirements retirements, Iterable<SanitizingFunction> sanitizers, Show showValues,
 			Set<String> roles) {
-		this(SessionSet.of(sessions, MqttSessionParts::name), journal, clock, retirements, sanitizers, showValues,
+		this(SessionSet.of(sessions, MqttSessionParts::name), null, journal, clock, retirements, sanitizers, showValues,
 				roles);
 	}
 
 	/**
 	 * Creates the endpoint.
 	 * @param sessions all sessions
+	 * @param application the problems that belong to no session
 	 * @param journal remembers reconciliations
 	 * @param clock the time
 	 * @param retirements ends sessions, or {@code null} if there is no broker
@@ -85,14 +89,15 @@ public final class MqttEndpoint {
 	 * @param showValues whether values are shown at all
 	 * @param roles the roles that may see values; empty for all authenticated users
 	 */
-	public MqttEndpoint(SessionSet<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
-			@Nullable Retirements retirements, Iterable<SanitizingFunction> sanitizers, Show showValues,
-			Set<String> roles) {
+	public MqttEndpoint(SessionSet<MqttSessionParts> sessions, @Nullable ApplicationParts application,
+			ReconcileJournal journal, SessionClock clock, @Nullable Retirements retirements,
+			Iterable<SanitizingFunction> sanitizers, Show showValues, Set<String> roles) {
 		this.messages = new MessageDescriber(sanitizers);
 		this.sanitized = sanitizers.iterator().hasNext();
 		this.access = new ValueAccess("mqtt", showValues, roles);
 		this.retirements = retirements;
 		this.sessions = sessions;
+		this.application = application;
 		this.describer = new SessionDescriber(journal, clock, this.messages);
 	}
 
@@ -113,10 +118,15 @@ public final class MqttEndpoint {
 	public Map<String, Object> sessions(SecurityContext security) {
 		Map<String, Object> described = new LinkedHashMap<>();
 		this.sessions.all().forEach((parts) -> described.put(parts.name(), describe(parts, security)));
-		return Map.of("sessions", described, "retired",
-				(this.retirements != null)
-						? this.retirements.statuses().stream().map(SessionDescriber::describe).toList() : List.of(),
-				"values", this.access.describe(security));
+		Map<String, Object> answer = new LinkedHashMap<>();
+		answer.put("sessions", described);
+		answer.put("retired", (this.retirements != null)
+				? this.retirements.statuses().stream().map(SessionDescriber::describe).toList() : List.of());
+		answer.put("values", this.access.describe(security));
+		Optional.ofNullable(this.application)
+			.map((parts) -> this.describer.describe(parts, this.access.isShown(security)))
+			.ifPresent((own) -> answer.put("application", own));
+		return answer;
 	}
 
 	/**

@@ -1,29 +1,60 @@
 package io.gobridge.mqtt.actuate;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionSet;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.topology.TopologyStatus;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthContributor;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 
-/** The health of the sessions that exist when it is asked, one component for each. */
-public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions,
+/**
+ * The health of the sessions that exist when it is asked, one component for each. With a
+ * provider, a further one has the problems that belong to no session.
+ */
+public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions, ApplicationParts application,
 		SessionClock clock) implements CompositeHealthContributor {
 
 	@Override
 	public @Nullable HealthContributor getContributor(String name) {
 		MqttSessionParts parts = this.sessions.find(name);
-		return (parts != null) ? new MqttSessionHealthIndicator(parts, this.clock) : null;
+		if (parts != null) {
+			return new MqttSessionHealthIndicator(parts, this.clock);
+		}
+		return Degradations.APPLICATION.equals(name) ? ofApplication().orElse(null) : null;
 	}
 
 	@Override
 	public Stream<Entry> stream() {
-		return this.sessions.all()
-			.stream()
+		List<MqttSessionParts> all = this.sessions.all();
+		Stream<Entry> ofSessions = all.stream()
 			.map((parts) -> new Entry(parts.name(), new MqttSessionHealthIndicator(parts, this.clock)));
+		// An UP of its own would outrank the UNKNOWN of sessions that still connect.
+		Optional<Entry> own = ofApplication()
+			.filter((any) -> all.isEmpty() || !this.application.degradations().isEmpty())
+			.map((indicator) -> new Entry(Degradations.APPLICATION, indicator));
+		return Stream.concat(own.stream(), ofSessions);
+	}
+
+	private Optional<HealthIndicator> ofApplication() {
+		return Optional.ofNullable(this.application.status()).map((status) -> () -> health(status));
+	}
+
+	private Health health(TopologyStatus status) {
+		List<String> reasons = this.application.degradations().stream().map(Degradation::text).toList();
+		if (!reasons.isEmpty()) {
+			return Health.status(MqttSessionHealthIndicator.DEGRADED).withDetail("reasons", reasons).build();
+		}
+		return Health.status((status.answeredAt() != null) ? Status.UP : Status.UNKNOWN).build();
 	}
 
 }

@@ -28,26 +28,31 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 
 	private final SessionClock clock;
 
+	private final LateTimerFilter lateTimers;
+
 	private final List<BoundRegistry> registries = new CopyOnWriteArrayList<>();
 
 	/** Creates the meters of sessions that never change. */
 	public MqttMeters(Collection<MqttSessionParts> sessions, SessionClock clock) {
-		this(SessionSet.of(sessions, MqttSessionParts::name), clock);
+		this(SessionSet.of(sessions, MqttSessionParts::name), new LateTimerFilter(), clock);
 	}
 
 	/**
 	 * Creates the meters.
 	 * @param sessions all sessions
+	 * @param lateTimers is told which sessions have left
 	 * @param clock the time
 	 */
-	public MqttMeters(SessionSet<MqttSessionParts> sessions, SessionClock clock) {
+	public MqttMeters(SessionSet<MqttSessionParts> sessions, LateTimerFilter lateTimers, SessionClock clock) {
 		this.sessions = sessions;
+		this.lateTimers = lateTimers;
+		sessions.watch((entered) -> lateTimers.entered(entered.name()), (left) -> lateTimers.left(left.name()));
 		this.clock = clock;
 	}
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
-		BoundRegistry bound = new BoundRegistry(new MetersByRoute(registry), this.clock);
+		BoundRegistry bound = new BoundRegistry(new MetersByRoute(registry));
 		this.registries.add(bound);
 		this.sessions.watch(bound::entered, bound::left);
 	}
@@ -68,7 +73,7 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 	}
 
 	/** Passes the changes of sessions and routes on to their meters in one registry. */
-	private static final class BoundRegistry {
+	private final class BoundRegistry {
 
 		private final Map<String, BoundSession> sessions = new ConcurrentHashMap<>();
 
@@ -76,13 +81,10 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 
 		private final MetersByRoute meters;
 
-		private final SessionClock clock;
-
 		private volatile boolean closed;
 
-		BoundRegistry(MetersByRoute meters, SessionClock clock) {
+		BoundRegistry(MetersByRoute meters) {
 			this.meters = meters;
-			this.clock = clock;
 		}
 
 		void entered(MqttSessionParts parts) {
@@ -90,7 +92,7 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 				parts.registry().watch(this::routeChanged);
 			}
 			if (!this.closed) {
-				BoundSession session = new BoundSession(this.meters, parts, this.clock);
+				BoundSession session = new BoundSession(this.meters, parts, MqttMeters.this.clock);
 				this.sessions.put(parts.name(), session);
 				session.bind();
 			}
@@ -108,6 +110,8 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 			if (session != null) {
 				session.close();
 			}
+			// Boot's composite registry has no filters, so it takes late timers.
+			this.meters.removeSessions(MqttMeters.this.lateTimers::hasLeft);
 		}
 
 		void close() {

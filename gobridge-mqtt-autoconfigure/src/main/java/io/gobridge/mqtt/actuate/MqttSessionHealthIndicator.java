@@ -20,7 +20,8 @@ import org.springframework.boot.health.contributor.Status;
  * <p>
  * {@code UP} means connected, with everything subscribed. During the first attempt to
  * connect, within the connect timeout, and while the session reconciles, the status is
- * {@code UNKNOWN}; when it was stopped, {@code OUT_OF_SERVICE}.
+ * {@code UNKNOWN}; when it was stopped, {@code OUT_OF_SERVICE}. A provided session is at
+ * worst {@code DEGRADED}, so that one user's broker cannot take the application down.
  */
 public final class MqttSessionHealthIndicator implements HealthIndicator {
 
@@ -44,7 +45,7 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 	@Override
 	public Health health() {
 		SessionSnapshot snapshot = this.parts.session().snapshot();
-		Health.Builder health = Health.status(status(snapshot))
+		Health.Builder health = Health.status(capped(status(snapshot)))
 			.withDetail("state", snapshot.state().name())
 			.withDetail("broker", snapshot.broker())
 			.withDetail("clientId", snapshot.clientId())
@@ -84,15 +85,28 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 			.build();
 	}
 
+	/**
+	 * Capped here, since the application and each group may have their own aggregator.
+	 */
+	private Status capped(Status status) {
+		boolean fatal = Status.DOWN.equals(status) || Status.OUT_OF_SERVICE.equals(status);
+		return (fatal && this.parts.provided()) ? DEGRADED : status;
+	}
+
 	private Status status(SessionSnapshot snapshot) {
 		return switch (snapshot.state()) {
 			case ACTIVE, STANDBY -> this.parts.degradations().isEmpty() ? Status.UP : DEGRADED;
 			case DEGRADED -> DEGRADED;
-			case CONNECTING -> isOverdue(snapshot) ? Status.DOWN : Status.UNKNOWN;
+			case CONNECTING -> (isOverdue(snapshot) || hasFailedEarly(snapshot)) ? Status.DOWN : Status.UNKNOWN;
 			case RECONCILING -> Status.UNKNOWN;
 			case RECONNECTING, MIGRATION_REQUIRED, FAILED -> Status.DOWN;
 			case STOPPED -> Status.OUT_OF_SERVICE;
 		};
+	}
+
+	/** A provided session needs no grace, since its status fails no health check. */
+	private boolean hasFailedEarly(SessionSnapshot snapshot) {
+		return this.parts.provided() && snapshot.lastError() != null;
 	}
 
 	private boolean isOverdue(SessionSnapshot snapshot) {

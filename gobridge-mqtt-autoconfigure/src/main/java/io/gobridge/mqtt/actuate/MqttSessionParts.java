@@ -69,6 +69,16 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		return this.replica != null && !this.replica.leads();
 	}
 
+	/**
+	 * Whether it is a provided session that no replica leads. That lasts as long as its
+	 * user's address or password is wrong, so it must not fail requests about all
+	 * sessions.
+	 */
+	boolean isVacant() {
+		return this.provided && this.replica != null && this.replica.leader() == null
+				&& degradations().stream().noneMatch((problem) -> problem.reason() == Degradation.Reason.LEASE_LAPSED);
+	}
+
 	String name() {
 		return this.session.name();
 	}

@@ -76,6 +76,10 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 
 	private @Nullable String objection(SessionMode mode, boolean discard) {
 		String prefix = SessionSettings.prefix(this.parts.name());
+		if (this.parts.provided() && this.parts.hasLeader()) {
+			return "Another instance would take the session over. Remove it from its provider, and see "
+					+ "docs/erasing-a-session.md";
+		}
 		if (this.parts.replica() != null) {
 			return "Another replica would take the session over. Let the inbox run empty, stop all replicas, and name "
 					+ "the client identifier in gobridge.mqtt.retired[0].client-id of an application that continues";

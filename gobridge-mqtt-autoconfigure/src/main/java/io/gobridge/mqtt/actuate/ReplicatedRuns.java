@@ -51,7 +51,7 @@ final class ReplicatedRuns {
 		JsonNode run = marked(here(own.get(RUN)).body());
 		if (request != null) {
 			List<JsonNode> runs = new ArrayList<>(List.of(run));
-			for (MqttSessionParts other : Leaders.onePerLeader(this.leaders.ledElsewhere()).toList()) {
+			for (MqttSessionParts other : Leaders.onePerLeader(this.leaders.ledElsewhere(null)).toList()) {
 				LeaderAnswer answer = this.leaders.ask(other, progress(request));
 				if (answer.status() == WebEndpointResponse.STATUS_OK) {
 					runs.add(answer.body().path(RUN));
@@ -97,7 +97,7 @@ final class ReplicatedRuns {
 		String action = request.arguments().getOrDefault("action", "");
 		Function<LeaderRequest, LeaderAnswer> own = (part) -> actHere(part, here);
 		// Asked once, since a takeover can change it at any time.
-		List<MqttSessionParts> elsewhere = this.leaders.ledElsewhere();
+		List<MqttSessionParts> elsewhere = this.leaders.ledElsewhere(request.arguments().get("session"));
 		boolean alone = forwarded || elsewhere.isEmpty() || !List.of("redrive", DELETE, STOP).contains(action);
 		LeaderAnswer answer = alone ? own.apply(request) : actOnLeaders(request, action, elsewhere, own);
 		// As a map, in which the log finds the count.
@@ -124,7 +124,9 @@ final class ReplicatedRuns {
 
 	private LeaderAnswer actOnLeaders(LeaderRequest request, String action, List<MqttSessionParts> elsewhere,
 			Function<LeaderRequest, LeaderAnswer> own) {
-		boolean takesPart = STOP.equals(action) || elsewhere.size() < this.leaders.replicated().size();
+		boolean takesPart = STOP.equals(action) || this.leaders.replicated()
+			.stream()
+			.anyMatch((parts) -> !elsewhere.contains(parts) && !parts.isVacant());
 		List<Function<LeaderRequest, LeaderAnswer>> runners = new ArrayList<>(takesPart ? List.of(own) : List.of());
 		Leaders.onePerLeader(elsewhere).map(this::leaderOf).forEach(runners::add);
 		if (STOP.equals(action)) {

@@ -70,19 +70,42 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 				parts.routes().stream().map((route) -> describe(route, parts, failures.get(route.id()))).toList(),
 				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe(), deadLetterStore(parts),
 				parts.losses().all().stream().map((loss) -> describe(loss, parts.losses())).toList(),
-				topology(parts, shown));
+				topology(parts, shown), parts.provided());
+	}
+
+	/** Returns {@code null} without a provider. */
+	SessionDescription.@Nullable Application describe(ApplicationParts application, boolean shown) {
+		TopologyStatus status = application.status();
+		if (status == null) {
+			return null;
+		}
+		return new SessionDescription.Application(application.degradations()
+			.stream()
+			.map((problem) -> new SessionDescription.DegradedDescription(problem.reason().name(), problem.subject(),
+					withCause(problem.problem(), application.problems().causeText(problem), shown), problem.remedy(),
+					problem.since(), null, List.of(), null, List.of(), null))
+			.toList(), describe(status, shown));
+	}
+
+	private String withCause(String problem, @Nullable String cause, boolean shown) {
+		Object visible = this.messages.exceptionMessage(cause, shown);
+		return problem + ((visible != null) ? ": " + visible : "");
 	}
 
 	private SessionDescription.@Nullable Topology topology(MqttSessionParts parts, boolean shown) {
 		TopologyStatus status = parts.topology().status();
-		return (status != null) ? new SessionDescription.Topology(status.answeredAt(),
-				status.refused().stream().map((entry) -> describe(entry, shown)).toList()) : null;
+		return (status != null) ? describe(status, shown) : null;
+	}
+
+	private SessionDescription.Topology describe(TopologyStatus status, boolean shown) {
+		return new SessionDescription.Topology(status.answeredAt(),
+				status.refused().stream().map((entry) -> describe(entry, shown)).toList());
 	}
 
 	private SessionDescription.RefusedEntry describe(TopologyStatus.Refusal entry, boolean shown) {
-		Object visible = this.messages.exceptionMessage(entry.cause().text(), shown);
-		return new SessionDescription.RefusedEntry(entry.id(),
-				entry.cause().summary() + ((visible != null) ? ": " + visible : ""), entry.runsIn() != null);
+		boolean route = entry.kind() == TopologyStatus.Kind.ROUTE;
+		return new SessionDescription.RefusedEntry(route ? entry.id() : null, route ? entry.named() : entry.id(),
+				withCause(entry.cause().summary(), entry.cause().text(), shown), entry.runsIn() != null);
 	}
 
 	private static SessionDescription.LossDescription describe(Losses.Tally loss, Losses losses) {
@@ -167,12 +190,11 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 
 	private SessionDescription.DegradedDescription describe(Degradation degradation, MqttSessionParts parts,
 			@Nullable KeyWaits failures, boolean shown) {
-		Object visible = this.messages.exceptionMessage(parts.session().causeText(degradation), shown);
 		InferredOutage outage = (failures != null && degradation.reason() == Degradation.Reason.OUTAGE)
 				? failures.inferredOutage() : null;
 		String skippable = parts.router().watch().skippable(degradation);
 		return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.subject(),
-				degradation.problem() + ((visible != null) ? ": " + visible : ""), degradation.remedy(),
+				withCause(degradation.problem(), parts.session().causeText(degradation), shown), degradation.remedy(),
 				degradation.since(),
 				(skippable != null) ? new SessionDescription.Skip(degradation.subject(), skippable) : null,
 				parts.router().watch().stack(degradation), (outage != null) ? describe(outage.cause()) : null,

@@ -18,14 +18,21 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 		@Nullable String replicaName, List<DegradedDescription> degraded, String mode, String clientId, String broker,
 		Connection connection, Reconcile reconcile, Routing router, Settlement settlement,
 		List<RouteDescription> routes, @Nullable Outbox outbox, @Nullable Inbox inbox, String deadLetterStore,
-		List<LossDescription> losses, @Nullable Topology topology) {
+		List<LossDescription> losses, @Nullable Topology topology, boolean provided) {
+
+	/** The problems and refused entries that belong to no session. */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record Application(List<DegradedDescription> degraded, Topology topology) {
+	}
 
 	/** What the providers of routes have last answered. */
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record Topology(@Nullable Instant answeredAt, List<RefusedEntry> refused) {
 	}
 
-	record RefusedEntry(String route, String reason, boolean previousVersionRuns) {
+	/** A refused route with the session that it names, or a session without a route. */
+	@JsonInclude(JsonInclude.Include.ALWAYS)
+	record RefusedEntry(@Nullable String route, @Nullable String session, String reason, boolean previousVersionRuns) {
 	}
 
 	/** The losses of one kind since the process started. */

@@ -30,6 +30,9 @@ import io.micrometer.core.instrument.Tags;
  */
 record SessionMeters(MeterBinding meters, SessionClock clock) {
 
+	static final String DEGRADATIONS = "How many things of this kind make the health of the session DEGRADED; "
+			+ "broker-queueing is only a warning, and leaves it UP";
+
 	/** The possible outcomes of a reconciliation that asked the broker for anything. */
 	private static final Set<Reconciler.Outcome> RUNS = EnumSet.complementOf(EnumSet.of(Reconciler.Outcome.IDLE));
 
@@ -97,9 +100,7 @@ record SessionMeters(MeterBinding meters, SessionClock clock) {
 					(any) -> replica.isConfirmed() ? 1 : 0);
 		}
 		for (Degradation.Reason reason : Degradation.Reason.values()) {
-			this.meters.gauge("session.degradations", "degradations",
-					"How many things of this kind make the health of the session DEGRADED; broker-queueing is only a warning, and leaves it UP",
-					Tags.of("reason", reason.tag()),
+			this.meters.gauge("session.degradations", "degradations", DEGRADATIONS, Tags.of("reason", reason.tag()),
 					(any) -> Stream
 						.concat(any.degradations().stream(),
 								Stream.ofNullable(any.router().watch().brokerQueue().warning()))

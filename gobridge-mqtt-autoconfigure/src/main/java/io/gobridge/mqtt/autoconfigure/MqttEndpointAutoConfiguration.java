@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.actuate.EndpointArgumentValidator;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.actuate.ReconcileJournal;
@@ -78,12 +79,12 @@ public final class MqttEndpointAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	MqttEndpoint mqttEndpoint(SessionEngines mqttSessionEngines, ReconcileJournal mqttReconcileJournal,
-			ObjectProvider<Retirements> retirements, MqttEndpointProperties properties,
-			ObjectProvider<SanitizingFunction> sanitizers) {
-		return new MqttEndpoint(mqttSessionEngines.set().map(SessionEngine::parts), mqttReconcileJournal, SessionClock.SYSTEM,
-				retirements.getIfAvailable(), sanitizers.orderedStream().toList(), properties.getShowValues(),
-				properties.getRoles());
+	MqttEndpoint mqttEndpoint(SessionEngines mqttSessionEngines, ApplicationParts mqttApplicationParts,
+			ReconcileJournal mqttReconcileJournal, ObjectProvider<Retirements> retirements,
+			MqttEndpointProperties properties, ObjectProvider<SanitizingFunction> sanitizers) {
+		return new MqttEndpoint(mqttSessionEngines.set().map(SessionEngine::parts), mqttApplicationParts,
+				mqttReconcileJournal, SessionClock.SYSTEM, retirements.getIfAvailable(),
+				sanitizers.orderedStream().toList(), properties.getShowValues(), properties.getRoles());
 	}
 
 }

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
 
+import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.actuate.MqttHealthContributor;
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.actuate.OrderedStatusAggregator;
@@ -46,8 +47,9 @@ public final class MqttHealthAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean(name = { CONTRIBUTOR, INDICATOR })
-	CompositeHealthContributor mqttHealthContributor(SessionEngines mqttSessionEngines) {
-		return contributor(mqttSessionEngines);
+	CompositeHealthContributor mqttHealthContributor(SessionEngines mqttSessionEngines,
+			ApplicationParts mqttApplicationParts) {
+		return contributor(mqttSessionEngines, mqttApplicationParts);
 	}
 
 	/**
@@ -57,12 +59,15 @@ public final class MqttHealthAutoConfiguration {
 	@Bean
 	@ConditionalOnBean(name = INDICATOR)
 	@ConditionalOnMissingBean(name = CONTRIBUTOR)
-	CompositeHealthContributor gobridgeMqttHealthContributor(SessionEngines mqttSessionEngines) {
-		return contributor(mqttSessionEngines);
+	CompositeHealthContributor gobridgeMqttHealthContributor(SessionEngines mqttSessionEngines,
+			ApplicationParts mqttApplicationParts) {
+		return contributor(mqttSessionEngines, mqttApplicationParts);
 	}
 
-	private static CompositeHealthContributor contributor(SessionEngines mqttSessionEngines) {
-		return new MqttHealthContributor(mqttSessionEngines.set().map(SessionEngine::parts), SessionClock.SYSTEM);
+	private static CompositeHealthContributor contributor(SessionEngines mqttSessionEngines,
+			ApplicationParts mqttApplicationParts) {
+		return new MqttHealthContributor(mqttSessionEngines.set().map(SessionEngine::parts), mqttApplicationParts,
+				SessionClock.SYSTEM);
 	}
 
 	/**

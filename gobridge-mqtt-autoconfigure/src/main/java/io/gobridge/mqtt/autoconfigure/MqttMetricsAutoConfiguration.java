@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.actuate.ApplicationMeters;
+import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.actuate.DeadLetterRetentionMeters;
+import io.gobridge.mqtt.actuate.LateTimerFilter;
 import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.actuate.TimerDescriptions;
 import io.gobridge.mqtt.deadletter.DeadLetterRetention;
@@ -29,15 +32,27 @@ public final class MqttMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	MqttMeters mqttMeters(SessionEngines mqttSessionEngines) {
-		return new MqttMeters(mqttSessionEngines.set().map(SessionEngine::parts), SessionClock.SYSTEM);
+	MqttMeters mqttMeters(SessionEngines mqttSessionEngines, LateTimerFilter mqttLateTimerFilter) {
+		return new MqttMeters(mqttSessionEngines.set().map(SessionEngine::parts), mqttLateTimerFilter,
+				SessionClock.SYSTEM);
 	}
 
 	@Bean
 	@ConditionalOnBean(DeadLetterRetention.class)
 	DeadLetterRetentionMeters mqttDeadLetterRetentionMeters(SessionEngines mqttSessionEngines,
 			DeadLetterRetention mqttDeadLetterRetention) {
-		return new DeadLetterRetentionMeters(mqttSessionEngines.set().map(SessionEngine::parts), mqttDeadLetterRetention);
+		return new DeadLetterRetentionMeters(mqttSessionEngines.set().map(SessionEngine::parts),
+				mqttDeadLetterRetention);
+	}
+
+	@Bean
+	ApplicationMeters mqttApplicationMeters(ApplicationParts mqttApplicationParts) {
+		return new ApplicationMeters(mqttApplicationParts);
+	}
+
+	@Bean
+	LateTimerFilter mqttLateTimerFilter() {
+		return new LateTimerFilter();
 	}
 
 	@Bean

@@ -8,6 +8,7 @@ import java.util.function.Function;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
@@ -25,7 +26,6 @@ import io.gobridge.mqtt.engine.inventory.UnclaimedInboxes;
 import io.gobridge.mqtt.engine.inventory.UnclaimedRecordsReporter;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Degradations;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -102,11 +102,10 @@ final class StoreInventoryConfiguration {
 	}
 
 	@Bean(PROVIDED_DATA)
-	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
-			ReplicaImports mqttReplicaImports) {
-		return new ProvidedData(mqttStoreInventory, mqttSessionEngines,
-				new Degradations("@application", SessionClock.SYSTEM), mqttReplicaImports::areRunning,
-				SessionClock.SYSTEM);
+	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, ApplicationParts mqttApplicationParts,
+			SessionEngines mqttSessionEngines, ReplicaImports mqttReplicaImports) {
+		return new ProvidedData(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.problems(),
+				mqttReplicaImports::areRunning, SessionClock.SYSTEM);
 	}
 
 	/** Only these import, and they never leave. */

@@ -2,7 +2,9 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.function.UnaryOperator;
 
+import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.RouteConfiguration;
@@ -50,9 +52,15 @@ class TopologyConfiguration {
 	}
 
 	@Bean
-	TopologyLifecycle mqttTopologyLifecycle(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
+	ApplicationParts mqttApplicationParts(SessionEngines mqttSessionEngines) {
+		return new ApplicationParts(mqttSessionEngines.set().map(SessionEngine::parts), mqttSessionEngines::standsBy,
+				mqttSessionEngines::hasFailedTakeover, SessionClock.SYSTEM);
+	}
+
+	@Bean
+	TopologyLifecycle mqttTopologyLifecycle(ProviderPoll mqttProviderPoll, ApplicationParts mqttApplicationParts,
 			ConfigurableBeanFactory beanFactory, MqttProperties properties) {
-		return new TopologyLifecycle(mqttProviderPoll, mqttSessionEngines, beanFactory,
+		return new TopologyLifecycle(mqttProviderPoll, mqttApplicationParts, beanFactory,
 				properties.getLifecycle().getConsumerPhase());
 	}
 

@@ -2,8 +2,8 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
 
+import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.actuate.SessionReadiness;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import io.gobridge.mqtt.topology.ProviderPoll;
 
@@ -19,7 +19,7 @@ final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingle
 
 	private final ProviderPoll poll;
 
-	private final SessionEngines engines;
+	private final ApplicationParts application;
 
 	private final ConfigurableBeanFactory beanFactory;
 
@@ -27,10 +27,10 @@ final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingle
 
 	private volatile List<MqttTopologyProvider> providers = List.of();
 
-	TopologyLifecycle(ProviderPoll poll, SessionEngines engines, ConfigurableBeanFactory beanFactory,
+	TopologyLifecycle(ProviderPoll poll, ApplicationParts application, ConfigurableBeanFactory beanFactory,
 			int consumerPhase) {
 		this.poll = poll;
-		this.engines = engines;
+		this.application = application;
 		this.beanFactory = beanFactory;
 		this.consumerPhase = consumerPhase;
 	}
@@ -45,8 +45,7 @@ final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingle
 		this.beanFactory.getBean(Migrations.class);
 		// The declared type of a bean may not have shown that it is a provider.
 		this.poll.enable();
-		this.poll.reportTo((status) -> this.engines.parts().forEach((parts) -> parts.topology().show(status)),
-				this.beanFactory.getBean(SessionReadiness.class)::look);
+		this.poll.reportTo(this.application::show, this.beanFactory.getBean(SessionReadiness.class)::look);
 	}
 
 	@Override

@@ -207,7 +207,7 @@ final class SessionAssembly {
 						() -> this.session.isRunning() && (leadership != null || this.turn.refusal() == null),
 						this.callers, CLOCK) : null,
 				() -> this.turn.refusal(), losses, this.pauses, leadership, this::publishingProblems,
-				new TopologyReport(name, this.handle.degradations().ofProcess(), CLOCK), settings.provided());
+				new TopologyReport(this.handle.degradations().ofProcess(), CLOCK), settings.provided());
 	}
 
 	private static MqttTemplate template(SessionAssembly sender, EnginePorts ports, DurablePublishing durable) {

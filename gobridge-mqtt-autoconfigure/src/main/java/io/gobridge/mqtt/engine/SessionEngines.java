@@ -208,8 +208,12 @@ public final class SessionEngines implements AutoCloseable {
 	/** Whether a deployment must not yet stop an older instance in favour of this one. */
 	public boolean isUnproven() {
 		return configured().anyMatch(SessionEngine::isUnproven) || (!isAnswered() && standsBy())
-				|| provided().filter(ProvidedSessions::isUnproven).isPresent()
-				|| directory().filter(ProvidedDirectory::hasFailed).isPresent();
+				|| provided().filter(ProvidedSessions::isUnproven).isPresent() || hasFailedTakeover();
+	}
+
+	/** Whether the store directory of the provided sessions could not be taken over. */
+	public boolean hasFailedTakeover() {
+		return directory().filter(ProvidedDirectory::hasFailed).isPresent();
 	}
 
 	public SessionEngine get(String session) {

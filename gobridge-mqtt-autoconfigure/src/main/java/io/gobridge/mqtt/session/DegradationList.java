@@ -104,9 +104,12 @@ final class DegradationList {
 		}
 		Degradation logged = (cause != null)
 				? new Degradation(reason, subject, problem + ": " + cause, remedy, begun.since()) : begun;
-		this.limit.log(reason,
-				(first) -> logger.warn("Session '{}' is degraded: {}", this.session, LogText.escaped(logged.text())),
+		this.limit.log(reason, (first) -> logger.warn("{} is degraded: {}", title(), LogText.escaped(logged.text())),
 				UNCOUNTED);
+	}
+
+	private String title() {
+		return Degradations.APPLICATION.equals(this.session) ? "The application" : "Session '" + this.session + "'";
 	}
 
 	/** Ends the problems whose owners have stopped. */
@@ -153,8 +156,8 @@ final class DegradationList {
 			logger.debug("Session '{}' stops, and ends its report of {}", this.session, name);
 			return;
 		}
-		this.limit.log("end of " + reason,
-				(first) -> logger.info("Session '{}' is no longer degraded by {}", this.session, name), UNCOUNTED);
+		this.limit.log("end of " + reason, (first) -> logger.info("{} is no longer degraded by {}", title(), name),
+				UNCOUNTED);
 	}
 
 	@Nullable String causeText(Degradation degradation) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Degradations {
 
+	/** Stands for the application where the name of a session is expected. */
+	public static final String APPLICATION = "@application";
+
 	private final DegradationList list;
 
 	private final @Nullable Degradations parent;

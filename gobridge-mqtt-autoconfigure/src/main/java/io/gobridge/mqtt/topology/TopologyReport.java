@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Turns the {@link TopologyStatus} into one session's problems. Internal, thread-safe.
+ * Turns a {@link StatusShares share} of the {@link TopologyStatus} into the problems of a
+ * session, or of the application. Internal, thread-safe.
  */
 public final class TopologyReport {
 
@@ -25,8 +27,6 @@ public final class TopologyReport {
 	private static final int NAMED = 10;
 
 	private static final int LONGEST_ID = 200;
-
-	private final String session;
 
 	private final Degradations problems;
 
@@ -38,9 +38,8 @@ public final class TopologyReport {
 
 	private volatile @Nullable TopologyStatus status;
 
-	/** Creates the report of a session, which is empty until it is shown a status. */
-	public TopologyReport(String session, Degradations problems, SessionClock clock) {
-		this.session = session;
+	/** Creates a report that is empty until it is shown a status. */
+	public TopologyReport(Degradations problems, SessionClock clock) {
 		this.problems = problems;
 		this.created = clock.now();
 	}
@@ -71,39 +70,58 @@ public final class TopologyReport {
 	}
 
 	/** Begins and ends the session's problems. Does not block. */
-	public synchronized void show(TopologyStatus all) {
-		TopologyStatus own = all.of(this.session);
+	public synchronized void show(TopologyStatus own) {
 		this.status = own;
-		showRefusals(own.refused());
+		showRefusals(withoutConsequences(own.refused()));
 		Cause failure = own.failure();
 		if (failure == null) {
 			this.problems.end(Degradation.Reason.TOPOLOGY_PROVIDER, "");
 			return;
 		}
 		this.problems.begin(Degradation.Reason.TOPOLOGY_PROVIDER, "",
-				((own.answeredAt() != null) ? "the provided routes stay as they were, since "
-						: "no provided route runs yet, since ") + failure.summary(),
+				((own.answeredAt() != null) ? "the provided routes and sessions stay as they were, since "
+						: "no provided route or session runs yet, since ") + failure.summary(),
 				"Restore what the provider reads, and give its queries a timeout. " + Runbook.PROVIDED_ROUTES,
 				failure.text());
+	}
+
+	/** The routes of a refused session are refused with it, and need no remedy. */
+	private static List<Refusal> withoutConsequences(List<Refusal> refused) {
+		Set<String> sessions = refused.stream()
+			.filter(StatusShares::isSession)
+			.map(Refusal::id)
+			.collect(Collectors.toSet());
+		return refused.stream()
+			.filter((entry) -> StatusShares.isSession(entry) || !sessions.contains(entry.named()))
+			.toList();
+	}
+
+	private static String effect(Refusal entry) {
+		if (entry.runsIn() != null) {
+			return "Its previous version runs";
+		}
+		return StatusShares.isSession(entry) ? "It does not connect, and its routes do not run,"
+				: "It has no previous version, so its filters are unknown, and no inherited run-time "
+						+ "filter is removed";
 	}
 
 	private void showRefusals(List<Refusal> refused) {
 		Set<String> shown = new HashSet<>();
 		for (Refusal entry : refused.subList(0, Math.min(NAMED, refused.size()))) {
-			String subject = "route '" + StringUtils.truncate(entry.id(), LONGEST_ID) + "'";
+			String subject = (StatusShares.isSession(entry) ? "session '" : "route '")
+					+ StringUtils.truncate(entry.id(), LONGEST_ID) + "'";
 			shown.add(subject);
 			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, subject,
 					"the provided " + subject + " is refused: " + entry.cause().summary(),
-					((entry.runsIn() != null) ? "Its previous version runs"
-							: "It has no previous version, so its filters are unknown, and no inherited run-time "
-									+ "filter is removed")
-							+ " until you correct or remove the entry. " + Runbook.PROVIDED_ROUTES,
+					effect(entry) + " until you correct or remove the entry. " + Runbook.PROVIDED_ROUTES,
 					entry.cause().text());
 		}
 		if (refused.size() > NAMED) {
 			shown.add("");
 			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, "",
-					refused.size() + " provided routes are refused in all",
+					refused.size() + " provided "
+							+ (refused.stream().anyMatch(StatusShares::isSession) ? "entries" : "routes")
+							+ " are refused in all",
 					"The endpoint 'mqtt' lists each with its reason. While one has no previous version, no "
 							+ "inherited run-time filter is removed. " + Runbook.PROVIDED_ROUTES);
 		}

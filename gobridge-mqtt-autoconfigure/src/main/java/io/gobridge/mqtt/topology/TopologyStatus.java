@@ -27,12 +27,6 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 		return new TopologyStatus(this.answeredAt, cause, this.refused);
 	}
 
-	/** An entry without a previous version holds back the removals of every session. */
-	TopologyStatus of(String session) {
-		return new TopologyStatus(this.answeredAt, this.failure,
-				this.refused.stream().filter((entry) -> entry.runsIn == null || entry.runsIn.equals(session)).toList());
-	}
-
 	/**
 	 * An entry that was refused.
 	 *

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -54,15 +55,18 @@ final class OperatedReplica implements AutoCloseable {
 
 	private final ConfigurableApplicationContext context;
 
-	/** Starts it in this JVM. */
+	/**
+	 * Starts it in this JVM. Without a broker it has no default session, and no route.
+	 */
 	OperatedReplica(String broker, DataSource database, Path directory, String... properties) {
 		this.link = new DatabaseLink(database);
-		this.context = application()
+		this.context = application(broker != null)
 			.initializers((GenericApplicationContext beans) -> beans.registerBean(DataSource.class, () -> this.link))
-			.properties("gobridge.mqtt.url=" + broker, "gobridge.mqtt.store.path=" + directory)
+			.properties((broker != null) ? Map.of("gobridge.mqtt.url", broker) : Map.of())
+			.properties("gobridge.mqtt.store.path=" + directory)
 			.registerShutdownHook(false)
 			.run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
-		this.routes = this.context.getBean(Routes.class);
+		this.routes = this.context.getBeanProvider(Routes.class).getIfAvailable(Routes::new);
 		this.operator = new Operator(port(this.context), "operator");
 		this.viewer = new Operator(port(this.context), "viewer");
 	}
@@ -71,7 +75,7 @@ final class OperatedReplica implements AutoCloseable {
 	public static void main(String... arguments) throws Exception {
 		PrintStream answers = System.out;
 		System.setOut(System.err);
-		answers.println(port(application().run(arguments)));
+		answers.println(port(application(true).run(arguments)));
 		// Until the test has ended.
 		System.in.read();
 		Runtime.getRuntime().halt(1);
@@ -81,9 +85,9 @@ final class OperatedReplica implements AutoCloseable {
 		return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
 	}
 
-	private static SpringApplicationBuilder application() {
-		return new SpringApplicationBuilder(Application.class, Routes.class, Election.class, ServletLogin.class,
-				ReactiveLogin.class)
+	private static SpringApplicationBuilder application(boolean withRoutes) {
+		return new SpringApplicationBuilder(Application.class, Election.class, ServletLogin.class, ReactiveLogin.class)
+			.sources(withRoutes ? new Class<?>[] { Routes.class } : new Class<?>[0])
 			.bannerMode(Banner.Mode.OFF)
 			.properties("gobridge.mqtt.preset=replicated", "spring.application.name=fleet", "server.port=0",
 					"server.address=127.0.0.1", "server.shutdown=immediate", "gobridge.mqtt.keep-jvm-alive=never",

@@ -1,0 +1,106 @@
+package io.gobridge.mqtt.application.replicas;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.topology.MqttTopology;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.Environment;
+
+import static org.awaitility.Awaitility.await;
+
+/** Instances with both endpoints and health, whose only sessions are provided ones. */
+@Timeout(180)
+@ExtendWith(OutputCaptureExtension.class)
+abstract class OperatedSitesFixture extends ResourceFixture {
+
+	static final String RESILIENT = "gobridge.mqtt.preset=resilient";
+
+	final MosquittoBroker broker = open(MosquittoBroker.run());
+
+	private final DataSource database = DatabaseKind.H2.create();
+
+	@TempDir
+	Path directory;
+
+	/** Each instance has its own table of sites, and never reads it by the interval. */
+	OperatedReplica start(String... properties) {
+		Stream<String> common = Stream.of("spring.main.sources=" + Sites.class.getName(),
+				"gobridge.mqtt.topology.refresh-interval=1h", "management.endpoint.health.show-details=always",
+				"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters");
+		return open(new OperatedReplica(null, this.database, this.directory,
+				Stream.concat(common, Stream.of(properties)).toArray(String[]::new)));
+	}
+
+	void add(OperatedReplica instance, SessionState state, String... sites) {
+		Stream.of(sites).forEach((site) -> sites(instance).urls.put(site, this.broker.url()));
+		refresh(instance);
+		Stream.of(sites).forEach((site) -> instance.awaitState(site, state));
+	}
+
+	static void remove(OperatedReplica instance, String site) {
+		sites(instance).urls.remove(site);
+		refresh(instance);
+		await().until(() -> instance.bean(SessionEngines.class).set().find(site) == null);
+		// The set's watchers are told in the same round.
+		refresh(instance);
+	}
+
+	static void refresh(OperatedReplica instance) {
+		instance.bean(MqttTopologyManager.class).refresh().exceptionally((failure) -> null).join();
+	}
+
+	static Sites sites(OperatedReplica instance) {
+		return instance.bean(Sites.class);
+	}
+
+	/** A site has a session, and a route of the same name. */
+	static class Sites implements MqttTopologyProvider {
+
+		final Map<String, String> urls = new ConcurrentSkipListMap<>();
+
+		final Map<String, String> filters = new ConcurrentSkipListMap<>();
+
+		volatile boolean failing;
+
+		volatile Consumer<String> handler = (topic) -> {
+		};
+
+		Sites(Environment environment) {
+			this.failing = environment.containsProperty("failing");
+		}
+
+		@Override
+		public void provide(MqttTopology topology) throws SQLException {
+			if (this.failing) {
+				throw new SQLException("s3cret");
+			}
+			this.urls.forEach((site, url) -> {
+				topology.session(site,
+						(keys) -> keys.putAll(Map.of("url", url, "username", site, "password", "s3cret")));
+				topology.route(site,
+						(route) -> route.session(site)
+							.topic(this.filters.getOrDefault(site, site + "/#"))
+							.handler((delivery) -> this.handler.accept(delivery.topic())));
+			});
+		}
+
+	}
+
+}
