@@ -32,9 +32,9 @@ async function updateSessions() {
 	const routes = routesOf(sessions);
 	access.mqtt.values = answer.values;
 	reportService(answer);
-	showVerdict(sessions);
+	showVerdict(sessions, answer.application);
 	showRouteTotals(routes, sessions);
-	showSessions(sessions, answer.retired);
+	showSessions(sessions, answer.retired, answer.application);
 	showRoutes(routes, sessions.length > 1);
 	showSubscriptions(sessions);
 	explainMissingCauses();

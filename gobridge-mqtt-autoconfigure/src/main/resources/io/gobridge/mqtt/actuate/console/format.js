@@ -4,6 +4,9 @@
 
 import { serverTime } from "./http.js";
 
+/** Sorts site-2 before site-10. */
+export const NAMES = new Intl.Collator("en", { numeric: true });
+
 export const NONE = "–";
 
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });

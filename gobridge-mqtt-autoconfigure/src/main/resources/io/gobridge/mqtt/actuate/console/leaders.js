@@ -94,6 +94,7 @@ function update(record, session, replica) {
 	return {
 		...picture ?? outline(session),
 		isRepeated: Boolean(problem),
+		isVacant: Boolean(picture?.provided && picture.replicaName && picture.state === "STANDBY" && !picture.leaderName),
 		isInDoubt: freshness.isInDoubt,
 		isStale: freshness.isStale,
 		lacksDatabase: freshness.isStale && reports.some(({ hasLapsed }) => hasLapsed),
@@ -105,7 +106,7 @@ function update(record, session, replica) {
 
 /**
  * Gives the endpoint's answer with a list of sessions. One whose leader was not reached isRepeated from updatedAt, and
- * either isInDoubt or isStale. A stale one lacksDatabase if a replica says so.
+ * either isInDoubt or isStale. A stale one lacksDatabase if a replica says so. A provided one that no replica leads isVacant.
  */
 export async function askLeaders(path) {
 	const answer = await ask(path);

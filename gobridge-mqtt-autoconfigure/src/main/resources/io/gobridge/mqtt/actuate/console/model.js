@@ -35,6 +35,9 @@ function statusOf(route) {
 	if (route.standby) {
 		return { label: "Standby", tone: "calm", urgency: 7 };
 	}
+	if (route.isDisconnected) {
+		return { label: "Offline", tone: "warn", urgency: 3 };
+	}
 	if (route.lag >= NOTABLE_LAG) {
 		return { label: "Behind", tone: "warn", urgency: 3 };
 	}
@@ -71,10 +74,12 @@ function routesOfSession(session) {
 		.map(({ subject }) => [subject, named])));
 	return [...routes.values()].map((route) => Object.assign(route, {
 		session: session.name,
-		standby: session.state === "STANDBY",
+		standby: session.state === "STANDBY" && !session.isVacant,
+		isDisconnected: session.isVacant || ["CONNECTING", "RECONNECTING", "FAILED", "MIGRATION_REQUIRED"].includes(session.state),
 		leaderName: session.leaderName,
 		isRepeated: session.isRepeated,
 		isStale: session.isStale,
+		isVacant: session.isVacant,
 		problem: reasons.get(route.id),
 		key: JSON.stringify([session.name, route.id])
 	}));

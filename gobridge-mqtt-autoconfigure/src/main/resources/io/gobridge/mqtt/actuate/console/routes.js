@@ -5,7 +5,7 @@
 import { mayWrite, routePath } from "./access.js";
 import { askToDiscard } from "./discard.js";
 import { $, button, element, keep, setNotice, setPill, setText, setTone, setVisible } from "./dom.js";
-import { NONE, ago, causeText, count, duration, plural, rate, sentence, simpleName, some, time } from "./format.js";
+import { NAMES, NONE, ago, causeText, count, duration, plural, rate, sentence, simpleName, some, time } from "./format.js";
 import { send } from "./http.js";
 import { offerMatch } from "./match.js";
 import { NOTABLE_LAG } from "./model.js";
@@ -17,8 +17,6 @@ import { attempt } from "./toast.js";
 
 const COLUMNS = [["Route", "name"], ["State", "state"], ["Rate", "number rate"], ["Backlog", "number backlog"],
 	["Lag", "number"], ["Failed", "number"], ["Received", "number time"], ["Last 2 min", "trend"], ["Actions", "actions"]];
-
-const NAMES = new Intl.Collator("en", { numeric: true });
 
 /** Why a key is held. */
 const HOLD_CAUSES = {
@@ -87,8 +85,8 @@ function updateWarnings(details, { warnings = [] }) {
 }
 
 function updateActions([open, move, discard, pause], route) {
-	const writable = mayWrite("mqtt") && !route.isStale;
-	setVisible(open, !route.isStale && (route.backlog != null || hasTraffic(route)));
+	const writable = mayWrite("mqtt") && !route.isStale && !route.isVacant;
+	setVisible(open, !route.isStale && !route.isVacant && (route.backlog != null || hasTraffic(route)));
 	setVisible(move, writable && route.stranded && route.candidates.length > 0);
 	setVisible(discard, writable && route.stranded);
 	// A pause on a standby would not stop the instance that handles the messages.

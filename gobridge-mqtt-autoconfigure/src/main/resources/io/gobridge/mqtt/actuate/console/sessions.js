@@ -3,7 +3,7 @@
  */
 
 import { $, button, element, keep, setNotice, setPill, setText, setVisible } from "./dom.js";
-import { ago, bytes, count, plural, secondsSince, sentence, some, time, words } from "./format.js";
+import { NAMES, ago, bytes, count, plural, secondsSince, sentence, some, time, words } from "./format.js";
 import { NOTABLE_LAG } from "./model.js";
 import { showProblems } from "./problems.js";
 
@@ -14,6 +14,8 @@ const TONES = {
 	FAILED: "bad",
 	MIGRATION_REQUIRED: "bad",
 	RECONNECTING: "bad",
+	NOT_CONNECTED: "bad",
+	NO_LEADER: "bad",
 	DEGRADED: "warn",
 	CONNECTING: "warn",
 	RECONCILING: "warn",
@@ -26,6 +28,8 @@ const STATES = Object.keys(TONES);
 
 /** Sessions that are listed before "Show all". */
 const SESSION_LIMIT = 5;
+
+const APPLICATION = "@application";
 
 /** Seconds for which a loss stands out, as long as the longest alert. It stays listed until the restart. */
 const RECENT_LOSS = 3_600;
@@ -43,7 +47,16 @@ const STANDBY = {
 	remedy: "This instance takes over when the other instance stops. To act on messages, open the other instance's console."
 };
 
+const VACANT = {
+	reason: "NOT_CONNECTED",
+	tone: "bad",
+	problem: "No replica leads this session, so it receives nothing",
+	remedy: "A replica takes the lead once the broker accepts it. Check the broker, the network and the credentials."
+};
+
 let described = [];
+
+let emptyText = null;
 
 let showsAll = false;
 
@@ -54,10 +67,18 @@ const toggle = $("sessions").appendChild(button("", () => {
 
 toggle.hidden = true;
 
+$("session-search").addEventListener("input", render);
+
 /** As in health, any problem degrades a session that otherwise works. */
-export function stateOf({ state, degraded, isStale, lacksDatabase }) {
+export function stateOf({ state, connection, degraded, isStale, lacksDatabase, isVacant }) {
 	if (isStale) {
 		return lacksDatabase ? "DATABASE_UNAVAILABLE" : "LEADER_UNREACHABLE";
+	}
+	if (state === "CONNECTING" && connection.lastError) {
+		return "NOT_CONNECTED";
+	}
+	if (isVacant) {
+		return "NO_LEADER";
 	}
 	return (["ACTIVE", "STANDBY"].includes(state) && degraded.length > 0) ? "DEGRADED" : state;
 }
@@ -71,12 +92,12 @@ export function byUrgency(first, second) {
 		|| second.losses.some(isRecent) - first.losses.some(isRecent);
 }
 
-function stateProblem({ state, connection, reconcile: { migration } }) {
+function stateProblem({ state, isVacant, connection, reconcile: { migration } }) {
 	if (migration) {
 		return { reason: state, problem: migration.reason, tone: "bad", remedy: migration.waysOut.map(sentence).join("\n") };
 	}
 	if (state === "STANDBY") {
-		return STANDBY;
+		return isVacant ? VACANT : STANDBY;
 	}
 	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
 		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors[0]?.since, tone: "bad" };
@@ -130,21 +151,33 @@ function reportedProblems({ reports, isStale }) {
 	];
 }
 
-/** The session's problems name only the first refused entries, so the whole list replaces them. */
+function refusalProblem({ route, session, reason, previousVersionRuns }, since) {
+	const [kind, subject, effect] = (route != null)
+		? ["route", route, "It has no previous version, so no inherited run-time filter is removed until then."]
+		: ["session", session, "Until then it does not connect, and its routes do not run."];
+	return {
+		reason: `REFUSED_${kind.toUpperCase()}`,
+		subject,
+		since,
+		problem: `The provided ${kind} '${subject}' is refused: ${reason}`,
+		remedy: `Correct or remove the entry. ${previousVersionRuns ? "Its previous version runs until then." : effect}`
+	};
+}
+
+/** The problems name only the first refused entries, so the whole list replaces them. A session stands for its routes. */
 function withRefusedEntries({ degraded, topology }) {
 	const first = degraded.find(({ reason }) => reason === "TOPOLOGY_ENTRY");
-	if (!first || !topology) {
+	if (!first || !topology?.refused.length) {
 		return degraded;
 	}
-	return [...degraded.filter(({ reason }) => reason !== first.reason),
-		...topology.refused.map(({ route, reason, previousVersionRuns }) => ({
-			reason: "REFUSED_ROUTE",
-			subject: route,
-			since: first.since,
-			problem: `The provided route '${route}' is refused: ${reason}`,
-			remedy: "Correct or remove the entry. " + (previousVersionRuns ? "Its previous version runs until then."
-				: "It has no previous version, so no inherited run-time filter is removed until then.")
-		}))];
+	const sessions = new Set(topology.refused.filter(({ route }) => route == null).map(({ session }) => session));
+	return [...degraded.filter(({ reason }) => reason !== first.reason), ...topology.refused
+		.filter(({ route, session }) => route == null || !sessions.has(session))
+		.map((entry) => refusalProblem(entry, first.since))];
+}
+
+function answerFact({ answeredAt }) {
+	return ["Providers answered", answeredAt ? ago(answeredAt) : "not yet"];
 }
 
 function problemsOf(session) {
@@ -160,7 +193,7 @@ function problemsOf(session) {
 		.map((entry) => ({ ...entry, tone: "calm", since: null, skip: null, giveUp: null, when: entry.when ?? asOf }))];
 }
 
-function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, connection, inbox, outbox, settlement, topology }) {
+function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, connection, inbox, outbox, settlement, topology, provided }) {
 	if (state === "UNKNOWN") {
 		return [["Broker", broker], ["Client", clientId]];
 	}
@@ -174,7 +207,7 @@ function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, 
 		(inbox || state !== "STANDBY") && ["Inbox", inbox ? `${bytes(inbox.bytes)} of ${bytes(inbox.maxBytes)}` : "none"],
 		inbox?.unrouted > 0 && ["Unrouted", count(inbox.unrouted)],
 		outbox?.records > 0 && ["Outbox", count(outbox.records)],
-		topology && ["Providers answered", topology.answeredAt ? ago(topology.answeredAt) : "not yet"]
+		topology && !provided && answerFact(topology)
 	].filter(Boolean);
 }
 
@@ -187,6 +220,18 @@ function describeSession(session) {
 		facts: factsOf(session),
 		isStale: session.isStale,
 		problems: problemsOf(session)
+	};
+}
+
+/** The problems that belong to no session. */
+function describeApplication(application) {
+	return {
+		key: APPLICATION,
+		name: "Application",
+		state: "Degraded",
+		tone: "warn",
+		facts: application.topology ? [answerFact(application.topology)] : [],
+		problems: withRefusedEntries(application)
 	};
 }
 
@@ -215,22 +260,61 @@ function updateSession(item, session) {
 	showProblems(item.lastChild, session.name, session.problems);
 }
 
-function render() {
-	keep($("session-list"), showsAll ? described : described.slice(0, SESSION_LIMIT), ({ key }) => key, createSession,
-		updateSession);
-	setVisible(toggle, described.length > SESSION_LIMIT);
-	setText(toggle, showsAll ? "Show fewer" : `Show all ${plural(described.length, "session")}`);
+function textOf({ name, state, facts, problems }) {
+	return [name, state, ...facts.map(([, value]) => value), ...problems.map(({ problem }) => problem)].join(" ").toLowerCase();
 }
 
-export function showSessions(sessions, retired) {
-	described = [...[...sessions].sort(byUrgency).map(describeSession),
-		...retired.filter(({ problem }) => problem).map(describeRetired)];
+function render() {
+	const query = $("session-search").value.trim().toLowerCase();
+	const found = query ? described.filter((session) => textOf(session).includes(query)) : described;
+	// The application stays in view, however many sessions come before it.
+	const sessions = found.filter(({ key }) => key !== APPLICATION);
+	const hidden = new Set(showsAll ? [] : sessions.slice(SESSION_LIMIT));
+	keep($("session-list"), found.filter((entry) => !hidden.has(entry)), ({ key }) => key, createSession, updateSession);
+	setVisible($("session-search"), described.length > SESSION_LIMIT || query !== "");
+	setVisible(toggle, sessions.length > SESSION_LIMIT);
+	setText(toggle, showsAll ? "Show fewer" : `Show all ${plural(sessions.length, "session")}`);
+	setNotice($("sessions-empty"), emptyText ?? (found.length === 0 && "No sessions match the search."));
+}
+
+/** Counts the sessions of each state, where the list does not show them all. */
+function showTally(sessions) {
+	const isNeeded = sessions.length > SESSION_LIMIT;
+	const states = new Map();
+	sessions.forEach(({ state, tone }) => states.set(state, { tone, total: (states.get(state)?.total ?? 0) + 1 }));
+	setNotice($("session-total"), isNeeded && count(sessions.length));
+	setVisible($("session-tally"), isNeeded);
+	keep($("session-tally"), isNeeded ? [...states] : [], ([state]) => state, () => element("li", "pill"),
+		(item, [state, { tone, total }]) => setPill(item, `${count(total)} ${state.toLowerCase()}`, tone));
+}
+
+function explainNoSessions(application) {
+	if (!application) {
+		return "No sessions. Set gobridge.mqtt.url to connect to a broker.";
+	}
+	const answeredAt = application.topology?.answeredAt;
+	return `No sessions. The providers ${answeredAt ? `answered ${ago(answeredAt)}` : "have not answered yet"}.`;
+}
+
+/** The application is described only if it has a provider. */
+export function showSessions(sessions, retired, application) {
+	const sorted = [...sessions].sort((first, second) => byUrgency(first, second) || NAMES.compare(first.name, second.name))
+		.map(describeSession);
+	const troubled = sorted.filter(({ tone }) => ["bad", "warn"].includes(tone));
+	described = [
+		...troubled,
+		...(application?.degraded.length > 0) ? [describeApplication(application)] : [],
+		...sorted.filter((session) => !troubled.includes(session)),
+		...retired.filter(({ problem }) => problem).map(describeRetired)
+	];
+	emptyText = (sessions.length === 0) ? explainNoSessions(application) : null;
+	showTally(sorted);
 	render();
-	setNotice($("sessions-empty"), (described.length === 0) ? "No sessions. Set gobridge.mqtt.url to connect to a broker." : null);
 }
 
 export function showSessionsUnavailable(text) {
 	described = [];
+	emptyText = text;
+	showTally([]);
 	render();
-	setNotice($("sessions-empty"), text);
 }

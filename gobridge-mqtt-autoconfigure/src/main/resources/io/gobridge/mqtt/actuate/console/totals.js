@@ -14,18 +14,19 @@ function setVerdict(text, tone) {
 	document.title = text ? `${text} · MQTT console` : "MQTT console";
 }
 
-/** The state of the session that is worst off, and the newest loss. */
-export function showVerdict(sessions) {
+/** The state of the session that is worst off, and the newest loss or a problem of the application. */
+export function showVerdict(sessions, application) {
+	const isDegraded = application?.degraded?.length > 0;
 	const [worst] = [...sessions ?? []].sort(byUrgency);
 	if (!worst) {
-		setVerdict("");
+		setVerdict(isDegraded ? "Degraded" : "", "warn");
 		return;
 	}
 	const alike = sessions.filter((session) => stateOf(session) === stateOf(worst)).length;
 	const state = words(stateOf(worst)) + ((alike < sessions.length) ? `: ${alike} of ${sessions.length}` : "");
 	const [loss] = recentLosses(sessions);
-	if (loss && ["ok", "calm"].includes(toneOf(worst))) {
-		setVerdict(`${state} · ${words(loss.kind)}`, "warn");
+	if ((loss || isDegraded) && ["ok", "calm"].includes(toneOf(worst))) {
+		setVerdict(`${state} · ${loss ? words(loss.kind) : "Application degraded"}`, "warn");
 		return;
 	}
 	setVerdict(state, toneOf(worst));
@@ -95,7 +96,7 @@ function showFigures(routes, sessions) {
 	}
 	// Without the routes of a session that has no rate yet, the sum would be too low.
 	const rated = new Set(routes.filter((route) => route.rate != null).map(({ session }) => session));
-	const isComplete = routes.every(({ state, session }) => !state || rated.has(session));
+	const isComplete = routes.every(({ state, session, isDisconnected }) => !state || isDisconnected || rated.has(session));
 	setTotal("rate", rate(isComplete ? sum(routes, "rate") : null), describeHandled(routes, sessions));
 	const standsBy = routes.some(({ standby }) => standby);
 	if (standsBy && !backlog && routes.every(({ standby }) => standby)) {
