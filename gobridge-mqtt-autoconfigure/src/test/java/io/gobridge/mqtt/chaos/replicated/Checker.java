@@ -34,7 +34,7 @@ final class Checker {
 		Set<Integer> missing = checker.checkMessages();
 		checker.checkPublishes();
 		checker.verdict.reject(3, "good messages among the dead letters",
-				history.deadLetters().values().stream().filter((number) -> !Setup.isBad(number)).toList());
+				history.deadLetters().values().stream().filter((number) -> !history.setup().isBad(number)).toList());
 		checker.verdict.reject(4, "problems after a minute", history.unhealthy());
 		history.requests()
 			.stream()

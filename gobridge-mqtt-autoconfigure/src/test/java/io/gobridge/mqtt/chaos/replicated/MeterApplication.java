@@ -177,10 +177,13 @@ class MeterApplication {
 
 		private final String process;
 
+		private final Setup setup;
+
 		Work(JdbcTemplate jdbc, BeanFactory beans, Environment environment) {
 			this.jdbc = jdbc;
 			this.beans = beans;
 			this.process = environment.getRequiredProperty("member");
+			this.setup = Setup.parse(environment.getRequiredProperty("setup"));
 		}
 
 		void handle(String session, int number) {
@@ -188,7 +191,7 @@ class MeterApplication {
 		}
 
 		void handle(String session, int revision, int number) {
-			if (Setup.isBad(number)) {
+			if (this.setup.isBad(number)) {
 				throw new IllegalArgumentException("A bad reading");
 			}
 			// A redrive is not ordered with its device's other messages.

@@ -35,6 +35,13 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	/** A prime, so that the bad messages visit every device. */
 	private static final int BAD_EVERY = 211;
 
+	/**
+	 * A guest leaves each route so few devices that all can reach a bad message in one
+	 * backlog. The route would infer an outage, and wait for minutes. So more than a
+	 * third of each route's devices then send none.
+	 */
+	private static final int UNRELIABLE_DEVICES = 30;
+
 	private static final List<String> SESSIONS = List.of("default", "second");
 
 	Setup {
@@ -93,8 +100,8 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	}
 
 	/** Whether the handler refuses it. A redrive corrects it to its negative. */
-	static boolean isBad(int number) {
-		return number > 0 && number % BAD_EVERY == 0;
+	boolean isBad(int number) {
+		return number > 0 && number % BAD_EVERY == 0 && (!this.guest || device(number) < UNRELIABLE_DEVICES);
 	}
 
 	static String clientId(String session) {
