@@ -99,7 +99,11 @@ final class Injector {
 			case BLOCK -> block(step);
 			case BURST -> during(step, (begins) -> replica.order(begins ? "burst" : "steady"));
 			case EDIT -> replica.order("edit");
-			case GUEST -> replica.order("guest");
+			case GUEST -> {
+				replica.order("guest");
+				// A suspended guest would sit out the remaining faults.
+				later(3, () -> this.requests.offerBaseline(this.cluster));
+			}
 			case DEPLOY -> {
 				return deploy(replica);
 			}

@@ -11,6 +11,8 @@ import io.gobridge.mqtt.application.replicas.Operator;
 import io.gobridge.mqtt.chaos.replicated.History.Request;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 
+import org.springframework.dao.DataAccessException;
+
 /** An operator's requests over HTTP, with the record of their answers. Thread-safe. */
 final class Requests {
 
@@ -51,10 +53,22 @@ final class Requests {
 		}
 	}
 
+	/** Lets the guest continue, if it waits because the ledger has no record of it. */
+	void offerBaseline(Cluster cluster) {
+		try {
+			if (!cluster.inbox.hasLedgerOfGuest()) {
+				cluster.serving().forEach(this::offerBaseline);
+			}
+		}
+		catch (DataAccessException | UncheckedIOException ex) {
+			// The database is down, or the replica has ended. Another offer follows.
+		}
+	}
+
 	/**
 	 * Names each filter that the guest may have had. Only a suspended session takes it.
 	 */
-	void offerBaseline(ReplicaProcess through) {
+	private void offerBaseline(ReplicaProcess through) {
 		long now = System.currentTimeMillis();
 		if (through.operator()
 			.post("mqtt/guest/ledger/baseline", "{'filters': ['in/guest/+', 'in/guest/#', 'spare/guest']}")

@@ -152,9 +152,7 @@ public final class Round {
 			if (cluster.setup.guest()) {
 				// At each look, since an edit that a fault has held up may still commit.
 				Guest.bringBack(cluster.application.jdbc());
-				if (!cluster.inbox.hasLedgerOfGuest()) {
-					cluster.serving().forEach(requests::offerBaseline);
-				}
+				requests.offerBaseline(cluster);
 				problems.addAll(outdatedGuests(cluster));
 			}
 			return problems.isEmpty() ? silentDevices(cluster, cluster.setup.sessionNames(), ended) : problems;
