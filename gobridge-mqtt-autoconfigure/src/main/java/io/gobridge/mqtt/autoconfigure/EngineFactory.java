@@ -41,6 +41,9 @@ final class EngineFactory implements ProvidedSessions.Factory {
 		SessionStore store = this.stores.of(settings).decorate(name, this.outboxDecorator);
 		SessionEngine engine = new SessionEngine(settings, store, SessionElections.of(settings, this.elections),
 				settings.provided() ? this.ports.forProvided(name) : this.ports);
+		if (settings.provided()) {
+			engine.degradations().useBareKeys();
+		}
 		this.reloads.follow(engine.session());
 		return engine;
 	}

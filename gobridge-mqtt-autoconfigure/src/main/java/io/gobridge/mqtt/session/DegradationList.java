@@ -40,6 +40,9 @@ final class DegradationList {
 
 	volatile boolean degradedAtStop;
 
+	/** The first list of the family decides for all. */
+	volatile boolean bareKeys;
+
 	volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
 	};
 
@@ -106,6 +109,10 @@ final class DegradationList {
 				? new Degradation(reason, subject, problem + ": " + cause, remedy, begun.since()) : begun;
 		this.limit.log(reason, (first) -> logger.warn("{} is degraded: {}", title(), LogText.escaped(logged.text())),
 				UNCOUNTED);
+	}
+
+	String spellKeys(String text) {
+		return this.family.get(0).bareKeys ? text.replace(SessionSettings.prefix(this.session), "") : text;
 	}
 
 	private String title() {

@@ -122,7 +122,7 @@ public final class Degradations {
 	 */
 	public void begin(Degradation.Reason reason, String subject, String problem, String remedy,
 			@Nullable String causeText) {
-		this.list.begin(this, reason, subject, problem, remedy, causeText);
+		this.list.begin(this, reason, subject, this.list.spellKeys(problem), this.list.spellKeys(remedy), causeText);
 	}
 
 	/**
@@ -157,6 +157,14 @@ public final class Degradations {
 	 */
 	public List<Degradation> current() {
 		return this.list.current();
+	}
+
+	/**
+	 * Leaves the session's prefix off the keys that its problems name. For a provided
+	 * session, such a property would create a configured session of the same name.
+	 */
+	public void useBareKeys() {
+		this.list.family.get(0).bareKeys = true;
 	}
 
 }

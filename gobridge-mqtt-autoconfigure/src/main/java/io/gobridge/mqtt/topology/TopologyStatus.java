@@ -43,7 +43,11 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 	/** What an entry declares. */
 	public enum Kind {
 
-		SESSION, ROUTE
+		/** From {@link MqttTopology#session}. */
+		SESSION,
+
+		/** From {@link MqttTopology#route}. */
+		ROUTE
 
 	}
 

@@ -22,9 +22,11 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
+import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
@@ -247,6 +249,17 @@ class SessionEntryTests extends SiteFixture {
 		instance.refresh().join();
 		assertThatThrownBy(() -> manager(instance).session("a").start().get(30, TimeUnit.SECONDS))
 			.hasMessageContaining("has been changed or removed");
+	}
+
+	@Test
+	void theProblemsOfAProvidedSessionNameKeysAsItsMapDoes() {
+		this.broker.close();
+		site("a", this.url);
+		MqttSession session = manager(subscribed(start(with("replicated")))).session("a");
+		await().untilAsserted(() -> assertThat(session.snapshot().degradations()).extracting(Degradation::text)
+			.asString()
+			.contains("url")
+			.doesNotContain("gobridge.mqtt.sessions"));
 	}
 
 	@Test
