@@ -18,6 +18,11 @@ record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 	}
 
 	@Override
+	public boolean isProvided() {
+		return this.owner.settings.provided();
+	}
+
+	@Override
 	public SessionSnapshot session() {
 		return this.owner.session.snapshot();
 	}

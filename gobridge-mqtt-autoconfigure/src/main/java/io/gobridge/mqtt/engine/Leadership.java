@@ -307,6 +307,16 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
 
+	/** The session has stopped for good. */
+	void close() {
+		this.candidate.group.leave(this.candidate);
+	}
+
+	@Override
+	public int sessions() {
+		return this.candidate.group.connections.sessions();
+	}
+
 	@Override
 	public boolean isHeld() {
 		LeaseGrant held = this.grant;

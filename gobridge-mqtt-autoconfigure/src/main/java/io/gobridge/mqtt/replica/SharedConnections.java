@@ -73,6 +73,9 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 
 	private int sessions;
 
+	/** The most sessions that there have been at one time. Their connections stay. */
+	private int peak;
+
 	private int size = 1 + LENT_PER_SESSION[0];
 
 	/** Idle, lent, or being opened. */
@@ -105,13 +108,19 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	/** Makes room for a session. */
 	public void addSession() {
 		this.lock.run(() -> {
-			if (this.sessions > 0 && this.sessions < LENT_PER_SESSION.length) {
+			if (this.sessions == this.peak && this.sessions > 0 && this.sessions < LENT_PER_SESSION.length) {
 				this.size += LENT_PER_SESSION[this.sessions];
 				this.lendable.release(LENT_PER_SESSION[this.sessions]);
 				this.forStores.release((this.sessions < MAX_FOR_STORES) ? 1 : 0);
 			}
 			this.sessions++;
+			this.peak = Math.max(this.peak, this.sessions);
 		});
+	}
+
+	/** Leaves the room of a session to the next one. */
+	public void removeSession() {
+		this.lock.run(() -> this.sessions--);
 	}
 
 	/** How many sessions share the connections; at least one. */
@@ -136,7 +145,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	 * @throws SQLException also if too few are left to renew a lease and use its inbox
 	 */
 	public void hold() throws SQLException {
-		if (this.lock.get(() -> this.sessions == 0 || (this.held && this.open > 1))) {
+		if (this.lock.get(() -> this.peak == 0 || (this.held && this.open > 1))) {
 			return;
 		}
 		fill();
@@ -207,7 +216,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 			own = new PhysicalConnection(this.source.getConnection(), current);
 			own.jdbc.setAutoCommit(true);
 			// Without a session, the source may be a pool whose settings must stay.
-			if (this.lock.get(() -> this.sessions > 0)) {
+			if (this.lock.get(() -> this.peak > 0)) {
 				own.setTimeout(TIMEOUT);
 				this.readCommitted = own.isolate();
 			}

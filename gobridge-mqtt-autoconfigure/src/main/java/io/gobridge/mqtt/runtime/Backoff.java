@@ -13,6 +13,8 @@ public final class Backoff {
 	 */
 	public static final Duration LONGEST_IN_OUTAGE = Duration.ofSeconds(5);
 
+	private static final Duration LONGEST_POLL = Duration.ofMillis(500);
+
 	private final Duration first;
 
 	private final Duration last;
@@ -34,6 +36,15 @@ public final class Backoff {
 		// In floating point, so that many steps end at infinity instead of overflowing.
 		double nanos = first.toNanos() * Math.pow(multiplier, steps);
 		return (nanos < last.toNanos()) ? Duration.ofNanos((long) nanos) : last;
+	}
+
+	/**
+	 * Returns the pause before a condition is checked again: an eighth of the wait so
+	 * far, between {@code first} and half a second. With a fixed short pause, the checks
+	 * of many sessions would take the processors from the work that they wait for.
+	 */
+	public static Duration poll(Duration first, long waitedNanos) {
+		return Duration.ofNanos(Math.max(first.toNanos(), Math.min(waitedNanos / 8, LONGEST_POLL.toNanos())));
 	}
 
 	/**

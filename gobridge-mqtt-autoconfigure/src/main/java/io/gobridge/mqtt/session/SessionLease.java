@@ -23,4 +23,7 @@ public interface SessionLease {
 	 */
 	CompletableFuture<Boolean> handOver();
 
+	/** How many sessions this replica has, all of which a successor may take at once. */
+	int sessions();
+
 }

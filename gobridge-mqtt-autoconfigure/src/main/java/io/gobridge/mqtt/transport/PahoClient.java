@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.WireThreads;
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttActionListener;
@@ -39,7 +40,11 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 
 	private static final Duration WAKE_INTERVAL = Duration.ofMillis(1);
 
-	private static final int MAX_WAKES = 1000;
+	/** Each wake comes later, or many connections at once would starve their threads. */
+	private static final double WAKE_GROWTH = 1.3;
+
+	/** By then the interval has reached Paho's own. */
+	private static final int MAX_WAKES = 18;
 
 	private static final int PATIENT_RELEASES = 10;
 
@@ -94,7 +99,8 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 			return;
 		}
 		thread.interrupt();
-		timer.after(WAKE_INTERVAL, () -> wakeUntilStarted(timer, wakes + 1));
+		timer.after(Backoff.delay(WAKE_INTERVAL, WAKE_GROWTH, wakes, Duration.ofMillis(100)),
+				() -> wakeUntilStarted(timer, wakes + 1));
 	}
 
 	/**

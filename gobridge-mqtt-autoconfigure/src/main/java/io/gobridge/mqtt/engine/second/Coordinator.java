@@ -1,12 +1,15 @@
 package io.gobridge.mqtt.engine.second;
 
 import java.time.Duration;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.engine.second.Observation.Link;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerConnector;
@@ -16,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the {@link Facts} of one session, and shows the problems that follow from them.
- * Its thread replaces them for each event, in the order in which the events were
- * reported. So whoever reports or asks later sees the effect of all earlier events. That
- * thread never waits for the broker, the database or the session.
+ * Events replace them one at a time, in the order in which they were reported. So whoever
+ * reports or asks later sees the effect of all earlier events. A caller that waits
+ * applies the events itself, and the coordinator's thread does so for the others. No
+ * event waits for the broker, the database or the session.
  */
 public final class Coordinator implements AutoCloseable {
 
@@ -33,6 +37,10 @@ public final class Coordinator implements AutoCloseable {
 	final SessionClock clock;
 
 	private final ThreadPoolExecutor thread;
+
+	private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+
+	private final Mutex applying = new Mutex();
 
 	private volatile Facts facts;
 
@@ -60,17 +68,32 @@ public final class Coordinator implements AutoCloseable {
 
 	/** Does not wait, so the threads of a session and of the wire may call it. */
 	public void report(UnaryOperator<Facts> event) {
-		this.thread.execute(() -> apply(event));
+		enqueue(() -> apply(event));
 	}
 
-	/** Completes on the coordinator's thread, with the facts after the event. */
+	private void enqueue(Runnable event) {
+		this.events.add(event);
+		this.thread.execute(this::applyAll);
+	}
+
+	private void applyAll() {
+		this.applying.run(() -> {
+			for (Runnable event = this.events.poll(); event != null; event = this.events.poll()) {
+				event.run();
+			}
+		});
+	}
+
+	/** Completes with the facts after the event. */
 	CompletableFuture<Facts> submit(UnaryOperator<Facts> event) {
-		return CompletableFuture.supplyAsync(() -> apply(event), this.thread);
+		return CompletableFuture.supplyAsync(() -> apply(event), this::enqueue);
 	}
 
 	/** Waits for the facts after the event. */
 	Facts await(UnaryOperator<Facts> event) {
-		return submit(event).join();
+		CompletableFuture<Facts> after = CompletableFuture.supplyAsync(() -> apply(event), this.events::add);
+		applyAll();
+		return after.join();
 	}
 
 	/** Waits for the decision on the facts as they are now. */
@@ -83,9 +106,14 @@ public final class Coordinator implements AutoCloseable {
 		return this.facts;
 	}
 
+	/** Whether nothing but the time has changed since these facts. Does not wait. */
+	boolean isCurrent(Facts known) {
+		return known == this.facts && observe(known.observed().now()).equals(known.observed());
+	}
+
 	private Facts apply(UnaryOperator<Facts> event) {
 		Facts before = this.facts;
-		Facts after = event.apply(before.observing(observe()));
+		Facts after = event.apply(before.observing(observe(this.clock.nanoTime())));
 		this.facts = after;
 		if (this.second != null) {
 			this.second.follow(before, after);
@@ -97,15 +125,14 @@ public final class Coordinator implements AutoCloseable {
 		over.removeAll(shown);
 		over.forEach((old) -> this.port.degradations().end(old.reason, old.subject));
 		shown.forEach((now) -> this.port.degradations()
-			.begin(now.reason, now.subject, now.text(after), now.remedy(after, prefix)));
+			.begin(now.reason, now.subject, now.text(after, this.port.isProvided()), now.remedy(after, prefix)));
 		return after;
 	}
 
-	private Observation observe() {
+	private Observation observe(long now) {
 		SessionSnapshot durable = this.port.session();
-		return new Observation(this.clock.nanoTime(), this.port.role(), durable.state(), durable.connAck() != null,
-				durable.epoch(), (this.second != null) ? this.second.order.link() : Link.DOWN,
-				this.port.isSecondConnected());
+		return new Observation(now, this.port.role(), durable.state(), durable.connAck() != null, durable.epoch(),
+				(this.second != null) ? this.second.order.link() : Link.DOWN, this.port.isSecondConnected());
 	}
 
 	@Override

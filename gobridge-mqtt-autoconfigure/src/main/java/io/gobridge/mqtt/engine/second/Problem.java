@@ -26,7 +26,7 @@ enum Problem {
 		this.subject = subject;
 	}
 
-	String text(Facts facts) {
+	String text(Facts facts, boolean provided) {
 		return switch (this) {
 			case OTHER_BROKER -> {
 				BrokerRow leader = Objects.requireNonNull(facts.look().row());
@@ -34,9 +34,11 @@ enum Problem {
 						+ " uses " + leader.broker() + ", so nobody receives the messages of this replica's broker";
 			}
 			case DOWN -> "the connection for publishing is down, so publishes wait: " + facts.failure();
-			case REFUSED -> "the broker refuses the connection for publishing, so a new instance is not ready, and a "
-					+ "replica does not stay the leader: " + facts.failure();
-			case UNREACHED -> "the broker has never accepted this replica, so it is not ready, and replaces no leader";
+			case REFUSED -> "the broker refuses the connection for publishing, so "
+					+ (provided ? "" : "a new instance is not ready, and ") + "a replica does not stay the leader: "
+					+ facts.failure();
+			case UNREACHED -> "the broker has never accepted this replica, so it "
+					+ (provided ? "does not lead this session" : "is not ready, and replaces no leader");
 		};
 	}
 

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.BrokerTable;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,9 @@ public final class RowWriter {
 	/** The number of the lease, and the row that was stored with it. */
 	private volatile List<Object> stored = List.of();
 
+	/** The facts after the last renewal that was reported. */
+	private volatile @Nullable Facts reported;
+
 	RowWriter(Coordinator coordinator, BrokerTable table, Executor writer) {
 		this.coordinator = coordinator;
 		this.table = table;
@@ -38,7 +42,11 @@ public final class RowWriter {
 	 * @param release gives up the lease, if this replica has to yield
 	 */
 	public void renewed(long leaseNumber, Runnable release) {
+		if (isSettled(leaseNumber)) {
+			return;
+		}
 		this.coordinator.submit(Facts::renewed).thenAccept((facts) -> {
+			this.reported = facts;
 			store(facts.ownRow(), leaseNumber);
 			if (Decision.of(facts).mustYield()) {
 				logger.warn("Session '{}': {}, so it gives up its lease", this.coordinator.session.name(),
@@ -48,6 +56,14 @@ public final class RowWriter {
 				release.run();
 			}
 		});
+	}
+
+	/** Whether a report would change nothing, and so need not wake a thread. */
+	private boolean isSettled(long leaseNumber) {
+		Facts last = this.reported;
+		// Only while the session pauses can time alone make a leader yield.
+		return last != null && !last.has(Mark.SESSION_PAUSES) && this.coordinator.isCurrent(last)
+				&& this.stored.equals(List.of(leaseNumber, last.ownRow()));
 	}
 
 	/** A new number of the lease may mean that the database has lost the row. */

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.engine.second;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -11,6 +12,7 @@ import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.SessionSettings;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,17 +25,20 @@ public final class SecondConnection {
 
 	private static final Logger logger = LoggerFactory.getLogger(SecondConnection.class);
 
-	/** How soon it notices that it may dial. */
-	private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+	/** How soon it notices that it may dial, if no event says so. */
+	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
 	public final DialOrder order;
 
 	private final Coordinator coordinator;
 
-	/** Only used by the coordinator's thread, like {@link #warned}. */
+	/** Only used while an event is applied, like {@link #warned}. */
 	private final Backoff whileRefused = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
 	private boolean warned;
+
+	/** The permission that the next event may give. */
+	private volatile @Nullable CompletableFuture<Void> pending;
 
 	/** Completes when the start has had an answer, or can expect none. */
 	private volatile CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
@@ -77,6 +82,9 @@ public final class SecondConnection {
 
 	private void check(CompletableFuture<Void> awaited) {
 		this.coordinator.submit(UnaryOperator.identity()).thenApply(Decision::of).thenAccept((decision) -> {
+			if (awaited == this.permission) {
+				this.pending = (decision.dial() != Dial.CLOSED) ? awaited : null;
+			}
 			if (decision.dial().probes()) {
 				awaited.complete(null);
 			}
@@ -88,15 +96,17 @@ public final class SecondConnection {
 
 	/** After the event, dials as soon as it may, without what is left of its back-off. */
 	private void hurry(UnaryOperator<Facts> event) {
-		this.coordinator.report(event);
 		CompletableFuture<Void> awaited = this.permission;
-		if (awaited.isDone()) {
+		// Before the event, which may give the permission.
+		boolean given = awaited.isDone();
+		this.coordinator.report(event);
+		if (given) {
 			this.coordinator.port.reconnectSecond();
 		}
 		check(awaited);
 	}
 
-	/** Acts on what an event has changed. Called by the coordinator's thread. */
+	/** Acts on what an event has changed. Called for one event at a time. */
 	void follow(Facts before, Facts after) {
 		if (after.verdict() != before.verdict() || (before.has(Mark.RECHECK_DUE) && !after.has(Mark.RECHECK_DUE))) {
 			this.coordinator.port.divert(after.verdict().closes());
@@ -108,11 +118,25 @@ public final class SecondConnection {
 				hurry(UnaryOperator.identity());
 			}
 		}
+		permitAfter(after);
 		if (!after.has(Mark.STARTING)) {
 			this.answered.complete(null);
 		}
 		else if (!before.has(Mark.STARTING)) {
 			this.answered = new CompletableFuture<>();
+		}
+	}
+
+	private void permitAfter(Facts facts) {
+		CompletableFuture<Void> awaited = this.pending;
+		if (awaited != null && !awaited.isDone()) {
+			Dial dial = Decision.of(facts).dial();
+			if (dial.probes()) {
+				awaited.complete(null);
+			}
+			else if (dial == Dial.CLOSED) {
+				this.pending = null;
+			}
 		}
 	}
 

@@ -13,6 +13,11 @@ public interface SessionPort {
 
 	Role role();
 
+	/** Whether a provider has declared the session, so that readiness ignores it. */
+	default boolean isProvided() {
+		return false;
+	}
+
 	/** The state of the durable session. */
 	SessionSnapshot session();
 

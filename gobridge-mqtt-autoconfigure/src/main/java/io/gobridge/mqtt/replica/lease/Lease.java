@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -18,6 +19,7 @@ import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.JdbcStatements.Reader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,12 @@ public final class Lease {
 
 	/** {@code null} if this replica has no endpoints, and so answers no standby. */
 	volatile @Nullable RequestWatch requests;
+
+	/** Set by its group. */
+	volatile Executor followUps = Runnable::run;
+
+	/** Only the latest report counts, so none piles up. */
+	private final AtomicReference<@Nullable Runnable> dueReport = new AtomicReference<>();
 
 	private final AtomicReference<Fence> fence;
 
@@ -140,12 +148,18 @@ public final class Lease {
 	 * @param row the lease as it was read afterwards
 	 */
 	void refused(Fence used, LeaseRow row) {
+		refused(used, row, Runnable::run);
+	}
+
+	/** The same, with an executor for the callbacks of {@link #ended()}. */
+	void refused(Fence used, LeaseRow row, Executor callbacks) {
 		// If a later row has been written since, the fence's row may rightly be gone.
 		if (used.hasSameRow(fence())) {
 			if (this.refusedBy == null) {
 				this.refusedBy = row;
 			}
-			release();
+			this.over.countDown();
+			callbacks.execute(this::release);
 		}
 	}
 
@@ -182,7 +196,7 @@ public final class Lease {
 		}
 	}
 
-	/** Completes when the tenure is over, on the thread that finds that out. */
+	/** Completes when the tenure is over. */
 	public CompletableFuture<Void> ended() {
 		return this.ended;
 	}
@@ -213,15 +227,16 @@ public final class Lease {
 
 	/**
 	 * Frees it in the database, once the tenure is over. Blocks.
+	 * @param look reads it together with the replica's other leases
 	 * @param lookInterval the pause between two looks of a standby
 	 */
-	void free(Duration lookInterval) {
-		try (LeaseTable table = new LeaseTable(this.source, this.identity)) {
+	void free(LeaseTable table, Reader<LeaseTable, LeaseRow> look, Duration lookInterval) {
+		try {
 			Fence last = fence();
 			if (this.refusedBy == null && !table.release(last)) {
 				refused(last, table.read());
 			}
-			this.successorExpected.complete(wentBack() || awaitSuccessor(table, lookInterval));
+			this.successorExpected.complete(wentBack() || awaitSuccessor(table, look, lookInterval));
 		}
 		catch (SQLException ex) {
 			logger.debug("The lease could not be freed, so it runs out", ex);
@@ -300,14 +315,28 @@ public final class Lease {
 	}
 
 	private void report(@Nullable SQLException lapse) {
-		if (!isOver()) {
-			this.renewals.accept(lapse);
+		if (this.dueReport.getAndSet(() -> this.renewals.accept(lapse)) == null) {
+			followUp(() -> {
+				Runnable report = this.dueReport.getAndSet(null);
+				if (report != null && !isOver()) {
+					report.run();
+				}
+			});
 		}
 	}
 
-	private boolean awaitSuccessor(LeaseTable table, Duration lookInterval) throws SQLException {
-		for (int look = 0; look < LOOKS_FOR_SUCCESSOR; look++) {
-			if (table.read().holder() != null) {
+	/**
+	 * Runs what follows from a renewal on another thread. Logging or starting a thread
+	 * for each of many sessions would make the next renewal late.
+	 */
+	public void followUp(Runnable task) {
+		this.followUps.execute(task);
+	}
+
+	private boolean awaitSuccessor(LeaseTable table, Reader<LeaseTable, LeaseRow> look, Duration lookInterval)
+			throws SQLException {
+		for (int i = 0; i < LOOKS_FOR_SUCCESSOR; i++) {
+			if (look.read(table).holder() != null) {
 				return true;
 			}
 			LockSupport.parkNanos(this.clock.realTime(lookInterval).toNanos());

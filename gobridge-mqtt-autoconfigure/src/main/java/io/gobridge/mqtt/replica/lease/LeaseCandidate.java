@@ -49,6 +49,9 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private long highestNumber;
 
+	/** The group's count at the last look. */
+	private long recoveries;
+
 	private boolean withLedger;
 
 	/**
@@ -102,7 +105,7 @@ public final class LeaseCandidate implements AutoCloseable {
 	public void tryWrites() throws SQLException {
 		this.table.retain();
 		try {
-			TrialWrites.run(this.group.connections, this.withLedger);
+			this.group.tryWrites(this.withLedger);
 		}
 		catch (SQLException ex) {
 			// The remedy may apply only to new connections.
@@ -132,6 +135,7 @@ public final class LeaseCandidate implements AutoCloseable {
 			}
 			row = this.group.look(this.table);
 			this.group.connections.hold();
+			allowForRecovery();
 			over = this.watch.saw(row, this.group.clock.nanoTime());
 			if (this.watch.isNewlyOverdue()) {
 				// Fails while the database takes no writes, which restarts the count: the
@@ -155,6 +159,18 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.free = row;
 		}
 		return row;
+	}
+
+	/**
+	 * A leader recovers its sessions one after the other, which may outlast a lease. Only
+	 * it has their lost messages, so each recovery restarts the count of all.
+	 */
+	private void allowForRecovery() {
+		long seen = this.group.recoveries();
+		if (seen != this.recoveries) {
+			this.recoveries = seen;
+			this.watch.failed();
+		}
 	}
 
 	private void tryWrite() throws SQLException {

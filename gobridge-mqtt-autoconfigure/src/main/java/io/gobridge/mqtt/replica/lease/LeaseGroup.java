@@ -4,12 +4,17 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
@@ -31,6 +36,9 @@ public final class LeaseGroup {
 	/** A replica that renews looks less often, so it sends no more than a standby. */
 	private static final Duration LEADERS_LOOK_INTERVAL = Duration.ofMillis(300);
 
+	/** Each look wakes a thread, so more than 50 sessions look less often. */
+	private static final Duration LOOK_INTERVAL_PER_SESSION = Duration.ofMillis(2);
+
 	private static final int MAX_HOST_NAME = 150;
 
 	public final SharedConnections connections;
@@ -45,6 +53,18 @@ public final class LeaseGroup {
 	private final JointPoll<LeaseTable, Map<Long, LeaseRow>> looks;
 
 	private final List<Lease> held = new CopyOnWriteArrayList<>();
+
+	private final Set<LeaseCandidate> sessions = ConcurrentHashMap.newKeySet();
+
+	private final AtomicLong recoveries = new AtomicLong();
+
+	private volatile Map<Long, LeaseRow> lastRead = Map.of();
+
+	private final Executor followUps = Threads.pool(1, Duration.ofSeconds(1),
+			(task) -> Threads.daemon("gobridge-mqtt-lease-reports", null, task));
+
+	/** By whether they included the ledger. */
+	private final Set<Boolean> passedTrials = new HashSet<>();
 
 	private boolean renewing;
 
@@ -68,13 +88,38 @@ public final class LeaseGroup {
 	/** Adds a session. Opens no connection yet. */
 	public LeaseCandidate join(ReplicaIdentity identity) {
 		this.connections.addSession();
-		return new LeaseCandidate(this, identity);
+		LeaseCandidate session = new LeaseCandidate(this, identity);
+		this.sessions.add(session);
+		return session;
+	}
+
+	/** Removes a session that has stopped for good. */
+	public void leave(LeaseCandidate session) {
+		if (this.sessions.remove(session)) {
+			this.connections.removeSession();
+		}
+	}
+
+	/** Runs the {@link TrialWrites}, unless those of another session have passed. */
+	void tryWrites(boolean withLedger) throws SQLException {
+		synchronized (this.passedTrials) {
+			if (!this.passedTrials.contains(withLedger)) {
+				TrialWrites.run(this.connections, withLedger);
+				this.passedTrials.add(withLedger);
+			}
+		}
 	}
 
 	/** A replica that has just taken a lease may be about to get the others. */
 	Duration lookInterval() {
 		return (this.held.isEmpty() || this.clock.nanoTime() - this.lastTakenAt < Lease.DURATION.toNanos())
-				? LeaseCandidate.LOOK_INTERVAL : LEADERS_LOOK_INTERVAL;
+				? standbysLookInterval() : LEADERS_LOOK_INTERVAL;
+	}
+
+	private Duration standbysLookInterval() {
+		long millis = Math.min(LOOK_INTERVAL_PER_SESSION.toMillis() * this.sessions.size(),
+				LEADERS_LOOK_INTERVAL.toMillis());
+		return Duration.ofMillis(Math.max(millis, LeaseCandidate.LOOK_INTERVAL.toMillis()));
 	}
 
 	/** Returns a lease as another session has just read it, or reads those of all. */
@@ -90,13 +135,31 @@ public final class LeaseGroup {
 		}
 	}
 
-	private static CompletableFuture<Map<Long, LeaseRow>> read(LeaseTable table, List<LeaseTable> all) {
+	private CompletableFuture<Map<Long, LeaseRow>> read(LeaseTable table, List<LeaseTable> all) {
 		try {
-			return CompletableFuture.completedFuture(table.read(all.stream().map(LeaseTable::inbox).toList()));
+			Map<Long, LeaseRow> rows = table.read(all.stream().map(LeaseTable::inbox).toList());
+			countRecoveries(rows);
+			return CompletableFuture.completedFuture(rows);
 		}
 		catch (SQLException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
+	}
+
+	private void countRecoveries(Map<Long, LeaseRow> rows) {
+		Map<Long, LeaseRow> before = this.lastRead;
+		this.lastRead = rows;
+		rows.forEach((inbox, row) -> {
+			LeaseRow earlier = before.getOrDefault(inbox, LeaseRow.ABSENT);
+			if (row.number() > earlier.number() && row.holder() != null && row.holder().equals(earlier.holder())) {
+				this.recoveries.incrementAndGet();
+			}
+		});
+	}
+
+	/** How often a leader was seen to follow its own tenure, as after a failover. */
+	long recoveries() {
+		return this.recoveries.get();
 	}
 
 	void stopLooking(LeaseTable table) {
@@ -106,14 +169,26 @@ public final class LeaseGroup {
 	/** Renews a lease until its tenure is over, and then frees it. */
 	synchronized void keep(Lease lease) {
 		this.lastTakenAt = this.clock.nanoTime();
+		lease.followUps = this.followUps;
 		this.held.add(lease);
 		lease.ended().thenRun(() -> {
 			this.held.remove(lease);
-			Threads.daemon("gobridge-mqtt-lease", null, () -> lease.free(LeaseCandidate.LOOK_INTERVAL)).start();
+			Threads.daemon("gobridge-mqtt-lease", null, () -> free(lease)).start();
 		});
 		if (!this.renewing) {
 			Threads.daemon("gobridge-mqtt-lease", null, this::renew).start();
 			this.renewing = true;
+		}
+	}
+
+	private void free(Lease lease) {
+		try (LeaseTable table = new LeaseTable(this.connections, lease.identity)) {
+			try {
+				lease.free(table, this::look, standbysLookInterval());
+			}
+			finally {
+				stopLooking(table);
+			}
 		}
 	}
 

@@ -126,7 +126,7 @@ final class Renewal {
 			}
 			else if (!lease.isOver()) {
 				// A tenure that is over may have freed the lease itself.
-				lease.refused(used, found.row());
+				lease.refused(used, found.row(), lease::followUp);
 			}
 		}
 		return passedOver;

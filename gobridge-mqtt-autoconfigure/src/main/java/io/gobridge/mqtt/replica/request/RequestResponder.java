@@ -82,7 +82,7 @@ final class RequestResponder implements RequestWatch {
 	@Override
 	public void wakeIfUnsure() {
 		if (this.schema.isKnown() && !this.schema.isMissing() && this.state.compareAndSet(State.UNSURE, State.AWAKE)) {
-			Threads.daemon(THREAD_NAME, null, this::serve).start();
+			this.lease.followUp(Threads.daemon(THREAD_NAME, null, this::serve)::start);
 		}
 	}
 

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The files of an inbox as rows of a database, for one tenure. As on a disk, a change is
  * kept in memory until it is synced; a thread stores the rest ten times a second, as an
- * operating system would. A file's bytes are always stored before a listing that names
- * it. Safe for any thread.
+ * operating system would, and sleeps while the inbox is idle. A file's bytes are always
+ * stored before a listing that names it. Safe for any thread.
  */
 public final class InboxVolume {
 
@@ -121,7 +121,9 @@ public final class InboxVolume {
 
 	/** Reads or changes the listing, under its lock. */
 	<T extends @Nullable Object> T list(Function<FileListing, T> operation) {
-		return this.lock.get(() -> operation.apply(this.listing));
+		T result = this.lock.get(() -> operation.apply(this.listing));
+		this.lag.markUsed();
+		return result;
 	}
 
 	long size(StoredFile file) throws IOException {
@@ -154,18 +156,21 @@ public final class InboxVolume {
 		if (at == size) {
 			this.opening = null;
 			this.lock.run(() -> file.append(bytes));
+			this.lag.markUsed();
 			return;
 		}
 		byte[] content = head(file, Math.max(size, at + bytes.length));
 		this.opening = null;
 		System.arraycopy(bytes, 0, content, (int) at, bytes.length);
 		this.lock.run(() -> this.listing.replace(file, content));
+		this.lag.markUsed();
 	}
 
 	void truncate(StoredFile file, long length) throws IOException {
 		if (length < size(file)) {
 			byte[] content = head(file, length);
 			this.lock.run(() -> this.listing.replace(file, content));
+			this.lag.markUsed();
 		}
 	}
 
@@ -193,9 +198,9 @@ public final class InboxVolume {
 		exclusively(() -> {
 			long writes = this.lag.storing();
 			List<StoredFile.Tail> tails = new ArrayList<>();
-			FrameTable.Row names = this.<FrameTable.@Nullable Row>list((listing) -> {
-				listing.files().forEach((file) -> file.drainTo(tails));
-				return listing.drainChange();
+			FrameTable.Row names = this.lock.<FrameTable.@Nullable Row>get(() -> {
+				this.listing.files().forEach((file) -> file.drainTo(tails));
+				return this.listing.drainChange();
 			});
 			store(tails);
 			if (names != null) {
@@ -214,7 +219,7 @@ public final class InboxVolume {
 	void deleteUnneeded() throws IOException {
 		Map<Long, Long> ranges = new TreeMap<>();
 		// Under the lock, so that the listing without them has been stored.
-		exclusively(() -> ranges.putAll(list(FileListing::drainUnneeded)));
+		exclusively(() -> ranges.putAll(this.lock.get(this.listing::drainUnneeded)));
 		for (Map.Entry<Long, Long> range : ranges.entrySet()) {
 			exclusively(() -> this.table.delete(range.getKey(), range.getValue()));
 		}
@@ -238,12 +243,14 @@ public final class InboxVolume {
 	}
 
 	private void writeBack() {
+		this.lease.ended().thenRun(this.lag::markUsed);
 		try {
 			for (long round = 1; !this.lease.isOver(); round++) {
 				this.lag.awaitDemand(WRITE_BACK);
 				sync();
 				if (round % WRITE_BACKS_PER_DELETION == 0) {
 					deleteUnneeded();
+					this.lag.awaitUse();
 				}
 			}
 		}

@@ -5,6 +5,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.replica.lease.Lease;
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
@@ -27,6 +28,8 @@ final class WriteBackLag {
 
 	private final Condition demand = this.lock.newCondition();
 
+	private final Condition use = this.lock.newCondition();
+
 	/** Counts the writes; the three counts below never exceed it. */
 	private long written;
 
@@ -44,6 +47,9 @@ final class WriteBackLag {
 	/** The time of the first write that is not being stored either. */
 	private long untakenSince;
 
+	/** Whether the volume was used since the last {@link #awaitUse}. */
+	private volatile boolean used;
+
 	WriteBackLag(Lease lease) {
 		this.lease = lease;
 	}
@@ -58,6 +64,27 @@ final class WriteBackLag {
 				this.unstoredSince = this.untakenSince;
 			}
 			this.written++;
+		});
+		markUsed();
+	}
+
+	/** Called after anything that may leave work for the write-back. */
+	void markUsed() {
+		if (!this.used) {
+			this.lock.run(() -> {
+				this.used = true;
+				this.use.signal();
+			});
+		}
+	}
+
+	/** Waits until the volume has been used since the last call. */
+	void awaitUse() {
+		this.lock.run(() -> {
+			while (!this.used) {
+				this.use.awaitUninterruptibly();
+			}
+			this.used = false;
 		});
 	}
 
@@ -89,6 +116,7 @@ final class WriteBackLag {
 
 	private boolean await(BooleanSupplier caughtUp, BooleanSupplier cancelled) {
 		return this.lock.get(() -> {
+			long since = this.lease.clock.nanoTime();
 			while (!caughtUp.getAsBoolean() || !this.lease.isConfirmed()) {
 				if (cancelled.getAsBoolean()) {
 					return false;
@@ -97,7 +125,7 @@ final class WriteBackLag {
 				if (this.demanded > this.taken) {
 					this.demand.signal();
 				}
-				await(this.advanced, CHECK);
+				await(this.advanced, Backoff.poll(CHECK, this.lease.clock.nanoTime() - since));
 			}
 			return true;
 		});

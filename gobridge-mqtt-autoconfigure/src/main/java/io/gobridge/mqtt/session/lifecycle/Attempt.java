@@ -72,6 +72,8 @@ final class Attempt implements ConnectionListener {
 
 	private volatile boolean over;
 
+	private volatile boolean withheld;
+
 	/** The connection only ends the old session; a durable one needs another. */
 	private volatile boolean endsSession;
 
@@ -307,7 +309,20 @@ final class Attempt implements ConnectionListener {
 
 	@Override
 	public boolean mayConnect() {
-		return !this.over && this.tenure.isValid() && this.handlers.mayDial();
+		if (this.over || !this.tenure.isValid()) {
+			return false;
+		}
+		if (!this.handlers.mayDial()) {
+			this.withheld = true;
+			// It would otherwise wait for an answer until its timeout.
+			this.connection.thenAccept((unused) -> unused.close(Duration.ZERO, 0));
+		}
+		return !this.withheld;
+	}
+
+	/** Whether its CONNECT was not sent, because the lease had lapsed. */
+	boolean wasWithheld() {
+		return this.withheld;
 	}
 
 	private boolean isOpen() {

@@ -367,7 +367,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 			this.sessionEnded = true;
 			return Duration.ZERO;
 		}
-		if (this.protocol.adapts(attempt, reason)) {
+		if (attempt.wasWithheld() || this.protocol.adapts(attempt, reason)) {
 			return Duration.ZERO;
 		}
 		Disconnection explained = this.protocol.explain(attempt, reason);

@@ -5,6 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -30,6 +31,8 @@ final class Drain {
 	private final SessionClock clock;
 
 	private final SessionLoop loop;
+
+	private boolean slowing;
 
 	/**
 	 * Prepares to wait.
@@ -64,6 +67,12 @@ final class Drain {
 		}, clock, loop);
 	}
 
+	/** Sets whether the checks become rarer, for a wait that many sessions share. */
+	Drain slowing(boolean slowing) {
+		this.slowing = slowing;
+		return this;
+	}
+
 	/**
 	 * Waits.
 	 * @param goesOn whether anybody is still interested
@@ -87,7 +96,8 @@ final class Drain {
 			drained.run();
 			return;
 		}
-		this.loop.schedule(() -> check(begun, bound, goesOn, drained), (left.compareTo(CHECK) < 0) ? left : CHECK);
+		Duration pause = this.slowing ? Backoff.poll(CHECK, this.clock.nanoTime() - begun) : CHECK;
+		this.loop.schedule(() -> check(begun, bound, goesOn, drained), (left.compareTo(pause) < 0) ? left : pause);
 	}
 
 	/**

@@ -56,6 +56,9 @@ final class GracefulStop {
 	/** How long a replica waits for its successor to connect. */
 	private static final Duration SUCCESSOR_BOUND = Duration.ofSeconds(10);
 
+	/** Each further session adds this to that wait, up to twice its length. */
+	private static final Duration PER_FURTHER_SESSION = Duration.ofMillis(50);
+
 	private final @Nullable SessionLease lease;
 
 	private final @Nullable ContinuedIntake intake;
@@ -139,8 +142,14 @@ final class GracefulStop {
 	static Duration overhead(InboundFlow inbound, @Nullable SessionLease lease) {
 		Duration closing = (continuedIntake(inbound) != null) ? INTERRUPT_BOUND.plus(HANDOVER_BOUND.multipliedBy(2))
 				: Attempt.CLOSE_BOUND;
-		Duration handover = (lease != null) ? HANDOVER_BOUND.multipliedBy(2).plus(SUCCESSOR_BOUND) : Duration.ZERO;
+		Duration handover = (lease != null) ? HANDOVER_BOUND.multipliedBy(2).plus(successorBound(lease))
+				: Duration.ZERO;
 		return closing.plus(handover).plus(ConnectionCycle.LATENESS).plus(STORE_BOUND).plus(FLUSH);
+	}
+
+	private static Duration successorBound(SessionLease lease) {
+		return SUCCESSOR_BOUND
+			.plusMillis(Math.min(SUCCESSOR_BOUND.toMillis(), PER_FURTHER_SESSION.toMillis() * (lease.sessions() - 1)));
 	}
 
 	void begin() {
@@ -253,7 +262,7 @@ final class GracefulStop {
 		CompletableFuture<Boolean> successor = held.handOver();
 		BooleanSupplier over = () -> !this.cycle.isConnecting() || !successor.getNow(true);
 		await(successor::isDone, HANDOVER_BOUND,
-				() -> await(over, SUCCESSOR_BOUND, () -> close(Attempt.CLOSE_BOUND, this::flush)));
+				() -> await(over, successorBound(held), () -> close(Attempt.CLOSE_BOUND, this::flush)));
 	}
 
 	private void close(Duration bound, Runnable next) {
@@ -265,8 +274,9 @@ final class GracefulStop {
 	}
 
 	private void await(BooleanSupplier idle, Duration bound, Runnable next) {
+		boolean amongOthers = this.lease != null && this.lease.sessions() > 1;
 		new Drain(idle, (late) -> {
-		}, this.clock, this.loop).begin(bound, () -> true, next);
+		}, this.clock, this.loop).slowing(amongOthers).begin(bound, () -> true, next);
 	}
 
 	/**

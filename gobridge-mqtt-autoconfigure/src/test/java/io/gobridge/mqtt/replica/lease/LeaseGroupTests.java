@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -180,6 +181,52 @@ class LeaseGroupTests {
 	}
 
 	@Test
+	void sessionsThatReplaceOneAnotherNeedTheConnectionsOfOne() throws Exception {
+		for (int round = 0; round < 3; round++) {
+			LeaseCandidate session = candidates(1).get(0);
+			session.look(() -> {
+			});
+			Lease lease = session.take((lapse) -> {
+			});
+			awaitRenewals(lease);
+			lease.release().join();
+			this.group.leave(session);
+		}
+
+		assertThat(this.connections.sessions()).isEqualTo(1);
+		assertThat(this.opened).hasSize(3);
+	}
+
+	@Test
+	void noLeaseRunsOutWhileItsLeaderRecoversOtherSessions() throws Exception {
+		List<LeaseCandidate> standbys = candidates(2);
+		standbys.forEach((standby) -> ManualLeases.take(this.database, standby.identity, 0, "leader"));
+		lookFor(2, standbys);
+
+		ManualLeases.take(this.database, standbys.get(0).identity, 0, "leader");
+		lookFor(2, standbys);
+		assertThat(standbys).noneMatch(LeaseCandidate::isFree);
+
+		lookFor(2, standbys);
+		assertThat(standbys).allMatch(LeaseCandidate::isFree);
+	}
+
+	@Test
+	void aSlowReportOfOneSessionDelaysNoRenewal() throws Exception {
+		CompletableFuture<Void> reported = new CompletableFuture<>();
+		LeaseCandidate slow = candidates(1).get(0);
+		slow.look(() -> {
+		});
+		this.leases.add(slow.take((lapse) -> reported.join()));
+		try {
+			awaitRenewals(lead(1).get(1));
+		}
+		finally {
+			reported.complete(null);
+		}
+	}
+
+	@Test
 	void aStoreThatKeepsItsConnectionLeavesOneForTheFrames() throws Exception {
 		Lease lease = lead(1).get(0);
 		AtomicInteger lent = new AtomicInteger();
@@ -214,6 +261,16 @@ class LeaseGroupTests {
 			this.leases.add(lease);
 		}
 		return this.leases;
+	}
+
+	private void lookFor(int seconds, List<LeaseCandidate> standbys) throws SQLException {
+		for (int look = 0; look < 4 * seconds; look++) {
+			this.clock.advance(Duration.ofMillis(250));
+			for (LeaseCandidate standby : standbys) {
+				standby.look(() -> {
+				});
+			}
+		}
 	}
 
 	private static void awaitRenewals(Lease lease) {

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionHistory;
+import io.gobridge.mqtt.session.SessionLease;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.SteppedClock;
@@ -77,8 +78,13 @@ final class SessionFixture {
 	}
 
 	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, @Nullable Election election) {
+		this(customizer, election, null);
+	}
+
+	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, @Nullable Election election,
+			@Nullable SessionLease lease) {
 		SessionSettings settings = customizer.apply(SessionSettings.builder("default").clientId("me")).build();
-		this.handle = new SessionHandle(settings.name(), this.clock, election);
+		this.handle = new SessionHandle(settings.name(), this.clock, election, lease);
 		this.handle.needOfMqtt5(() -> this.needOfMqtt5);
 		this.session = new ManagedSession(this.handle, settings, this.connector, this.identifiers, this.inbound,
 				this.outbound, this.history, this.reconciler, this.clock, this.loop, this.events::add, Runnable::run,
