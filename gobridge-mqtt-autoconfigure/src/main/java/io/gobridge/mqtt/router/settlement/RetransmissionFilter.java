@@ -23,36 +23,43 @@ final class RetransmissionFilter {
 	/** How long after an acknowledgement a retransmission may still be in transit. */
 	private static final long CROSSING = Duration.ofSeconds(1).toNanos();
 
-	private static final int IDENTIFIERS = 1 << 16;
+	/** The packet identifiers of a page. */
+	private static final int PAGE = 256;
 
-	/** The unacknowledged message, or its fingerprint, by packet identifier. */
-	private final AtomicReferenceArray<@Nullable Object> unacknowledged = new AtomicReferenceArray<>(IDENTIFIERS);
+	/** Only those in use, since all would take a megabyte. Set by the wire thread. */
+	private final AtomicReferenceArray<@Nullable Page> pages = new AtomicReferenceArray<>((1 << 16) / PAGE);
 
 	private final SessionClock clock;
 
 	/** With MQTT 5 it begins at the first retransmission, so others cost no hashing. */
-	private volatile @Nullable History history;
+	private boolean keepsHistory;
 
 	RetransmissionFilter(ProtocolVersion protocol, SessionClock clock) {
 		this.clock = clock;
-		this.history = (protocol != ProtocolVersion.MQTT_5) ? new History() : null;
+		this.keepsHistory = protocol != ProtocolVersion.MQTT_5;
+	}
+
+	private @Nullable Page page(int packetId) {
+		return this.pages.getAcquire(packetId / PAGE);
 	}
 
 	@RunsOn(RunsOn.Kind.WIRE)
 	boolean isRetransmission(MqttDelivery delivery, int packetId) {
-		Object known = this.unacknowledged.getAcquire(packetId);
-		History history = this.history;
+		Page page = page(packetId);
+		if (page == null) {
+			return false;
+		}
+		int slot = packetId % PAGE;
+		Object known = page.unacknowledged.getAcquire(slot);
 		if (known == null) {
-			return history != null && delivery.duplicate() && hasCrossedAcknowledgement(history, delivery, packetId);
+			History history = page.history;
+			return history != null && delivery.duplicate() && hasCrossedAcknowledgement(history, delivery, slot);
 		}
 		if (!fingerprint(known).equals(Fingerprint.of(delivery))) {
 			return false;
 		}
-		if (history == null) {
-			history = new History();
-			this.history = history;
-		}
-		history.checksums[packetId] = checksum(delivery);
+		this.keepsHistory = true;
+		page.remember(delivery, slot);
 		return true;
 	}
 
@@ -60,44 +67,66 @@ final class RetransmissionFilter {
 	 * Matches once only. A wrong match loses nothing: the message stays unacknowledged,
 	 * and its next copy is accepted.
 	 */
-	private boolean hasCrossedAcknowledgement(History history, MqttDelivery delivery, int packetId) {
-		int last = history.checksums[packetId];
-		history.checksums[packetId] = 0;
-		return this.clock.nanoTime() - history.acknowledgedAt[packetId] < CROSSING && last == checksum(delivery);
+	private boolean hasCrossedAcknowledgement(History history, MqttDelivery delivery, int slot) {
+		int last = history.checksums[slot];
+		history.checksums[slot] = 0;
+		return history.isRecent(slot, this.clock.nanoTime()) && last == checksum(delivery);
 	}
 
 	@RunsOn(RunsOn.Kind.WIRE)
 	void accepted(MqttDelivery delivery, int packetId) {
-		History history = this.history;
-		if (history != null) {
-			history.checksums[packetId] = checksum(delivery);
+		Page page = page(packetId);
+		if (page == null) {
+			dropUnusedPages();
+			page = new Page();
+			this.pages.setRelease(packetId / PAGE, page);
 		}
-		this.unacknowledged.setRelease(packetId, delivery);
+		if (this.keepsHistory) {
+			page.remember(delivery, packetId % PAGE);
+		}
+		page.unacknowledged.setRelease(packetId % PAGE, delivery);
+	}
+
+	/** Only this thread fills a page, so an unused one stays unused. */
+	private void dropUnusedPages() {
+		long now = this.clock.nanoTime();
+		for (int i = 0; i < this.pages.length(); i++) {
+			Page page = this.pages.getPlain(i);
+			if (page != null && page.isUnused(now)) {
+				this.pages.setRelease(i, null);
+			}
+		}
 	}
 
 	/** Called before the write, after which the broker may reuse the identifier. */
 	void acknowledging(int packetId) {
-		History history = this.history;
+		Page page = page(packetId);
+		History history = (page != null) ? page.history : null;
 		if (history != null) {
-			history.acknowledgedAt[packetId] = this.clock.nanoTime();
+			history.acknowledgedAt[packetId % PAGE] = this.clock.nanoTime();
 		}
 		forget(packetId);
 	}
 
 	void forget(int packetId) {
-		this.unacknowledged.setRelease(packetId, null);
+		Page page = page(packetId);
+		if (page != null) {
+			page.unacknowledged.setRelease(packetId % PAGE, null);
+		}
 	}
 
 	/** Returns the bytes that {@link #compact} would free. */
 	long weight(int packetId) {
-		return (this.unacknowledged.getAcquire(packetId) instanceof MqttDelivery message)
+		Page page = page(packetId);
+		return (page != null && page.unacknowledged.getAcquire(packetId % PAGE) instanceof MqttDelivery message)
 				? InboundMemory.weight(message) : 0;
 	}
 
 	/** Replaces a message that no handler needs with its fingerprint. */
 	void compact(int packetId) {
-		if (this.unacknowledged.getAcquire(packetId) instanceof MqttDelivery message) {
-			this.unacknowledged.compareAndSet(packetId, message, Fingerprint.of(message));
+		Page page = page(packetId);
+		if (page != null && page.unacknowledged.getAcquire(packetId % PAGE) instanceof MqttDelivery message) {
+			page.unacknowledged.compareAndSet(packetId % PAGE, message, Fingerprint.of(message));
 		}
 	}
 
@@ -111,14 +140,48 @@ final class RetransmissionFilter {
 		return ((31 * delivery.topic().hashCode() + (int) crc.getValue()) << 1) | 1;
 	}
 
-	/** The last message under each packet identifier. */
+	/** A range of packet identifiers. */
+	private static final class Page {
+
+		/** The unacknowledged messages, or their fingerprints. */
+		final AtomicReferenceArray<@Nullable Object> unacknowledged = new AtomicReferenceArray<>(PAGE);
+
+		volatile @Nullable History history;
+
+		void remember(MqttDelivery delivery, int slot) {
+			History known = this.history;
+			if (known == null) {
+				known = new History();
+				this.history = known;
+			}
+			known.checksums[slot] = checksum(delivery);
+		}
+
+		boolean isUnused(long now) {
+			History known = this.history;
+			for (int slot = PAGE - 1; slot >= 0; slot--) {
+				if (this.unacknowledged.getAcquire(slot) != null
+						|| (known != null && known.checksums[slot] != 0 && known.isRecent(slot, now))) {
+					return false;
+				}
+			}
+			return true;
+		}
+
+	}
+
+	/** The last message under each packet identifier of a page. */
 	private static final class History {
 
 		/** 0 for none; wire thread only. */
-		final int[] checksums = new int[IDENTIFIERS];
+		final int[] checksums = new int[PAGE];
 
 		/** Published by clearing the identifier's unacknowledged message. */
-		final long[] acknowledgedAt = new long[IDENTIFIERS];
+		final long[] acknowledgedAt = new long[PAGE];
+
+		boolean isRecent(int slot, long now) {
+			return now - this.acknowledgedAt[slot] < CROSSING;
+		}
 
 	}
 
