@@ -110,7 +110,13 @@ public record BrokerAddress(boolean tls, boolean webSocket, String host, int por
 	}
 
 	private static InvalidSettingException refused(URI uri, String what) {
-		return new InvalidSettingException(KEY, "is '" + shown(uri.toString()) + "', which " + what, FORM);
+		// A "?" in a password makes its first part look like a port.
+		String text = uri.toString();
+		if (text.contains("?") && text.indexOf('?') < text.lastIndexOf('@')) {
+			return new InvalidSettingException(KEY, what,
+					FORM + " Credentials belong in the keys username and password.");
+		}
+		return new InvalidSettingException(KEY, "is '" + shown(text) + "', which " + what, FORM);
 	}
 
 	/**

@@ -90,7 +90,8 @@ class ProvidedHealthTests extends OperatedSitesFixture {
 		add(instance, SessionState.ACTIVE, "north", "edited");
 		String unfit = "mqtt://user:s3cret@127.0.0.1:" + this.broker.port();
 		sites(instance).filters.put("typo", "a/#/b");
-		sites(instance).urls.putAll(Map.of("edited", unfit, "new", unfit, "own", this.broker.url()));
+		sites(instance).urls
+			.putAll(Map.of("edited", unfit, "new", unfit.replace("@", "?!@"), "own", this.broker.url()));
 		add(instance, SessionState.DEGRADED, "typo");
 
 		assertThat(status(instance, "health/mqtt/north")).isEqualTo("UP");
