@@ -47,6 +47,7 @@ import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
@@ -288,7 +289,8 @@ final class PropertiesMapper {
 		return new RouterSettings(this.session, durable, settings.receiveMaximum(), maxHeldBytes(settings),
 				this.properties.getSession().getAckOrder(), route.getOnFailure(),
 				this.properties.getRouter().getUnmatchedGrace(), RetryMapper.map(route.getRetry()),
-				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(), this.memory, inbox,
+				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(),
+				this.memory.forSession(this.provided), inbox,
 				new RouterSettings.Outages(Objects.requireNonNullElse(route.getOnOutage(), OnOutage.DEFAULT),
 						RetryMapper.exceptions("route.outage-exceptions", route.getOutageExceptions()),
 						route.getOutageTimeout(), route.getOutageTestInterval(),
@@ -303,7 +305,7 @@ final class PropertiesMapper {
 	private long maxHeldBytes(SessionSettings settings) {
 		long allowed = (long) settings.receiveMaximum() * settings.maxPayloadSize();
 		return Math.min(Math.max(allowed, LEAST_HELD_BYTES),
-				this.memory.perSession(Runtime.getRuntime().maxMemory() / 4));
+				Runtime.getRuntime().maxMemory() / 4 / this.memory.configuredSessions());
 	}
 
 	private ReconcileSettings reconcile(boolean durable) {
@@ -318,7 +320,8 @@ final class PropertiesMapper {
 		DataSize memory = publish.getBufferMemory();
 		return new PublishSettings(publish.getTimeout(), publish.getBufferSize(), publish.getOnOverflow(),
 				birth(this.properties.getSession().getBirth()),
-				(memory != null) ? memory.toBytes() : this.memory.perSession(PublishSettings.DEFAULT_BUFFER_MEMORY),
+				(memory != null) ? MemoryBudget.fixed(memory.toBytes())
+						: this.memory.budget(InboundMemory.Purpose.PUBLISHING, PublishSettings.DEFAULT_BUFFER_MEMORY),
 				publish.getRateLimit(), publish.getAckTimeout());
 	}
 

@@ -35,9 +35,11 @@ import io.gobridge.mqtt.route.RouteLimit;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.ErrorReplies;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -240,7 +242,9 @@ final class SessionAssembly {
 		UnsentMessages unsent = new UnsentDeadLetters(name, () -> this.deadLetters, this.store.reserve(),
 				this::deadLettered, CLOCK, (outcome) -> this.router.statistics().deadLetter(null, outcome));
 		PublishSettings publish = this.settings.publish();
-		long callerMemory = this.settings.router().memory().perSession(OutboxSettings.CALLER_MEMORY);
+		MemoryBudget callerMemory = this.settings.router()
+			.memory()
+			.budget(InboundMemory.Purpose.OUTBOX_CALLERS, OutboxSettings.CALLER_MEMORY);
 		OutboxSettings outboxSettings = new OutboxSettings(this.settings.outbox().byDefault(), publish.timeout(),
 				publish.bufferMemory(), publish.onOverflow(), callerMemory,
 				this.settings.session().hasRenewableCredentials());

@@ -90,6 +90,9 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
 		this(new SessionAssembly(settings, store, election, ports, null), settings.router().emptying());
+		if (!this.auxiliary) {
+			settings.router().memory().enter();
+		}
 	}
 
 	private SessionEngine(SessionAssembly assembly, boolean auxiliary) {
@@ -727,6 +730,12 @@ public final class SessionEngine implements AutoCloseable {
 		this.assembly.loop.close();
 		this.assembly.callers.close();
 		this.assembly.inboxThread.shutdown();
+		if (this.assembly.leadership != null) {
+			this.assembly.leadership.close();
+		}
+		if (!this.auxiliary) {
+			settings().router().memory().leave();
+		}
 	}
 
 }

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -42,6 +41,7 @@ import io.gobridge.mqtt.inbox.queue.RecordSorter;
 import io.gobridge.mqtt.inbox.queue.RouteHistory;
 import io.gobridge.mqtt.inbox.queue.SingleRecords;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -116,7 +116,7 @@ public final class Inbox {
 
 	private final AtomicInteger uncommitted = new AtomicInteger();
 
-	private final AtomicLong freeMemory;
+	private final MemoryBudget.Share memory;
 
 	/** How often there was new work since the running task last looked. */
 	private final AtomicInteger signals = new AtomicInteger();
@@ -170,7 +170,8 @@ public final class Inbox {
 		this.journal = JournalReplay.apply(this.log, this.queues, settings.session())
 			.resume(failover == null || !failover.isRecovering());
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, this.health, settings.session());
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, failover);
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, failover,
+				settings.frameLimit());
 		this.scanner = new BacklogScanner(this.log, this.queues, settings.session(), this::signal);
 		this.operator = new BacklogOperator(this.log, this.queues, this.scheduler, new OperatorHost());
 		this.qos0Mark = new Qos0Mark(directory.path());
@@ -179,7 +180,7 @@ public final class Inbox {
 		this.executor = executor;
 		this.loop = loop;
 		this.changed = changed;
-		this.freeMemory = new AtomicLong(settings.memory());
+		this.memory = settings.memory().newShare();
 		this.stalls = new StallWatch(loop, this.health, () -> this.signals.get() != 0);
 		this.log.space().open(settings.session());
 	}
@@ -249,7 +250,7 @@ public final class Inbox {
 	 */
 	public InboxReader reader(QueueKey key, Runnable available) {
 		InboxReader.Callbacks callbacks = new InboxReader.Callbacks(this::signal, this::settled, this::closed);
-		InboxReader reader = new InboxReader(callbacks, key, this.settings.window(), this.freeMemory, available);
+		InboxReader reader = new InboxReader(callbacks, key, this.settings.window(), this.memory, available);
 		changeRoutes(() -> {
 			if (this.scheduler.hasPredecessor(reader)) {
 				// That one reads first, so it must get the older queues before they
@@ -428,6 +429,7 @@ public final class Inbox {
 			holdReserve();
 		}
 		finally {
+			this.memory.close();
 			this.scanner.close();
 			this.appender.close();
 			this.journal.close();

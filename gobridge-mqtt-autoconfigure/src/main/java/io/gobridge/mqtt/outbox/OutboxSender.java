@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.Runbook;
@@ -125,7 +126,7 @@ final class OutboxSender {
 	/** Follows the size of the messages: measuring rows is work for a database. */
 	private int pageSize;
 
-	private final long pageBytes;
+	private final LongSupplier pageBytes;
 
 	/**
 	 * The limit of {@link #taken}: 1 after a refusal, so that nothing overtakes the next.
@@ -165,9 +166,9 @@ final class OutboxSender {
 		this.hold = new OutboxHold(outbox, counts, loop, clock, degradations, this::isReady, this::begun);
 		this.refused = new RefusedMessages(outbox, unsent, callers, counts, loop, degradations, this.hold, this,
 				new CredentialRenewal(settings.renewableCredentials(), clock));
-		this.pageBytes = Math.min(Outbox.PAGE_BYTES, settings.bufferMemory());
+		this.pageBytes = () -> Math.min(Outbox.PAGE_BYTES, settings.bufferMemory().evenPart());
 		// A store fills a whole page if it may, so a smaller budget has to start low.
-		this.pageSize = (this.pageBytes < Outbox.PAGE_BYTES) ? 1 : BATCH;
+		this.pageSize = (this.pageBytes.getAsLong() < Outbox.PAGE_BYTES) ? 1 : BATCH;
 	}
 
 	boolean isConnected() {
@@ -288,7 +289,7 @@ final class OutboxSender {
 		// At most a second's worth: other publishes queue behind these.
 		int allowed = Math.min(this.window, this.messages.rateLimit());
 		int room = Math.min(allowed, WINDOW - this.over.size()) - this.taken.size();
-		if (!this.more || this.reading || room <= 0 || this.takenBytes >= this.pageBytes || !this.connected
+		if (!this.more || this.reading || room <= 0 || this.takenBytes >= this.pageBytes.getAsLong() || !this.connected
 				|| current == null) {
 			return;
 		}
@@ -309,10 +310,10 @@ final class OutboxSender {
 			if (current == this.hold.current()) {
 				int count = 0;
 				long bytes = 0;
-				while (count < entries.size() && bytes < this.pageBytes) {
+				while (count < entries.size() && bytes < this.pageBytes.getAsLong()) {
 					bytes += entries.get(count++).bytes();
 				}
-				boolean full = bytes >= this.pageBytes;
+				boolean full = bytes >= this.pageBytes.getAsLong();
 				this.more |= full || entries.size() == limit;
 				this.pageSize = full ? count : Math.min(2 * this.pageSize, BATCH);
 				take(current, entries.subList(0, count));

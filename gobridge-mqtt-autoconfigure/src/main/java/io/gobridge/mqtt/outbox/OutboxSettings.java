@@ -3,6 +3,7 @@ package io.gobridge.mqtt.outbox;
 import java.time.Duration;
 
 import io.gobridge.mqtt.publish.OverflowPolicy;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 
 /**
  * How a session uses its outbox.
@@ -15,10 +16,17 @@ import io.gobridge.mqtt.publish.OverflowPolicy;
  * @param callerMemory how many bytes the callers that wait for the broker may take
  * @param renewableCredentials whether a new connection may have other credentials
  */
-public record OutboxSettings(boolean byDefault, Duration timeout, long bufferMemory, OverflowPolicy onOverflow,
-		long callerMemory, boolean renewableCredentials) {
+public record OutboxSettings(boolean byDefault, Duration timeout, MemoryBudget bufferMemory, OverflowPolicy onOverflow,
+		MemoryBudget callerMemory, boolean renewableCredentials) {
 
 	/** The bytes that the waiting callers of all sessions may take. */
 	public static final long CALLER_MEMORY = Runtime.getRuntime().maxMemory() / 4;
+
+	/** Creates settings whose memory limits are the session's own. */
+	public OutboxSettings(boolean byDefault, Duration timeout, long bufferMemory, OverflowPolicy onOverflow,
+			long callerMemory, boolean renewableCredentials) {
+		this(byDefault, timeout, MemoryBudget.fixed(bufferMemory), onOverflow, MemoryBudget.fixed(callerMemory),
+				renewableCredentials);
+	}
 
 }

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OfflineFailures;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -60,17 +61,21 @@ final class WaitingCallers {
 
 	private final LongPredicate offlineSince;
 
-	private final long maxBytes;
+	private final MemoryBudget budget;
 
-	private final long maxContextBytes;
+	/**
+	 * Counts the callers, from a start to the next stop. Contexts add a quarter at most.
+	 */
+	private MemoryBudget.Share memory;
 
 	private long bytes;
 
 	private long contextBytes;
 
-	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor, LongPredicate offlineSince, long maxBytes) {
-		this.maxBytes = maxBytes;
-		this.maxContextBytes = maxBytes / 4;
+	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor, LongPredicate offlineSince,
+			MemoryBudget budget) {
+		this.budget = budget;
+		this.memory = budget.newShare();
 		this.offlineSince = offlineSince;
 		this.sweep = new TimeoutSweep(loop, clock, this::expire);
 		this.clock = clock;
@@ -96,7 +101,8 @@ final class WaitingCallers {
 		try {
 			this.callers.put(id, caller);
 			this.bytes += caller.size();
-			caller.keepsContext = this.contextBytes + contextSize <= this.maxContextBytes;
+			this.memory.add(caller.size());
+			caller.keepsContext = this.contextBytes + contextSize <= this.budget.evenPart() / 4;
 			if (caller.keepsContext) {
 				caller.contextSize = contextSize;
 				this.contextBytes += contextSize;
@@ -158,7 +164,7 @@ final class WaitingCallers {
 	private List<Caller> takeExcess() {
 		List<Caller> taken = new ArrayList<>();
 		Iterator<Caller> oldest = this.callers.values().iterator();
-		while (this.bytes > this.maxBytes && oldest.hasNext()) {
+		while (this.bytes > this.memory.limit() && oldest.hasNext()) {
 			Caller caller = oldest.next();
 			if (caller.stored) {
 				oldest.remove();
@@ -179,6 +185,7 @@ final class WaitingCallers {
 
 	private void release(Caller caller) {
 		this.bytes -= caller.size();
+		this.memory.add(-caller.size());
 		this.contextBytes -= caller.contextSize;
 	}
 
@@ -206,6 +213,8 @@ final class WaitingCallers {
 	 * Ends the wait of all callers whose messages are stored.
 	 */
 	void stop(Function<Caller, MqttPublishException> failure) {
+		// The other callers stay, and may never end if the session is removed.
+		this.lock.run(() -> this.memory.close());
 		List<Caller> all = take((caller) -> caller.stored);
 		all.forEach((caller) -> run(() -> failStored(caller, failure.apply(caller))));
 	}
@@ -224,6 +233,11 @@ final class WaitingCallers {
 
 	/** Called at a start: a sweep that was scheduled on the closed loop never runs. */
 	void resumeTimeouts() {
+		this.lock.run(() -> {
+			this.memory.close();
+			this.memory = this.budget.newShare();
+			this.memory.add(this.bytes);
+		});
 		take((caller) -> false);
 	}
 

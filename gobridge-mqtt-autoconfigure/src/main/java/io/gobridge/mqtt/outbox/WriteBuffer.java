@@ -1,21 +1,28 @@
 package io.gobridge.mqtt.outbox;
 
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+
+import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Limits the bytes that wait for a store that writes on its own thread. Thread-safe.
  */
 final class WriteBuffer {
 
-	private final int capacity;
+	private final MemoryBudget.Share memory;
 
-	private final Semaphore free;
+	private final Mutex lock = new Mutex();
 
-	WriteBuffer(long capacity) {
-		this.capacity = (int) Math.min(capacity, Integer.MAX_VALUE);
-		this.free = new Semaphore(this.capacity, true);
+	/** In the order of their calls, so that small messages cannot starve a large one. */
+	private final Deque<Condition> callers = new ArrayDeque<>();
+
+	WriteBuffer(MemoryBudget budget) {
+		this.memory = budget.newShare();
 	}
 
 	/**
@@ -23,23 +30,40 @@ final class WriteBuffer {
 	 * @return whether there was room in time
 	 */
 	boolean reserve(long bytes, Duration maxWait) {
+		Condition turn = this.lock.newCondition();
+		this.lock.lock();
 		try {
-			// The first form also serves a thread that has been interrupted.
-			return (!this.free.hasQueuedThreads() && this.free.tryAcquire(permits(bytes))) || this.free
-				.tryAcquire(permits(bytes), TimeUnit.NANOSECONDS.convert(maxWait), TimeUnit.NANOSECONDS);
+			this.callers.add(turn);
+			long nanos = TimeUnit.NANOSECONDS.convert(maxWait);
+			while (this.callers.peek() != turn || (this.memory.held() > 0 && this.memory.free() < bytes)) {
+				if (nanos <= 0) {
+					return false;
+				}
+				nanos = turn.awaitNanos(nanos);
+			}
+			this.memory.add(bytes);
+			return true;
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 			return false;
 		}
+		finally {
+			this.callers.remove(turn);
+			wakeFirst();
+			this.lock.unlock();
+		}
 	}
 
 	void release(long bytes) {
-		this.free.release(permits(bytes));
+		this.memory.add(-bytes);
+		this.lock.run(this::wakeFirst);
 	}
 
-	private int permits(long bytes) {
-		return (int) Math.min(bytes, this.capacity);
+	private void wakeFirst() {
+		if (!this.callers.isEmpty()) {
+			this.callers.element().signal();
+		}
 	}
 
 }

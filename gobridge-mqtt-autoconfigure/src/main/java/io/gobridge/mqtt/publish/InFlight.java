@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.session.BrokerConnection;
@@ -51,7 +52,7 @@ final class InFlight {
 
 	private final PacketIdentifiers identifiers;
 
-	private final long maxBytes;
+	private final LongSupplier maxBytes;
 
 	/** In the order of the first PUBLISH; entries wait here for PUBACK or PUBREC. */
 	private final Map<Integer, PendingPublish> sent = new LinkedHashMap<>();
@@ -86,7 +87,7 @@ final class InFlight {
 
 	private long answers;
 
-	InFlight(PacketIdentifiers identifiers, long maxBytes) {
+	InFlight(PacketIdentifiers identifiers, LongSupplier maxBytes) {
 		this.maxBytes = maxBytes;
 		this.identifiers = identifiers;
 		this.open = new OpenExchanges(identifiers);
@@ -301,7 +302,7 @@ final class InFlight {
 				|| (pending.qos() == 2 && this.unansweredQos2 >= MAX_UNANSWERED_QOS_2)) {
 			return false;
 		}
-		if (pending.packetId == 0 && this.bytes < this.maxBytes) {
+		if (pending.packetId == 0 && this.bytes < this.maxBytes.getAsLong()) {
 			pending.packetId = this.identifiers.take();
 		}
 		return pending.packetId != 0;

@@ -10,7 +10,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,6 +18,7 @@ import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttRequestException.Kind;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -63,7 +63,7 @@ final class OpenRequests {
 	private final TimeoutSweep timeouts;
 
 	/** The size of the replies whose callbacks have not returned. */
-	private final AtomicLong replyBytes = new AtomicLong();
+	private final MemoryBudget.Share replyBytes;
 
 	private volatile boolean stopped;
 
@@ -72,6 +72,7 @@ final class OpenRequests {
 		this.messages = messages;
 		this.session = messages.session();
 		this.settings = settings;
+		this.replyBytes = settings.bufferMemory().newShare();
 		this.converter = converter;
 		this.clock = clock;
 		this.completions = completions;
@@ -166,14 +167,14 @@ final class OpenRequests {
 		if (bytes <= SMALL_REPLY) {
 			onCompletions(request, () -> answer(request, reply));
 		}
-		else if (this.replyBytes.get() < this.settings.bufferMemory()) {
-			this.replyBytes.addAndGet(bytes);
+		else if (this.replyBytes.free() > 0) {
+			this.replyBytes.add(bytes);
 			onCompletions(request, () -> {
 				try {
 					answer(request, reply);
 				}
 				finally {
-					this.replyBytes.addAndGet(-bytes);
+					this.replyBytes.add(-bytes);
 				}
 			});
 		}

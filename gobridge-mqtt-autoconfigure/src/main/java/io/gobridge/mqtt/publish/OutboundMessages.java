@@ -119,7 +119,7 @@ public final class OutboundMessages implements OutboundFlow {
 			SessionClock clock, Executor completions) {
 		this.session = session;
 		this.settings = settings;
-		this.inFlight = new InFlight(identifiers, Math.max(settings.bufferMemory() / 2, 1));
+		this.inFlight = new InFlight(identifiers, () -> Math.max(settings.bufferMemory().evenPart() / 2, 1));
 		this.loop = loop;
 		this.limiter = new PublishRateLimiter(settings.rateLimit(), loop, clock, this::resume);
 		this.timeouts = new TimeoutSweep(loop, clock, this::sweep);

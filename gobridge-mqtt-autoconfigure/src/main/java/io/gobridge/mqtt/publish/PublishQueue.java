@@ -8,6 +8,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,6 @@ final class PublishQueue {
 
 	private final int capacity;
 
-	private final long maxBytes;
-
 	/** The reply topic, or {@code null} while replies cannot arrive. */
 	private @Nullable String replyTopic;
 
@@ -37,10 +36,10 @@ final class PublishQueue {
 	private int kept;
 
 	/** The size of the accepted messages that are not stored elsewhere. */
-	private long bytes;
+	private final MemoryBudget.Share memory;
 
-	PublishQueue(int capacity, long maxBytes) {
-		this.maxBytes = maxBytes;
+	PublishQueue(int capacity, MemoryBudget budget) {
+		this.memory = budget.newShare();
 		this.capacity = capacity;
 	}
 
@@ -107,7 +106,7 @@ final class PublishQueue {
 	}
 
 	private boolean isFull() {
-		return this.accepted.size() + this.withheld.size() - this.kept >= this.capacity || this.bytes >= this.maxBytes;
+		return this.accepted.size() + this.withheld.size() - this.kept >= this.capacity || this.memory.free() <= 0;
 	}
 
 	/**
@@ -123,7 +122,7 @@ final class PublishQueue {
 			this.kept++;
 		}
 		else {
-			this.bytes += pending.bytes;
+			this.memory.add(pending.bytes);
 		}
 	}
 
@@ -132,7 +131,7 @@ final class PublishQueue {
 			this.kept--;
 		}
 		else {
-			this.bytes -= pending.bytes;
+			this.memory.add(-pending.bytes);
 		}
 	}
 
@@ -212,7 +211,7 @@ final class PublishQueue {
 		this.withheld.clear();
 		this.replyTopic = null;
 		this.kept = 0;
-		this.bytes = 0;
+		this.memory.set(0);
 	}
 
 	private static void wake(PendingPublish pending) {

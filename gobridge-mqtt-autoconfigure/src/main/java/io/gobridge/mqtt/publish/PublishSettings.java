@@ -2,6 +2,7 @@ package io.gobridge.mqtt.publish;
 
 import java.time.Duration;
 
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.OutboundPublish;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * reconnects, zero for no limit
  */
 public record PublishSettings(Duration timeout, int bufferSize, OverflowPolicy onOverflow,
-		@Nullable OutboundPublish birth, long bufferMemory, int rateLimit, Duration ackTimeout) {
+		@Nullable OutboundPublish birth, MemoryBudget bufferMemory, int rateLimit, Duration ackTimeout) {
 
 	/** An eighth of the maximum heap. */
 	public static final long DEFAULT_BUFFER_MEMORY = Runtime.getRuntime().maxMemory() / 8;
@@ -33,8 +34,8 @@ public record PublishSettings(Duration timeout, int bufferSize, OverflowPolicy o
 		if (bufferSize < 1) {
 			throw new InvalidSettingException("publish.buffer-size", "is " + bufferSize, "Set it to 1 or more.");
 		}
-		if (bufferMemory < 1) {
-			throw new InvalidSettingException("publish.buffer-memory", "is " + bufferMemory + " bytes",
+		if (bufferMemory.evenPart() < 1) {
+			throw new InvalidSettingException("publish.buffer-memory", "is " + bufferMemory.evenPart() + " bytes",
 					"Set it to a positive size, such as 32MB.");
 		}
 		if (rateLimit < 0) {
@@ -45,6 +46,12 @@ public record PublishSettings(Duration timeout, int bufferSize, OverflowPolicy o
 			throw new InvalidSettingException("publish.ack-timeout", "is negative",
 					"Set it to a duration such as 10s, or to 0 for no limit.");
 		}
+	}
+
+	/** Creates settings whose memory limit is the session's own. */
+	public PublishSettings(Duration timeout, int bufferSize, OverflowPolicy onOverflow, @Nullable OutboundPublish birth,
+			long bufferMemory, int rateLimit, Duration ackTimeout) {
+		this(timeout, bufferSize, onOverflow, birth, MemoryBudget.fixed(bufferMemory), rateLimit, ackTimeout);
 	}
 
 	/**

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.publish;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,21 @@ class BufferMemoryTests {
 		CompletableFuture<PublishResult> result = this.fixture.template().publish("t", new byte[100_000]);
 		this.fixture.connect(false, 10).pubAck(1);
 		assertThat(result).isCompleted();
+	}
+
+	@Test
+	void oneOfManySessionsBuffersMoreThanAnEvenPartUntilItStops() {
+		MemoryBudget budget = MemoryBudget.common(800_000, 200, () -> 200);
+		long whole = budget.newShare().limit();
+		PublishFixture session = new PublishFixture(new PublishSettings(Duration.ofSeconds(30), 1000,
+				OverflowPolicy.REJECT, null, budget, 0, Duration.ZERO));
+		for (int i = 0; i < 20; i++) {
+			session.template().publish("t", new byte[10_000]);
+		}
+		assertThat(session.messages.statistics().waiting()).isEqualTo(20);
+		assertThat(budget.newShare().limit()).isLessThan(whole);
+		session.messages.stop();
+		assertThat(budget.newShare().limit()).isEqualTo(whole);
 	}
 
 	@Test

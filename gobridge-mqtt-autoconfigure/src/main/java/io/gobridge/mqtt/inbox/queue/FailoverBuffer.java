@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * as long as the replica leads, and gives an inbox that is opened again what that lacks.
  * Thread-safe.
  */
-public final class FailoverBuffer {
+public final class FailoverBuffer implements FailoverMemory.Buffer {
 
 	private static final Logger logger = LoggerFactory.getLogger(FailoverBuffer.class);
 
@@ -35,7 +36,7 @@ public final class FailoverBuffer {
 
 	private final String session;
 
-	private final long maxBytes;
+	private final FailoverMemory memory;
 
 	private final Losses losses;
 
@@ -70,15 +71,23 @@ public final class FailoverBuffer {
 
 	private boolean closed;
 
-	public FailoverBuffer(String session, long maxBytes, Losses losses, SessionClock clock) {
+	public FailoverBuffer(String session, FailoverMemory memory, Losses losses, SessionClock clock) {
 		this.session = session;
-		this.maxBytes = maxBytes;
+		this.memory = memory;
 		this.losses = losses;
 		this.clock = clock;
 		this.tookOver = clock.now();
 	}
 
-	synchronized void stored(long sequence, long receivedAt, List<QueueKey> keys, byte[] value) {
+	void stored(long sequence, long receivedAt, List<QueueKey> keys, byte[] value) {
+		keep(sequence, receivedAt, keys, value);
+		this.memory.makeRoom(this);
+	}
+
+	private synchronized void keep(long sequence, long receivedAt, List<QueueKey> keys, byte[] value) {
+		if (this.closed) {
+			return;
+		}
 		long renewals = (this.volume != null) ? this.volume.renewals() : 0;
 		if (this.marks.isEmpty() || renewals >= this.marks.getLast().renewals + RENEWALS_PER_MARK) {
 			this.marks.add(new Mark(sequence, renewals, this.clock.now()));
@@ -87,13 +96,33 @@ public final class FailoverBuffer {
 			}
 		}
 		this.end = sequence + 1;
-		this.kept.add(new Kept(sequence, receivedAt, keys, value));
-		this.bytes += OVERHEAD + value.length;
-		while (this.bytes > this.maxBytes) {
-			Kept oldest = this.kept.removeFirst();
-			this.bytes -= OVERHEAD + oldest.value.length;
+		this.kept.add(new Kept(sequence, receivedAt, keys, value, this.memory.nextArrival()));
+		charge(OVERHEAD + value.length);
+	}
+
+	private void charge(long weight) {
+		this.bytes += weight;
+		this.memory.charge(weight);
+	}
+
+	/**
+	 * Offers none while a recovery could need it, since the first session to recover
+	 * stores at once all that has waited.
+	 */
+	@Override
+	public synchronized OptionalLong oldestBeyond(long floor) {
+		boolean needed = this.recovering || (this.volume != null && !this.volume.isLeased());
+		return (this.bytes > floor && !needed) ? OptionalLong.of(this.kept.getFirst().arrival) : OptionalLong.empty();
+	}
+
+	@Override
+	public synchronized boolean evictOldest(long floor) {
+		Kept oldest = (this.bytes > floor) ? this.kept.pollFirst() : null;
+		if (oldest != null) {
+			charge(-(OVERHEAD + oldest.value.length));
 			this.evictedEnd = oldest.sequence + 1;
 		}
+		return oldest != null;
 	}
 
 	/** The inbox is about to be closed and opened again. */
@@ -130,10 +159,13 @@ public final class FailoverBuffer {
 			history.restore(this.history);
 		}
 		this.history = history;
+		if (!this.closed) {
+			this.memory.add(this);
+		}
 		Deque<Unstored> lacking = new ArrayDeque<>(this.unstored);
 		while (!this.kept.isEmpty() && this.kept.getLast().sequence >= next) {
 			Kept last = this.kept.removeLast();
-			this.bytes -= OVERHEAD + last.value.length;
+			charge(-(OVERHEAD + last.value.length));
 			MqttDelivery message = MessageCodec.decode(last.value, this.session, last.receivedAt, true);
 			lacking.addFirst(new Unstored(message,
 					message.subscriptionIdentifiers().stream().mapToInt(Integer::intValue).toArray(), last.keys,
@@ -175,7 +207,8 @@ public final class FailoverBuffer {
 		this.unstored.clear();
 		this.kept.clear();
 		this.marks.clear();
-		this.bytes = 0;
+		charge(-this.bytes);
+		this.memory.remove(this);
 		this.closed = true;
 	}
 
@@ -215,7 +248,7 @@ public final class FailoverBuffer {
 		return time;
 	}
 
-	private record Kept(long sequence, long receivedAt, List<QueueKey> keys, byte[] value) {
+	private record Kept(long sequence, long receivedAt, List<QueueKey> keys, byte[] value, long arrival) {
 	}
 
 	/** The first message that was stored after some renewals of the lease. */

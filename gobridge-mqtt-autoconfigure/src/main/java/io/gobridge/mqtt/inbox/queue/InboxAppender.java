@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.inbox.log.InboxLog;
@@ -56,6 +57,8 @@ public final class InboxAppender {
 
 	private final @Nullable FailoverBuffer failover;
 
+	private final LongSupplier frameLimit;
+
 	private boolean full;
 
 	private boolean dropping;
@@ -63,7 +66,8 @@ public final class InboxAppender {
 	private @Nullable RecordSorter sorter;
 
 	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, Linger linger,
-			@Nullable FailoverBuffer failover) {
+			@Nullable FailoverBuffer failover, LongSupplier frameLimit) {
+		this.frameLimit = frameLimit;
 		this.failover = failover;
 		this.log = log;
 		this.queues = queues;
@@ -229,7 +233,8 @@ public final class InboxAppender {
 	/** Adds to a batch of some bytes, and returns how many it has then. */
 	private long take(Deque<PendingAppend> line, long room, List<PendingAppend> batch, long batched) {
 		long bytes = batched;
-		for (PendingAppend next = line.peek(); next != null && bytes < FRAME_BYTES; next = line.peek()) {
+		long limit = Math.min(FRAME_BYTES, this.frameLimit.getAsLong());
+		for (PendingAppend next = line.peek(); next != null && bytes < limit; next = line.peek()) {
 			if (dropsForRoom(next, bytes)) {
 				line.remove();
 				continue;

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 import io.gobridge.mqtt.inbox.log.Segment;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +58,8 @@ public final class InboxReader {
 
 	private final int capacity;
 
-	/** The bytes that all readers together may still take. */
-	private final AtomicLong free;
+	/** The bytes that all readers together hold. */
+	private final MemoryBudget.Share memory;
 
 	private final Queue<InboxEntry> ready = new ConcurrentLinkedQueue<>();
 
@@ -74,12 +75,12 @@ public final class InboxReader {
 
 	private volatile boolean recallStarved;
 
-	public InboxReader(Callbacks inbox, QueueKey key, int window, AtomicLong free, Runnable available) {
+	public InboxReader(Callbacks inbox, QueueKey key, int window, MemoryBudget.Share memory, Runnable available) {
 		this.inbox = inbox;
 		this.key = key;
 		this.action = "read for '" + key.route() + "'";
 		this.capacity = Math.max(64, 3 * window);
-		this.free = free;
+		this.memory = memory;
 		this.available = available;
 	}
 
@@ -131,7 +132,7 @@ public final class InboxReader {
 	public void release(InboxEntry entry) {
 		if (entry.release()) {
 			(entry.recalled ? this.recalledBytes : this.bytes).addAndGet(-entry.weight);
-			this.free.addAndGet(entry.weight);
+			this.memory.add(-entry.weight);
 		}
 	}
 
@@ -192,14 +193,14 @@ public final class InboxReader {
 	/** It may take as much as it leaves to the others, and always one message. */
 	private boolean hasMemory() {
 		long held = this.bytes.get();
-		return held == 0 || held < this.free.get();
+		return held == 0 || held < this.memory.free();
 	}
 
 	boolean hasRoomForRecall() {
 		// Before the bytes are read, so that no settlement goes unnoticed.
 		this.recallStarved = true;
 		long held = this.recalledBytes.get();
-		boolean room = held == 0 || held < this.free.get();
+		boolean room = held == 0 || held < this.memory.free();
 		this.recallStarved = !room;
 		return room;
 	}
@@ -207,7 +208,7 @@ public final class InboxReader {
 	void recalled(long sequence, @Nullable InboxEntry entry) {
 		if (entry != null) {
 			this.recalledBytes.addAndGet(entry.weight);
-			this.free.addAndGet(-entry.weight);
+			this.memory.add(entry.weight);
 		}
 		this.recalled.add(new Recalled(sequence, entry));
 	}
@@ -228,7 +229,7 @@ public final class InboxReader {
 			return;
 		}
 		this.bytes.addAndGet(entry.weight);
-		this.free.addAndGet(-entry.weight);
+		this.memory.add(entry.weight);
 		this.readyCount.incrementAndGet();
 		this.ready.add(entry);
 	}

@@ -49,8 +49,6 @@ public abstract class RetryingWriter {
 
 	private final StoreWriteQueue queue;
 
-	private final long bufferLimit;
-
 	private final AtomicBoolean probing = new AtomicBoolean();
 
 	/** A full database may answer a probe, and still refuse these. */
@@ -61,8 +59,7 @@ public abstract class RetryingWriter {
 
 	RetryingWriter(RouterContext context) {
 		this.context = context;
-		this.bufferLimit = context.settings().memory().bufferLimit();
-		this.queue = new StoreWriteQueue(context.settings().memory().copyLimit());
+		this.queue = new StoreWriteQueue(context.settings().memory()::copyLimit);
 	}
 
 	/** Makes one attempt, which ends in one of the outcomes of {@link Write}. */
@@ -144,8 +141,8 @@ public abstract class RetryingWriter {
 			return CompletableFuture.failedFuture(ex);
 		}
 		// A large record counts as several, which bounds the bytes too.
-		int permits = (int) Math.min(QOS0_AT_A_TIME,
-				1 + InboundMemory.weight(record.delivery()) / (this.bufferLimit / QOS0_AT_A_TIME));
+		int permits = (int) Math.min(QOS0_AT_A_TIME, 1 + InboundMemory.weight(record.delivery())
+				/ (this.context.settings().memory().bufferLimit() / QOS0_AT_A_TIME));
 		if (!this.qos0.tryAcquire(permits)) {
 			return CompletableFuture
 				.failedFuture(new IllegalStateException("Too many dead letters of QoS 0 messages at a time"));

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Futures;
@@ -18,7 +19,7 @@ import io.gobridge.mqtt.runtime.Mutex;
  */
 public final class StoreWriteQueue {
 
-	private final long limit;
+	private final LongSupplier limit;
 
 	private final Mutex lock = new Mutex();
 
@@ -31,7 +32,7 @@ public final class StoreWriteQueue {
 
 	private boolean draining;
 
-	public StoreWriteQueue(long limit) {
+	public StoreWriteQueue(LongSupplier limit) {
 		this.limit = limit;
 	}
 
@@ -44,14 +45,14 @@ public final class StoreWriteQueue {
 		Write write = new Write(bytes, owed.getAsBoolean() ? owed : () -> true, action, new CompletableFuture<>());
 		List<Write> abandoned = new ArrayList<>();
 		boolean now = this.lock.get(() -> {
-			if (this.waiting.isEmpty() && this.inFlight < this.limit) {
+			if (this.waiting.isEmpty() && this.inFlight < this.limit.getAsLong()) {
 				this.inFlight += bytes;
 				this.unchecked = 0;
 				return true;
 			}
 			this.waiting.add(write);
 			this.unchecked += bytes;
-			if (this.unchecked >= this.limit) {
+			if (this.unchecked >= this.limit.getAsLong()) {
 				this.unchecked = 0;
 				this.waiting.removeIf((queued) -> !queued.needed.getAsBoolean() && abandoned.add(queued));
 			}
@@ -84,7 +85,7 @@ public final class StoreWriteQueue {
 	}
 
 	private void drain() {
-		while (!this.waiting.isEmpty() && this.inFlight < this.limit) {
+		while (!this.waiting.isEmpty() && this.inFlight < this.limit.getAsLong()) {
 			Write next = this.waiting.remove();
 			this.inFlight += next.bytes;
 			this.draining = true;

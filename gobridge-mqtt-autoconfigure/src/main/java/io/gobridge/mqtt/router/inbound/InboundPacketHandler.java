@@ -8,6 +8,7 @@ import io.gobridge.mqtt.router.failure.PoisonMessages;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.support.BrokerQuirks;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.traffic.ArrivalLog;
@@ -41,7 +42,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private final @Nullable BrokerDropWatch drops;
 
-	private final long bufferLimit;
+	private final InboundMemory memory;
 
 	private final boolean durable;
 
@@ -58,7 +59,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		this.poisons = poisons;
 		this.scaleIn = scaleIn;
 		this.replies = context.ports().replies();
-		this.bufferLimit = context.settings().memory().bufferLimit();
+		this.memory = context.settings().memory();
 		this.durable = context.settings().durable();
 		this.rewritesDots = BrokerQuirks.rewritesDots(tracker.epoch().connAck());
 	}
@@ -196,7 +197,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 			}
 			// Or a burst would outrun the disk, and reach the limit that costs a
 			// reconnect.
-			this.surplus.awaitStored(() -> this.poisons.inboxBytes() <= this.bufferLimit);
+			this.surplus.awaitStored(() -> this.poisons.inboxBytes() <= this.memory.bufferLimit());
 		}
 	}
 

@@ -51,7 +51,7 @@ final class NamingEvidence {
 
 	private final int capacity;
 
-	private final long bufferLimit;
+	private final InboundMemory memory;
 
 	/**
 	 * Since when a copy for a subscription must come, by its identifier: what was queued
@@ -72,7 +72,7 @@ final class NamingEvidence {
 	NamingEvidence(RouterSettings settings, SessionClock clock, Supplier<@Nullable AcknowledgmentTracker> connection) {
 		this.connection = connection;
 		this.clock = clock;
-		this.bufferLimit = settings.memory().bufferLimit();
+		this.memory = settings.memory();
 		this.backlog = settings.unmatchedGrace();
 		this.capacity = Math.max(settings.receiveMaximum(), MANY);
 	}
@@ -175,7 +175,7 @@ final class NamingEvidence {
 		return this.held.size() == this.capacity || this.held.size() >= MANY && this.held.stream()
 			.filter((message) -> message.unsettled() == null)
 			.mapToLong((message) -> InboundMemory.weight(message.delivery))
-			.sum() >= this.bufferLimit;
+			.sum() >= this.memory.bufferLimit();
 	}
 
 	/** Whether somebody has to look again. */

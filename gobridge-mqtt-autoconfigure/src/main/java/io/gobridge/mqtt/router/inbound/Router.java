@@ -164,7 +164,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 				this.redeliveries, log) : null;
 		BatchTiming batches = new BatchTiming(new BrokerWindow(settings.receiveMaximum(), clock), this::unacknowledged,
 				loop);
-		this.traffic = new Traffic(clock);
+		this.traffic = new Traffic(clock, settings.memory());
 		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log, this.traffic);
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
 		this.poisons = new PoisonMessages(settings.session(), deadLetters, this.dispatcher::table, clock, statistics(),
@@ -236,6 +236,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 			this.watch.brokerQueue().storedIn(directory);
 		}
 		RouterSettings settings = this.context.settings();
+		// A takeover that was undone has left its buffer in the common memory.
+		endTenure();
 		this.failover = Inbox.isShared(directory)
 				? new FailoverBuffer(settings.session(), settings.failoverBuffer(), this.losses, this.context.clock())
 				: null;
@@ -559,6 +561,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		stopFeeding();
 		interruptHandlers();
 		this.traffic.stop();
+		this.surplus.stop();
 		this.watch.brokerQueue().stop();
 		this.closeDeferred = holdsOnlyCopies();
 		if (!this.closeDeferred) {

@@ -13,6 +13,8 @@ import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.settlement.AcknowledgmentTracker;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.RecoveryRequests;
@@ -42,9 +44,12 @@ final class Surplus {
 	/** How often to check whether most has been handled. */
 	static final Duration CHECK = Duration.ofMillis(50);
 
+	/** How often a session that has borrowed memory returns what it no longer needs. */
+	private static final Duration RETURN_INTERVAL = Duration.ofMillis(250);
+
 	private static final long MAX_WAIT = Duration.ofSeconds(5).toNanos();
 
-	private static final long POLL = Duration.ofMillis(2).toNanos();
+	private static final Duration POLL = Duration.ofMillis(2);
 
 	/**
 	 * The held bytes are added up again whenever this fraction of the bound has arrived.
@@ -63,6 +68,14 @@ final class Surplus {
 
 	private final AtomicBoolean paused = new AtomicBoolean();
 
+	/** The held bytes and the credit. Changed under this monitor, like the next two. */
+	private final MemoryBudget.Share memory;
+
+	/** That of the newest connection, until the session stops. */
+	private @Nullable OfEpoch current;
+
+	private boolean returning;
+
 	Surplus(RouterSettings settings, SessionLoop loop, SessionClock clock, RecoveryRequests recovery,
 			Supplier<@Nullable InboxRouting> inbox) {
 		this.settings = settings;
@@ -70,14 +83,44 @@ final class Surplus {
 		this.clock = clock;
 		this.recovery = recovery;
 		this.inbox = inbox;
+		this.memory = settings.memory().unacknowledged().newShare();
 	}
 
 	boolean pollPaused() {
 		return this.paused.getAndSet(false);
 	}
 
-	OfEpoch of(AcknowledgmentTracker owed) {
-		return new OfEpoch(owed);
+	synchronized OfEpoch of(AcknowledgmentTracker owed) {
+		OfEpoch epoch = new OfEpoch(owed);
+		this.current = epoch;
+		return epoch;
+	}
+
+	/** Returns all memory, since the timers end with the session. */
+	synchronized void stop() {
+		this.current = null;
+		this.returning = false;
+		this.memory.set(0);
+	}
+
+	private void watchLoan() {
+		if (!this.returning && this.memory.hasLoan()) {
+			this.returning = true;
+			this.loop.schedule(this::returnUnused, RETURN_INTERVAL);
+		}
+	}
+
+	/** The reader counts only when messages arrive, and none may follow a burst. */
+	@RunsOn(RunsOn.Kind.SESSION)
+	private synchronized void returnUnused() {
+		this.returning = false;
+		OfEpoch epoch = this.current;
+		if (epoch != null) {
+			epoch.creditRevoked = true;
+			this.memory.set(epoch.owed.epoch().isRetired() ? epoch.unstoredBytes()
+					: epoch.heldBytes() + epoch.owed.settledBytes());
+			watchLoan();
+		}
 	}
 
 	/**
@@ -89,6 +132,9 @@ final class Surplus {
 
 		/** Bytes that may arrive before the held bytes are added up again. */
 		private long credit;
+
+		/** Set by the session's thread. */
+		private volatile boolean creditRevoked;
 
 		private boolean exceeded;
 
@@ -103,7 +149,7 @@ final class Surplus {
 		/** Whether there is room for a message at QoS 1 or QoS 2. */
 		@RunsOn(RunsOn.Kind.WIRE)
 		boolean admits(MqttDelivery delivery) {
-			if (this.credit <= 0 && !findRoom(delivery)) {
+			if ((this.credit <= 0 || this.creditRevoked) && !findRoom(delivery)) {
 				return false;
 			}
 			this.credit -= InboundMemory.weight(delivery);
@@ -126,7 +172,7 @@ final class Surplus {
 								+ "comes on a new connection when most of what is held has been handled. {}",
 						settings.session(), this.owed.unreleased(), settings.receiveMaximum(), heldBytes() >> 10,
 						Runbook.RECEIVE_MAXIMUM_EXCEEDED);
-				watch();
+				watch(Surplus.this.clock.nanoTime());
 			}
 			return room;
 		}
@@ -161,13 +207,30 @@ final class Surplus {
 
 		private boolean renewCredit() {
 			RouterSettings settings = Surplus.this.settings;
-			long beyondWindow = Math.min(settings.maxHeldBytes(), settings.memory().unacknowledgedLimit());
+			MemoryBudget.Share memory = Surplus.this.memory;
+			long beyondWindow = Math.min(settings.maxHeldBytes(), memory.limit());
 			long limit = (settings.durable() && this.owed.unreleased() > settings.receiveMaximum()) ? beyondWindow
-					: settings.memory().unacknowledgedLimit();
-			long room = limit - heldBytes();
-			this.credit = Math.min(room, Math.max(1, beyondWindow / STEPS));
-			this.owed.compactSettled(room - this.credit);
-			return room > 0;
+					: memory.limit();
+			long held = heldBytes();
+			// The credit grows with what is held, so that a quiet session borrows
+			// nothing.
+			long step = Math.min(beyondWindow / STEPS, Math.max(memory.floor() - held, held));
+			this.credit = reserve(held, Math.min(limit - held, Math.max(1, step)));
+			this.owed.compactSettled(Math.max(0, Math.min(limit, memory.floor()) - held - this.credit));
+			return this.credit > 0;
+		}
+
+		private long reserve(long held, long wanted) {
+			synchronized (Surplus.this) {
+				this.creditRevoked = false;
+				if (Surplus.this.current != this) {
+					// This connection is ending, and nothing would return its loan.
+					return wanted;
+				}
+				long granted = Surplus.this.memory.reserve(held, wanted);
+				watchLoan();
+				return granted;
+			}
 		}
 
 		/** Paces the reader by the writing of dead letters, until that stalls once. */
@@ -183,24 +246,24 @@ final class Surplus {
 					return false;
 				}
 				Surplus.this.paused.set(true);
-				LockSupport.parkNanos(POLL);
+				LockSupport.parkNanos(Backoff.poll(POLL, Surplus.this.clock.nanoTime() - start).toNanos());
 			}
 			return true;
 		}
 
-		private void watch() {
-			Surplus.this.loop.schedule(this::look, CHECK);
+		private void watch(long since) {
+			Surplus.this.loop.schedule(() -> look(since), Backoff.poll(CHECK, Surplus.this.clock.nanoTime() - since));
 		}
 
 		@RunsOn(RunsOn.Kind.SESSION)
-		private void look() {
+		private void look(long since) {
 			if (this.owed.epoch().isRetired()) {
 				return;
 			}
 			// A message that the inbox stores during the reconnect could come twice.
 			if (unstoredBytes() > 0 || this.owed.unreleased() > Surplus.this.settings.receiveMaximum() / 2
-					|| this.owed.unsettledBytes() > Surplus.this.settings.memory().unacknowledgedLimit() / 2) {
-				watch();
+					|| this.owed.unsettledBytes() > Surplus.this.memory.limit() / 2) {
+				watch(since);
 				return;
 			}
 			// Much has been handled since the previous one.

@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.router.inbox;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.Degradation.Reason;
 
@@ -30,7 +30,7 @@ final class HoldAccount {
 
 	private final String route;
 
-	private final AtomicLong pool;
+	private final MemoryBudget.Share pool;
 
 	private final Mutex lock;
 
@@ -52,7 +52,7 @@ final class HoldAccount {
 	 * Opens an empty account.
 	 * @param pump runs now and then at the bound, since another route may make room
 	 */
-	HoldAccount(RouterContext context, String route, AtomicLong pool, Mutex lock, Runnable pump) {
+	HoldAccount(RouterContext context, String route, MemoryBudget.Share pool, Mutex lock, Runnable pump) {
 		this.context = context;
 		this.route = route;
 		this.pool = pool;
@@ -60,9 +60,9 @@ final class HoldAccount {
 		this.pump = pump;
 	}
 
-	/** The bytes for all routes of a session. One route gets an eighth of the heap. */
-	static AtomicLong newPool(RouterContext context) {
-		return new AtomicLong(Math.min(MAX_POOL, 4 * context.settings().memory().bufferLimit()));
+	/** What the routes of the session may still take. */
+	private long free() {
+		return Math.min(MAX_POOL, this.pool.limit()) - this.pool.held();
 	}
 
 	/** Counts bytes, or with a negative number gives them back. */
@@ -71,7 +71,7 @@ final class HoldAccount {
 			return;
 		}
 		this.used += bytes;
-		this.pool.addAndGet(-bytes);
+		this.pool.add(bytes);
 	}
 
 	void beginWait() {
@@ -85,7 +85,7 @@ final class HoldAccount {
 
 	/** Whether the route must read no further; if so, that is watched until it ends. */
 	boolean isFull() {
-		boolean full = this.used > 0 && this.used >= this.pool.get();
+		boolean full = this.used > 0 && this.used >= free();
 		if (full && !this.checking) {
 			this.checking = true;
 			this.context.loop().schedule(this::check, Duration.ZERO);
@@ -96,7 +96,7 @@ final class HoldAccount {
 	private void check() {
 		this.lock.run(() -> {
 			// With a margin, since each message that ends makes room for one more.
-			this.checking = this.used > 0 && this.used + this.used / 4 >= this.pool.get();
+			this.checking = this.used > 0 && this.used + this.used / 4 >= free();
 			// Without a key that waits, the route only works through a backlog.
 			if (this.checking && (this.waited || this.waits > 0)) {
 				report();

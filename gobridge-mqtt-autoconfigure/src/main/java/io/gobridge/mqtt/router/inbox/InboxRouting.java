@@ -57,6 +57,7 @@ import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,7 @@ public final class InboxRouting {
 	private final BacklogWatch watch;
 
 	/** The bytes that the routes may still take to keep track of held messages. */
-	private final AtomicLong holdPool;
+	private final MemoryBudget.Share holdPool;
 
 	private final AtomicLong unstoredBytes = new AtomicLong();
 
@@ -146,16 +147,16 @@ public final class InboxRouting {
 		RouterSettings settings = context.settings();
 		this.context = context;
 		this.deadLetters = deadLetters;
-		this.letterWrites = new StoreWriteQueue(settings.memory().copyLimit());
+		this.letterWrites = new StoreWriteQueue(settings.memory()::copyLimit);
 		this.batches = batches;
 		this.limit = limit;
 		this.clock = new ClockSteps(context.clock());
 		this.enabled = settings.inbox().enabled();
 		this.watch = new BacklogWatch(context);
-		this.holdPool = HoldAccount.newPool(context);
+		this.holdPool = settings.memory().heldKeys().newShare();
 		this.inbox = Inbox.open(
 				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
-						settings.memory().unacknowledgedLimit() / 2,
+						settings.memory().routeWindows(), settings.memory()::frameLimit,
 						(time) -> LockSupport.parkNanos(context.clock().realTime(time).toNanos()), failover,
 						context.statistics()::damaged),
 				executor, context.loop(), context.ports().degradations(), this::changed);
@@ -675,6 +676,7 @@ public final class InboxRouting {
 	/** Stores the progress and closes the files. May be called again. */
 	public CompletableFuture<Void> close() {
 		stopAt(Phase.CLOSED);
+		this.holdPool.close();
 		this.deadLetterFeeds
 			.forEach((feed) -> feed.done().completeExceptionally(new IllegalStateException("The session was stopped")));
 		return this.inbox.close().thenRun(() -> {

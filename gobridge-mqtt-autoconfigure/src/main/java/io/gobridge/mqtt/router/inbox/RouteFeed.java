@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
@@ -38,6 +37,7 @@ import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +120,7 @@ final class RouteFeed {
 	private volatile boolean bypassed;
 
 	RouteFeed(RouterContext context, Inbox inbox, RouteDispatch dispatch, QueueKey key, LogLimit limit,
-			ClockSteps clock, BooleanSupplier open, AtomicLong holdPool) {
+			ClockSteps clock, BooleanSupplier open, MemoryBudget.Share holdPool) {
 		this.context = context;
 		this.dispatch = dispatch;
 		this.inbox = inbox;

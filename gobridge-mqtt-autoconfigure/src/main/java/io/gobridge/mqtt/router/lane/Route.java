@@ -31,7 +31,7 @@ public final class Route {
 
 	private final Lane[] lanes;
 
-	private final long bufferLimit;
+	private final InboundMemory memory;
 
 	private final AtomicInteger waits = new AtomicInteger();
 
@@ -45,7 +45,7 @@ public final class Route {
 
 	public Route(RouteRegistration registration, LaneSettings common, InboundMemory memory) {
 		this.registration = registration;
-		this.bufferLimit = memory.bufferLimit();
+		this.memory = memory;
 		this.order = registration.definition().order();
 		this.context = DeliveryContext.of(registration.session(), registration.id());
 		Executor inContext = this.context.on(Runnable::run);
@@ -179,7 +179,7 @@ public final class Route {
 	/** See {@link Lane#trimRedeliverable}. */
 	public int trimRedeliverable() {
 		return Arrays.stream(this.lanes)
-			.mapToInt((lane) -> lane.trimRedeliverable(this.bufferLimit / this.lanes.length))
+			.mapToInt((lane) -> lane.trimRedeliverable(this.memory.bufferLimit() / this.lanes.length))
 			.sum();
 	}
 

@@ -308,11 +308,16 @@ public final class AcknowledgmentTracker {
 		});
 	}
 
+	/** The heap of the settled messages that are kept to recognize their copies. */
+	public long settledBytes() {
+		return this.exchanges.handledWeight()
+				+ sum((receipt) -> receipt.isDone() ? this.retransmissions.weight(receipt.packetId) : 0);
+	}
+
 	/** Keeps only fingerprints of settled messages if they occupy more than a limit. */
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void compactSettled(long limit) {
-		if (this.exchanges.handledWeight()
-				+ sum((receipt) -> receipt.isDone() ? this.retransmissions.weight(receipt.packetId) : 0) > limit) {
+		if (settledBytes() > limit) {
 			this.exchanges.compactHandled();
 			forEachUnreleased((receipt) -> {
 				if (receipt.isDone()) {

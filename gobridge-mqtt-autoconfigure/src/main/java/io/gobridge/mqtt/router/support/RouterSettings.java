@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
+import io.gobridge.mqtt.inbox.queue.FailoverMemory;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.OnOutage;
@@ -74,10 +75,9 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		return Objects.requireNonNullElse(this.inbox.routeWindow(), this.receiveMaximum);
 	}
 
-	/** How many bytes of its last stored messages a leader keeps in memory. */
-	public long failoverBuffer() {
-		return Objects.requireNonNullElse(this.inbox.failoverBuffer(),
-				Math.min(this.memory.perSession(16L << 20), this.memory.bufferLimit()));
+	/** The room in which a leader keeps its last stored messages. */
+	public FailoverMemory failoverBuffer() {
+		return this.memory.failover(this.inbox.failoverBuffer());
 	}
 
 	/**

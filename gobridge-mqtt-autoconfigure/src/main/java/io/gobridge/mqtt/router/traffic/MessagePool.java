@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -17,14 +18,14 @@ final class MessagePool {
 	/** How many messages a route keeps at most. */
 	static final int MESSAGES = 100;
 
-	private final long maxBytes;
+	private final LongSupplier maxBytes;
 
 	/** The routes that have messages, in the order in which they are asked for room. */
 	private final Set<Share> holders = new LinkedHashSet<>();
 
 	private long bytes;
 
-	MessagePool(long maxBytes) {
+	MessagePool(LongSupplier maxBytes) {
 		this.maxBytes = maxBytes;
 	}
 
@@ -34,7 +35,7 @@ final class MessagePool {
 
 	private void makeRoom(Share first) {
 		Share asked = first;
-		while (this.bytes > this.maxBytes) {
+		while (this.bytes > this.maxBytes.getAsLong()) {
 			if (asked.bytes * this.holders.size() >= this.bytes) {
 				asked.dropOldest();
 				asked.arrivals.trimToSize();

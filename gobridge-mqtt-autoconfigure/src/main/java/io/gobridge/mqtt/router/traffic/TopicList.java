@@ -2,8 +2,9 @@ package io.gobridge.mqtt.router.traffic;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+
+import io.gobridge.mqtt.runtime.MemoryBudget;
 
 /**
  * The topics on which one route has received messages. It never evicts one, since the
@@ -16,7 +17,7 @@ public final class TopicList {
 	private static final int OVERHEAD = 144;
 
 	/** The bytes that the lists of a session may still take. */
-	private final AtomicLong room;
+	private final MemoryBudget.Share room;
 
 	private final Map<String, TopicActivity> topics = new ConcurrentHashMap<>();
 
@@ -26,7 +27,7 @@ public final class TopicList {
 
 	private boolean closed;
 
-	TopicList(AtomicLong room) {
+	TopicList(MemoryBudget.Share room) {
 		this.room = room;
 	}
 
@@ -47,9 +48,10 @@ public final class TopicList {
 	}
 
 	private boolean reserve(long weight) {
-		if (this.room.getAndUpdate((left) -> (left >= weight) ? left - weight : left) < weight) {
+		if (this.room.free() < weight) {
 			return false;
 		}
+		this.room.add(weight);
 		this.bytes += weight;
 		return true;
 	}
@@ -66,7 +68,7 @@ public final class TopicList {
 
 	synchronized void clear() {
 		this.topics.clear();
-		this.room.addAndGet(this.bytes);
+		this.room.add(-this.bytes);
 		this.bytes = 0;
 		this.unlisted = 0;
 	}

@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
+import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,8 @@ public final class Traffic {
 
 	private final SessionClock clock;
 
+	private final InboundMemory memory;
+
 	private final Map<String, RouteTraffic> routes = new ConcurrentHashMap<>();
 
 	private Recording recording = Recording.OFF;
@@ -24,7 +29,8 @@ public final class Traffic {
 	/** Absent while the session is not active. */
 	private @Nullable Period period;
 
-	public Traffic(SessionClock clock) {
+	public Traffic(SessionClock clock, InboundMemory memory) {
+		this.memory = memory;
 		this.clock = clock;
 	}
 
@@ -35,10 +41,18 @@ public final class Traffic {
 
 	public synchronized void start() {
 		stop();
-		this.period = new Period(this.recording, this.clock.now());
+		// Provided sessions add no room, and share that of the configured ones.
+		long messageBytes = this.recording.messageBytes() * this.memory.configuredSessions();
+		long topicBytes = this.recording.topicBytes() * this.memory.configuredSessions();
+		this.period = new Period(this.recording, this.clock.now(), () -> this.memory.perSession(messageBytes),
+				(topicBytes > 0) ? this.memory.budget(InboundMemory.Purpose.RECORDED_TOPICS, topicBytes)
+						: MemoryBudget.fixed(0));
 	}
 
 	public synchronized void stop() {
+		if (this.period != null) {
+			this.period.topicRoom().close();
+		}
 		this.period = null;
 		this.routes.values().forEach(RouteTraffic::close);
 		this.routes.clear();
@@ -54,7 +68,7 @@ public final class Traffic {
 	public synchronized RouteTraffic add(String route) {
 		Instant now = this.clock.now();
 		if (this.period == null) {
-			return new RouteTraffic(new Period(Recording.OFF, now), now);
+			return new RouteTraffic(new Period(Recording.OFF, now, () -> 0, MemoryBudget.fixed(0)), now);
 		}
 		RouteTraffic traffic = new RouteTraffic(this.period, now);
 		this.routes.put(route, traffic);
@@ -80,11 +94,11 @@ public final class Traffic {
 	 * @param topicRoom the bytes that their lists of topics may still take
 	 * @param ids numbers their recent messages
 	 */
-	record Period(Recording recording, Instant start, MessagePool messages, AtomicLong topicRoom, AtomicLong ids) {
+	record Period(Recording recording, Instant start, MessagePool messages, MemoryBudget.Share topicRoom,
+			AtomicLong ids) {
 
-		Period(Recording recording, Instant start) {
-			this(recording, start, new MessagePool(recording.messageBytes()), new AtomicLong(recording.topicBytes()),
-					new AtomicLong());
+		Period(Recording recording, Instant start, LongSupplier messageBytes, MemoryBudget topics) {
+			this(recording, start, new MessagePool(messageBytes), topics.newShare(), new AtomicLong());
 		}
 
 	}

@@ -163,7 +163,7 @@ class ApplicationMemoryTests {
 			await().until(() -> this.calls.get() + all.stream()
 				.mapToLong((engine) -> engine.router().statistics().shedCount(RouterStatistics.Shed.LANE_FULL))
 				.sum() == 60L * all.size());
-			assertThat(all.stream().mapToLong((engine) -> engine.settings().publish().bufferMemory()).sum())
+			assertThat(all.stream().mapToLong((engine) -> engine.settings().publish().bufferMemory().evenPart()).sum())
 				.isLessThanOrEqualTo(16 << 20);
 		}
 

@@ -3,8 +3,8 @@ package io.gobridge.mqtt.inbox.queue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +18,7 @@ class InboxReaderTests {
 
 	private final QueueProgress queue = new QueueProgress(1, QueueFixture.route("route"), 0);
 
-	private final AtomicLong free = new AtomicLong(1000 * WEIGHT);
+	private final MemoryBudget.Share memory = MemoryBudget.fixed(1000 * WEIGHT).newShare();
 
 	private final AtomicInteger refills = new AtomicInteger();
 
@@ -46,13 +46,13 @@ class InboxReaderTests {
 
 	@Test
 	void takesAsMuchMemoryAsItLeavesToTheOthers() {
-		this.free.set(16 * WEIGHT);
+		this.memory.add(this.memory.free() - 16 * WEIGHT);
 		assertThat(List.of(fill(reader(1)), fill(reader(1)), fill(reader(1)))).containsExactly(8, 4, 2);
 	}
 
 	@Test
 	void withoutMemoryItGetsOneMessageAtATime() {
-		this.free.set(0);
+		this.memory.add(this.memory.free());
 		InboxReader reader = reader(1);
 		assertThat(fill(reader)).isOne();
 		InboxEntry entry = reader.poll();
@@ -73,13 +73,13 @@ class InboxReaderTests {
 		assertThat(this.settled).isEmpty();
 		reader.settle(entry);
 		reader.detach();
-		assertThat(this.free).hasValue(1000 * WEIGHT);
+		assertThat(this.memory.free()).isEqualTo(1000 * WEIGHT);
 	}
 
 	private InboxReader reader(int window) {
 		InboxReader.Callbacks callbacks = new InboxReader.Callbacks(this.refills::incrementAndGet, this.settled::add,
 				InboxReader::detach);
-		InboxReader reader = new InboxReader(callbacks, this.queue.key(), window, this.free, () -> {
+		InboxReader reader = new InboxReader(callbacks, this.queue.key(), window, this.memory, () -> {
 		});
 		reader.held = false;
 		reader.behind = true;

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,6 +21,7 @@ import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.StoreDirectory;
@@ -57,7 +57,8 @@ final class QueueFixture implements AutoCloseable {
 		InboxHealth health = new InboxHealth("test", maxSize, directory, this.degradations);
 		this.log = LogRecovery.open(directory, maxSize, this.queues, health);
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, health, "test");
-		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, null);
+		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, null,
+				() -> Long.MAX_VALUE);
 	}
 
 	static QueueKey route(String id, String... filters) {
@@ -96,7 +97,7 @@ final class QueueFixture implements AutoCloseable {
 		};
 		InboxReader reader = new InboxReader(
 				new InboxReader.Callbacks(nothing, this.scheduler::finish, this.scheduler::remove), key, 8,
-				new AtomicLong(1 << 20), nothing);
+				MemoryBudget.fixed(1 << 20).newShare(), nothing);
 		this.scheduler.add(reader);
 		this.scheduler.assignAll();
 		return reader;

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
+import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.session.SteppedClock;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +24,7 @@ class TrafficTests {
 
 	private final SteppedClock clock = new SteppedClock();
 
-	private final Traffic traffic = new Traffic(this.clock);
+	private final Traffic traffic = new Traffic(this.clock, new InboundMemory());
 
 	@Test
 	void aRouteKeepsItsLastHundredMessagesAndTheFirstKibibyteOfEach() {
