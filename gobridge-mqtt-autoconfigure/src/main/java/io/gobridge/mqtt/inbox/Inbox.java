@@ -578,7 +578,7 @@ public final class Inbox {
 		if (append.isQos0()) {
 			this.qos0Mark.set(true);
 		}
-		this.appender.add(append);
+		this.appender.add(append, this.sorter);
 	}
 
 	private void checkRoomForQos0() {

@@ -63,8 +63,6 @@ public final class InboxAppender {
 
 	private boolean dropping;
 
-	private @Nullable RecordSorter sorter;
-
 	public InboxAppender(InboxLog<InboxQueue> log, QueueTable queues, InboxReadScheduler scheduler, Linger linger,
 			@Nullable FailoverBuffer failover, LongSupplier frameLimit) {
 		this.frameLimit = frameLimit;
@@ -92,16 +90,16 @@ public final class InboxAppender {
 				.stream()
 				.map((key) -> restored.computeIfAbsent(key, this.queues.history()::restoreLost))
 				.toList();
-			add(new PendingAppend(lacking.message(), lacking.identifiers(), keys, lacking.intake(), uncommitted));
+			add(new PendingAppend(lacking.message(), lacking.identifiers(), keys, lacking.intake(), uncommitted), null);
 		}
 		return this.pending.stream().anyMatch((append) -> append.message.qos() == 0);
 	}
 
-	public void add(PendingAppend append) {
-		for (int i = 0; this.sorter != null && i < append.keys.size(); i++) {
+	public void add(PendingAppend append, @Nullable RecordSorter sorter) {
+		for (int i = 0; sorter != null && i < append.keys.size(); i++) {
 			if (append.keys.get(i).ended) {
 				// The reader has looked up its routes just before they changed.
-				giveToHeirs(append, this.sorter);
+				giveToHeirs(append, sorter);
 				break;
 			}
 		}
@@ -292,7 +290,6 @@ public final class InboxAppender {
 
 	/** Sorts the messages without a route that are not on the disk yet. */
 	public void sort(RecordSorter sorter) {
-		this.sorter = sorter;
 		for (PendingAppend append : this.pending) {
 			if (append.keys.isEmpty() || append.keys.get(0).kind() == QueueKey.Kind.ROUTE) {
 				giveToHeirs(append, sorter);

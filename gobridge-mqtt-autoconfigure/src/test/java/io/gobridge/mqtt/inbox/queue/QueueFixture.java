@@ -80,7 +80,7 @@ final class QueueFixture implements AutoCloseable {
 
 	void offer(String topic, int size, QueueKey... keys) {
 		this.appender.add(new InboxAppender.PendingAppend(message(topic, size), new int[0], List.of(keys),
-				new RecordingIntake(topic, this.outcomes, this.stale), this.uncommitted));
+				new RecordingIntake(topic, this.outcomes, this.stale), this.uncommitted), null);
 	}
 
 	/** Commits one frame. */
