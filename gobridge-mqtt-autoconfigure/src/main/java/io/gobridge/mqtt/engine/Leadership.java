@@ -72,6 +72,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	/** Of the last successful look. */
 	private volatile @Nullable LeaseRow seen;
 
+	private volatile boolean last;
+
 	private volatile Precondition precondition = Precondition.NONE;
 
 	Leadership(SessionAssembly assembly, String name, LeaseCandidate candidate) {
@@ -291,7 +293,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
 			.thenCompose((none) -> {
 				held.release();
-				return held.lease().release();
+				return held.lease().release().thenApply((taken) -> taken && !this.last);
 			});
 	}
 
@@ -305,6 +307,11 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.assembly.router.endTenure();
 		this.rowReader.stopLooking(this.wanted);
 		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+	}
+
+	/** No replica will continue the broker's session, so the stop waits for none. */
+	void expectNoSuccessor() {
+		this.last = true;
 	}
 
 	/** The session has stopped for good. */

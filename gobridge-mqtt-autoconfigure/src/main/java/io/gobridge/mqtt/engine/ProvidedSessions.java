@@ -307,8 +307,14 @@ public final class ProvidedSessions implements SessionTarget {
 		void leave() {
 			if (!this.engine.isLeaving()) {
 				this.work = CompletableFuture.allOf(this.work, this.engine.leave());
+				Version next = ProvidedSessions.this.wanted.get(this.name);
+				Leadership leadership = this.engine.leadership();
+				if (leadership != null
+						&& (next == null || !SessionAdmission.isSameClient(next.settings(), this.engine.settings()))) {
+					leadership.expectNoSuccessor();
+				}
 				logger.info("Session '{}' stops, since the topology providers have {} it", this.name,
-						ProvidedSessions.this.wanted.containsKey(this.name) ? "changed" : "removed");
+						(next != null) ? "changed" : "removed");
 				then(SessionEngine::quiesce);
 				then(SessionEngines::windDown);
 				then(SessionEngine::stop).thenRunAsync(ProvidedSessions.this.progress, this::runAlone);

@@ -125,12 +125,16 @@ public final class SessionAdmission {
 		if (one.session().name().equalsIgnoreCase(rival)) {
 			return "its name differs only in case from that of the session '" + rival + "'. Choose another";
 		}
-		String clientId = one.session().clientId();
-		if (!clientId.isEmpty() && clientId.equals(other.session().clientId()) && shareBroker(one, other)) {
+		if (isSameClient(one, other)) {
 			return "the session '" + rival + "' has the same client-id at the same broker, and the two would "
 					+ "end each other's connections. Give it a client-id of its own";
 		}
 		return null;
+	}
+
+	static boolean isSameClient(EngineSettings one, EngineSettings other) {
+		String clientId = one.session().clientId();
+		return !clientId.isEmpty() && clientId.equals(other.session().clientId()) && shareBroker(one, other);
 	}
 
 	private static boolean shareBroker(EngineSettings one, EngineSettings other) {

@@ -229,7 +229,7 @@ public final class SessionEngines implements AutoCloseable {
 		if (!isAnswered()) {
 			return ". The topology providers have not answered yet: wait for MqttTopologyManager.refresh()";
 		}
-		return isDeclared(session) ? ". Its entry is refused or not yet applied: see the endpoint 'mqtt'" : "";
+		return isDeclared(session) ? ". Its entry is not yet applied: wait for MqttTopologyManager.refresh()" : "";
 	}
 
 	public ManagedSession session(String name) {

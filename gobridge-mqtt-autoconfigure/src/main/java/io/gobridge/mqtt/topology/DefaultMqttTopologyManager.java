@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.TransactionSupport;
@@ -42,12 +43,29 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 
 	@Override
 	public MqttSession session(String name) {
-		return this.sessions.apply(name);
+		return find(this.sessions, name);
 	}
 
 	@Override
 	public MqttTemplate template(String name) {
-		return this.templates.apply(name);
+		return find(this.templates, name);
+	}
+
+	/** Gives the reason of a refusal, which the application may show to its user. */
+	private <T> T find(Function<String, T> lookup, String name) {
+		try {
+			return lookup.apply(name);
+		}
+		catch (IllegalArgumentException ex) {
+			throw this.poll.status()
+				.refused()
+				.stream()
+				.filter((entry) -> StatusShares.isSession(entry) && entry.id().equals(name))
+				.findFirst()
+				.map((entry) -> new IllegalArgumentException(
+						LogText.escaped("The session '" + name + "' is refused: " + entry.cause().summary())))
+				.orElse(ex);
+		}
 	}
 
 	/** Loaded only if {@code spring-tx} is present. */

@@ -123,7 +123,8 @@ public final class TopologyReport {
 							+ (refused.stream().anyMatch(StatusShares::isSession) ? "entries" : "routes")
 							+ " are refused in all",
 					"The endpoint 'mqtt' lists each with its reason. While one has no previous version, no "
-							+ "inherited run-time filter is removed. " + Runbook.PROVIDED_ROUTES);
+							+ "inherited run-time filter is removed from its own or a configured session. "
+							+ Runbook.PROVIDED_ROUTES);
 		}
 		this.subjects.stream()
 			.filter((subject) -> !shown.contains(subject))

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -312,6 +313,16 @@ class SessionChangeTests extends SiteFixture {
 		instance.refresh().join();
 		publish("1");
 		await().until(() -> this.handled.contains("a:1"));
+	}
+
+	@Test
+	void aLeaderDoesNotWaitForASuccessorThatConnectsToAnotherBroker() {
+		site("a", this.url);
+		Instance leader = subscribed(start(with("replicated"), "publish.own-connection=false"), "a");
+		site("a", this.broker.url());
+		subscribed(start(with("replicated"), "publish.own-connection=false"));
+		// That wait would take all of its ten seconds.
+		assertThat(leader.refresh()).succeedsWithin(Duration.ofSeconds(10));
 	}
 
 	private void publish(String... texts) {

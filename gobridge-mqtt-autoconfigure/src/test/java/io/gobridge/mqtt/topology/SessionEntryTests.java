@@ -87,7 +87,8 @@ class SessionEntryTests extends SiteFixture {
 		assertThat(refused(instance, TopologyStatus.Kind.ROUTE)).containsOnlyKeys(unfit);
 		assertThat(sessions(instance)).containsExactly("plant", "good.1");
 		assertThat(instance.routes()).containsExactly("good.1");
-		assertThatThrownBy(() -> manager(instance).template("Plant_")).hasMessageContaining("refused");
+		assertThatThrownBy(() -> manager(instance).template("Plant_"))
+			.hasMessageContaining("is refused: its name is reserved");
 	}
 
 	@Test

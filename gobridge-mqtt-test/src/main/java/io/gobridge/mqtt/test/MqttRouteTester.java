@@ -173,11 +173,7 @@ public final class MqttRouteTester {
 
 	/** Leaves out a provided session that is stopping because its entry is gone. */
 	private List<ManagedSession> sessions() {
-		return this.engines.all()
-			.stream()
-			.filter((engine) -> !engine.isLeaving())
-			.map(SessionEngine::session)
-			.toList();
+		return this.engines.all().stream().filter((engine) -> !engine.isLeaving()).map(SessionEngine::session).toList();
 	}
 
 	private void start() {
