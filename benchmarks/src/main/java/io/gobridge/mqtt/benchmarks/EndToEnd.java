@@ -59,6 +59,9 @@ final class EndToEnd {
 			if (options.parts().contains(Part.ROUTES)) {
 				new RouteCountComparison(testbed).run();
 			}
+			if (options.parts().contains(Part.SESSIONS)) {
+				new SessionCountComparison(testbed).run();
+			}
 			if (options.parts().contains(Part.BACKLOG)) {
 				new BacklogRun(testbed, Setup.INBOX).run();
 				new BacklogRun(testbed, Setup.PRESET).run();

@@ -40,6 +40,7 @@ import org.springframework.util.StringUtils;
  * @param growth how long the tables of a replica are watched
  * @param requests how often each request through a standby is timed
  * @param routes the numbers of provided routes to measure
+ * @param sessions the numbers of provided sessions to measure
  * @param applicationArguments further arguments of the applications' JVMs
  * @param keep whether logs and stores are kept after a successful run
  * @param baseline the jar of another build to compare rows with, or empty
@@ -47,8 +48,8 @@ import org.springframework.util.StringUtils;
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
 		int deployments, Duration patience, List<Integer> peerWindows, OptionalInt routeWindow, Duration delay,
 		Duration intakeDelay, int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog,
-		Duration growth, int requests, List<Integer> routes, List<String> applicationArguments, boolean keep,
-		String baseline) {
+		Duration growth, int requests, List<Integer> routes, List<Integer> sessions, List<String> applicationArguments,
+		boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -68,6 +69,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
 				reader.number("requests", 20), Options.Reader.numbers(reader.text("routes", "1000,3000,10000")),
+				Options.Reader.numbers(reader.text("sessions", "20,200")),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
 				Boolean.parseBoolean(reader.text("keep", "false")), reader.text("baseline", ""));
 	}
@@ -114,7 +116,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		DEPLOYMENT("events"), METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"),
 		CONSOLES("replicas"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
 		ROW("rates"), BATCH("rates"), INTAKE("rates"), DISTANT_ROW("distant"), DISTANT_BATCH("distant"),
-		DISTANT_INTAKE("distant"), KEYS("keys"), ROUTES("routes"), BACKLOG("backlog");
+		DISTANT_INTAKE("distant"), KEYS("keys"), ROUTES("routes"), SESSIONS("sessions"), BACKLOG("backlog");
 
 		private final String group;
 

@@ -9,7 +9,7 @@ import org.springframework.context.annotation.Import;
 
 /** The providers of {@link ReadingsApplication}, which older baselines cannot load. */
 @Configuration(proxyBeanMethods = false)
-@Import(DeviceRoutes.class)
+@Import({ DeviceRoutes.class, SiteSessions.class })
 final class ProviderBeans {
 
 	/** Takes the place of the {@link AnnotatedRowRoute}. */

@@ -106,6 +106,15 @@ final class ReadingsApplication {
 				return context.getBean(DeviceRoutes.class)
 					.awaitSubscriptions(context.getBean(SessionEngines.class).get("default"));
 			}
+			case "subscribed" -> {
+				return SiteSessions.subscribed(context.getBean(SessionEngines.class));
+			}
+			case "standing-by" -> {
+				return SiteSessions.standingBy(context.getBean(SessionEngines.class));
+			}
+			case "threads" -> {
+				return ManagementFactory.getThreadMXBean().getThreadCount();
+			}
 			case "dead-letters" -> {
 				return context.getBean(Routes.class).deadLetters();
 			}

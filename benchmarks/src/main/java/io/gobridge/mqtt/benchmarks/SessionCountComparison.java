@@ -1,0 +1,150 @@
+package io.gobridge.mqtt.benchmarks;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+
+import io.gobridge.mqtt.benchmarks.SiteDeployment.Instance;
+
+/**
+ * Measures what provided sessions cost while idle, and how long they take to change their
+ * leader. Sleeps are the idle time that is measured.
+ */
+final class SessionCountComparison {
+
+	private final Testbed testbed;
+
+	private final List<String> rests = new ArrayList<>();
+
+	private final List<String> changes = new ArrayList<>();
+
+	SessionCountComparison(Testbed testbed) {
+		this.testbed = testbed;
+	}
+
+	void run() throws Exception {
+		for (Setup setup : List.of(Setup.PRESET, Setup.REPLICATED)) {
+			if (this.testbed.options().includes(setup.name())) {
+				for (int sessions : this.testbed.options().sessions()) {
+					try (SiteDeployment sites = new SiteDeployment(this.testbed, setup.withEndpoints(), sessions)) {
+						measure(sites, "| `" + setup.name() + "` | " + sessions + " |");
+					}
+				}
+			}
+		}
+		print("Provided sessions while idle, `-Xmx512m`",
+				"Role | Threads | Heap | Share of a processor | Database connections | Requests/s", this.rests);
+		print("Provided sessions: until all are subscribed",
+				"After the launch | After a stop of the leader | That stop takes | Handed over while connected | After a kill",
+				this.changes);
+	}
+
+	private void measure(SiteDeployment sites, String row) throws Exception {
+		this.testbed.note("%s starting", row);
+		long launched = System.nanoTime();
+		Instance first = sites.launch();
+		sites.awaitLead(first);
+		double start = secondsSince(launched);
+		sites.verify();
+		Instance second = sites.startStandby();
+		this.testbed.note("%s idle", row);
+		Thread.sleep(this.testbed.options().common().warmup().toMillis());
+		List<String> cells = rest(sites, List.of(first, second));
+		this.rests.add(row + " leader |" + cells.get(0));
+		this.rests.add(row + " standby |" + cells.get(1));
+
+		this.testbed.note("%s stopping the leader", row);
+		long stopped = System.nanoTime();
+		FutureTask<Double> stop = new FutureTask<>(() -> {
+			first.process().stop();
+			return secondsSince(stopped);
+		});
+		new Thread(stop, "stop").start();
+		sites.awaitLead(second);
+		double handover = secondsSince(stopped);
+		sites.verify();
+		this.changes.add(String.format(Locale.ROOT, "%s %.1f s | %.1f s | %.1f s | %d | %s |", row, start, handover,
+				stop.get(), sites.directTakeovers(), spread(kills(sites, second), "s")));
+	}
+
+	private double[] kills(SiteDeployment sites, Instance first) throws Exception {
+		double[] seconds = new double[this.testbed.options().kills()];
+		Instance leader = first;
+		for (int kill = 0; kill < seconds.length; kill++) {
+			Instance standby = sites.startStandby();
+			this.testbed.note("Killing %s", leader.name());
+			long killed = System.nanoTime();
+			leader.process().kill();
+			sites.awaitLead(standby);
+			seconds[kill] = secondsSince(killed);
+			sites.verify();
+			leader = standby;
+		}
+		return seconds;
+	}
+
+	/** Returns the cells of each instance. */
+	private List<String> rest(SiteDeployment sites, List<Instance> instances) throws Exception {
+		Options options = this.testbed.options().common();
+		List<List<Usage>> samples = new ArrayList<>();
+		samples.add(instances.stream().map(Usage::of).toList());
+		for (int run = 0; run < options.runs(); run++) {
+			Thread.sleep(options.runTime().toMillis());
+			samples.add(instances.stream().map(Usage::of).toList());
+		}
+		List<String> cells = new ArrayList<>();
+		for (Instance instance : instances) {
+			List<Usage> own = samples.stream().map((sample) -> sample.get(instances.indexOf(instance))).toList();
+			double[] shares = IntStream.range(0, options.runs())
+				.mapToDouble((run) -> own.get(run + 1).percentSince(own.get(run)))
+				.toArray();
+			cells.add(String.format(Locale.ROOT, " %,d | %d MiB | %s | %d | %.1f |", instance.process().ask("threads"),
+					instance.process().ask("heap") >> 20, spread(shares, "%"), sites.connections(instance),
+					own.get(options.runs()).requestRateSince(own.get(0))));
+		}
+		return cells;
+	}
+
+	private static double secondsSince(long start) {
+		return (System.nanoTime() - start) / 1e9;
+	}
+
+	private static String spread(double[] values, String unit) {
+		Spread spread = Spread.of(values);
+		return String.format(Locale.ROOT, "%.1f %s (%.1f to %.1f)", spread.median(), unit, spread.min(), spread.max());
+	}
+
+	private void print(String title, String columns, List<String> rows) {
+		if (!rows.isEmpty()) {
+			String header = "| Client | Sessions | " + columns + " |";
+			this.testbed.print("%n**%s**%n%n%s%n%s", title, header, header.replaceAll("[^|]+", "---"));
+			rows.forEach((row) -> this.testbed.print("%s", row));
+		}
+	}
+
+	/**
+	 * What a process has used so far.
+	 *
+	 * @param processor nanoseconds of processor time
+	 * @param requests those to the database
+	 * @param time when it was read
+	 */
+	private record Usage(long processor, long requests, long time) {
+
+		static Usage of(Instance instance) {
+			return new Usage(instance.process().cpuTime().toNanos(), instance.link().requests(), System.nanoTime());
+		}
+
+		double percentSince(Usage before) {
+			return 100.0 * (this.processor - before.processor) / (this.time - before.time);
+		}
+
+		double requestRateSince(Usage before) {
+			return 1e9 * (this.requests - before.requests) / (this.time - before.time);
+		}
+
+	}
+
+}
