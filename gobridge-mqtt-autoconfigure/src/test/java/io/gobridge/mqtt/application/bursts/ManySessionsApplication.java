@@ -1,0 +1,80 @@
+package io.gobridge.mqtt.application.bursts;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.reconcile.ReconcileState;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * The process of {@link ManySessions}: a session for each row of a table, whose route
+ * inserts each message. It answers the name of a state with the number of sessions in it.
+ */
+@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
+		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
+class ManySessionsApplication {
+
+	@Bean
+	MqttTopologyProvider sites(DataSource dataSource) {
+		JdbcTemplate jdbc = new JdbcTemplate(dataSource);
+		return (topology) -> jdbc.query("select id, url, protocol from site", (row) -> {
+			String name = "site-" + row.getInt(1);
+			Map<String, Object> values = Map.of("client-id", name, "url", row.getString(2), "session.protocol",
+					row.getString(3));
+			topology.session(name, (keys) -> keys.putAll(values));
+			topology.route(name,
+					(route) -> route.session(name)
+						.topic(name + "/#")
+						.handler(String.class, (paddedId, context) -> jdbc.update("insert into reading (id) values (?)",
+								Integer.valueOf(paddedId.strip()))));
+		});
+	}
+
+	public static void main(String... arguments) throws IOException {
+		PrintStream answers = System.out;
+		System.setOut(System.err);
+		SessionEngines engines = new SpringApplicationBuilder(ManySessionsApplication.class)
+			.web(WebApplicationType.NONE)
+			.run()
+			.getBean(SessionEngines.class);
+		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach((command) -> {
+			if (command.equals("exit")) {
+				System.exit(0);
+			}
+			answers.println(engines.all().stream().filter((engine) -> is(engine, command)).count());
+		});
+		// The test has ended without stopping this process.
+		Runtime.getRuntime().halt(1);
+	}
+
+	private static boolean is(SessionEngine engine, String state) {
+		return switch (state) {
+			case "present" -> true;
+			case "subscribed" -> engine.session().snapshot().connAck() != null
+					&& engine.reconciler().snapshot().state() == ReconcileState.CONVERGED
+					&& !engine.reconciler().snapshot().subscriptions().isEmpty();
+			case "following" -> engine.leadership().leader() != null && !engine.leadership().isHeld();
+			case "holding" -> engine.router().snapshot().unsettled() > 0;
+			default -> throw new IllegalArgumentException(state);
+		};
+	}
+
+}

@@ -1,0 +1,139 @@
+package io.gobridge.mqtt.application.bursts;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** 200 provided sessions in a heap of 512 MB. */
+@Tag("slow")
+@Timeout(600)
+@EnabledIfMosquitto
+@EnabledIfPostgreSql
+class ManySessionsTests {
+
+	private static final int SESSIONS = 200;
+
+	private ManySessions sites;
+
+	@BeforeEach
+	void open(@TempDir Path folder) throws IOException {
+		this.sites = new ManySessions(folder);
+	}
+
+	@AfterEach
+	void close() throws IOException {
+		this.sites.close();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "resilient", "replicated" })
+	void oneSessionLosesNothingInABurstOf30000Messages(String preset) {
+		// With MQTT 3.1.1, a connection remembers more of its messages.
+		lead(preset, "3.1.1");
+		this.sites.burst(SESSIONS, 128, SESSIONS);
+
+		this.sites.burst(30_000, 128, 1);
+
+		this.sites.awaitAllRows();
+		assertThat(this.sites.doubled()).isZero();
+	}
+
+	@Test
+	void noSessionLosesAnythingInAFailoverThatTakesTheBurstOfOne() throws IOException {
+		lead("replicated", "5");
+		// It must leave the leases to the leader until that has recovered them all.
+		follow(SESSIONS);
+		// Older messages of all sessions fill the 16 MB of the failover buffers.
+		this.sites.burst(10 * SESSIONS, 10_000, SESSIONS);
+		this.sites.awaitAllRows();
+		this.sites.database.lag();
+		this.sites.burst(SESSIONS, 128, SESSIONS);
+		this.sites.burst(5_000, 1_000, 1);
+		this.sites.awaitAllRows();
+
+		this.sites.database.promote();
+		assertThat(this.sites.missing()).isEqualTo(SESSIONS + 5_000);
+		this.sites.burst(SESSIONS, 128, SESSIONS);
+		this.sites.link.redirect(this.sites.database.primaryPort());
+
+		this.sites.awaitAllRows();
+		assertThat(this.sites.log()).contains("has lost its last commits").doesNotContain("had no room");
+	}
+
+	@Test
+	void allSessionsTogetherReceiveMoreThanTheHeapInADatabaseOutage() {
+		ChildProcess leader = lead("replicated", "5");
+		this.sites.link.refuse();
+		this.sites.link.cutAll();
+
+		this.sites.burst(30 * SESSIONS, 100_000, SESSIONS);
+		this.sites.awaitSessions(leader, "holding", SESSIONS);
+		this.sites.link.welcome();
+
+		this.sites.awaitAllRows();
+	}
+
+	@Test
+	void sessionsComeChangeTheirLeaderAndGoBesideABrokerThatNeverAnswers() throws IOException {
+		int working = SESSIONS - 20;
+		try (ServerSocket silent = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
+			ChildProcess first = this.sites.start("replicated");
+			this.sites.awaitSessions(first, "present", 0);
+			this.sites.add(working, this.sites.broker.url(), "5");
+			this.sites.add(20, "mqtt://127.0.0.1:" + silent.getLocalPort(), "5");
+			this.sites.awaitSessions(first, "subscribed", working);
+
+			ChildProcess second = follow(working);
+			first.say("exit");
+			this.sites.burst(2_000, 128, working);
+			this.sites.awaitSessions(second, "subscribed", working);
+			this.sites.awaitAllRows();
+			ManySessions.await().until(() -> !first.isAlive());
+
+			ChildProcess third = follow(working);
+			second.kill();
+			this.sites.burst(2_000, 128, working);
+			this.sites.awaitSessions(third, "subscribed", working);
+			this.sites.awaitAllRows();
+			// The application's pool has ten, and a replica with three sessions six.
+			ManySessions.await()
+				.until(() -> this.sites.count("count(*) from pg_stat_activity where application_name = 'sites'") <= 16);
+
+			this.sites.sql().update("delete from site");
+			this.sites.awaitSessions(third, "present", 0);
+			this.sites.burst(100, 128, 1);
+			this.sites.add(1, this.sites.broker.url(), "5");
+			this.sites.awaitAllRows();
+		}
+	}
+
+	private ChildProcess lead(String preset, String protocolOfOthers) {
+		this.sites.add(1, this.sites.broker.url(), "5");
+		this.sites.add(SESSIONS - 1, this.sites.broker.url(), protocolOfOthers);
+		ChildProcess leader = this.sites.start(preset);
+		this.sites.awaitSessions(leader, "subscribed", SESSIONS);
+		return leader;
+	}
+
+	private ChildProcess follow(int sessions) {
+		ChildProcess standby = this.sites.start("replicated");
+		this.sites.awaitSessions(standby, "following", sessions);
+		return standby;
+	}
+
+}
