@@ -44,7 +44,7 @@ public final class InboxProperties {
 	/**
 	 * Heap in which the leader keeps the last acknowledged messages, to store them again
 	 * if a failover of the database loses them. If not set, all sessions share 16MB, or a
-	 * sixteenth of a smaller heap.
+	 * sixteenth of a smaller heap. Provided sessions also share a size that is set.
 	 */
 	private @Nullable DataSize failoverBuffer;
 

@@ -28,8 +28,9 @@ public final class PublishProperties {
 
 	/**
 	 * Maximum total size of the messages that wait to be sent. If not set, an eighth of
-	 * the maximum heap divided by the number of sessions. The same limit applies to
-	 * replies that wait for the callbacks of requests.
+	 * the maximum heap divided by the number of sessions, or shared by them if there is a
+	 * topology provider. The same limit applies to replies that wait for the callbacks of
+	 * requests.
 	 */
 	private @Nullable DataSize bufferMemory;
 
