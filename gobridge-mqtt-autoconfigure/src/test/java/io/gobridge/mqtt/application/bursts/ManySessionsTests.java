@@ -13,15 +13,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** 200 provided sessions in a heap of 512 MB. */
+/** 200 provided sessions in a heap of 512 MB. They would starve tests beside them. */
 @Tag("slow")
 @Timeout(600)
+@EnabledIfSystemProperty(named = "sessions.many", matches = "true")
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 class ManySessionsTests {
