@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.engine.second;
 
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
