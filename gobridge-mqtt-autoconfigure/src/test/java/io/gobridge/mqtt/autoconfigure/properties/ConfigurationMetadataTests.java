@@ -79,7 +79,7 @@ class ConfigurationMetadataTests {
 		table.put("enabled", "true");
 		table.put("keep-jvm-alive", "auto");
 		table.put("topology.refresh-interval", "5s");
-		table.put("topology.max-sessions", 200);
+		table.put("topology.max-sessions", "200");
 		table.put("json-mapper", NONE);
 		table.put("lifecycle.consumer-phase", Integer.toString(LifecycleProperties.DEFAULT_CONSUMER_PHASE));
 		table.put("lifecycle.publisher-phase", Integer.toString(LifecycleProperties.DEFAULT_PUBLISHER_PHASE));
