@@ -9,8 +9,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Runs the after-commit callbacks of a transaction, each whatever the others throw.
- * Spring stops at the first failure, and the later callbacks belong to other messages.
+ * Runs every after-commit callback of a transaction that several messages share, even if
+ * some callbacks throw. Spring alone would stop at the first failure, and so skip the
+ * callbacks of other messages.
  */
 final class AfterCommitShield implements TransactionSynchronization {
 
@@ -20,7 +21,11 @@ final class AfterCommitShield implements TransactionSynchronization {
 
 	private boolean committed;
 
-	/** Takes what runs ahead of the callbacks, any of which may hang. */
+	/**
+	 * Creates the synchronization for one transaction.
+	 * @param first runs after the commit but before the callbacks, since a callback may
+	 * hang
+	 */
 	AfterCommitShield(Runnable first) {
 		this.first = first;
 	}
@@ -36,7 +41,8 @@ final class AfterCommitShield implements TransactionSynchronization {
 		List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
 		List<TransactionSynchronization> later = all.subList(all.indexOf(this) + 1, all.size());
 		if (later.size() <= 1) {
-			// No callback follows the one that might fail.
+			// With at most one callback, a failure skips no other callback, so Spring can
+			// run it.
 			return;
 		}
 		for (TransactionSynchronization synchronization : later) {
@@ -44,7 +50,8 @@ final class AfterCommitShield implements TransactionSynchronization {
 				synchronization.afterCommit();
 			}
 			catch (Throwable ex) {
-				// Kotlin throws checked exceptions too.
+				// Throwable, because a callback written in Kotlin may throw checked
+				// exceptions.
 				report(ex);
 			}
 		}
@@ -56,7 +63,10 @@ final class AfterCommitShield implements TransactionSynchronization {
 		this.committed = status == STATUS_COMMITTED;
 	}
 
-	/** Takes what the commit has thrown, unless the commit itself has failed. */
+	/**
+	 * Returns whether an exception from {@code commit()} can be ignored, because the
+	 * transaction has committed. Logs the exception if a callback threw it.
+	 */
 	boolean absorbs(Throwable failure) {
 		if (this.committed && !(failure instanceof CallbacksDoneException)) {
 			report(failure);

@@ -32,8 +32,10 @@ final class ConnectionAbort {
 	}
 
 	/**
-	 * Aborts, unless it is too late. May block.
-	 * @param before runs first if it is not, so that the handler's thread finds it done
+	 * Aborts the connection, unless it is already aborted or {@link #close()} was called.
+	 * May block.
+	 * @param before runs just before the abort, so it has finished when the handler's
+	 * thread notices the abort
 	 */
 	void abort(Runnable before) {
 		this.lock.run(() -> {
@@ -49,8 +51,8 @@ final class ConnectionAbort {
 
 	private static void abort(Connection connection) {
 		try {
-			// PostgreSQL's driver only closes the socket, which a waiting statement does
-			// not notice.
+			// Cancel the statement first: on abort, PostgreSQL's driver only closes the
+			// socket, which a statement that waits in the server does not notice.
 			StatementCancel cancel = StatementCancel.of(connection);
 			if (cancel != null && cancel.outlivesConnection()) {
 				cancel.send();
@@ -65,8 +67,9 @@ final class ConnectionAbort {
 	}
 
 	/**
-	 * Refuses further aborts: the connection commits, or will soon be somebody else's.
-	 * @return whether there was one
+	 * Refuses further aborts, because the connection is about to commit or to return to
+	 * the pool.
+	 * @return whether the transaction was aborted
 	 */
 	boolean close() {
 		return this.lock.get(() -> {

@@ -11,13 +11,14 @@ import io.gobridge.mqtt.store.ExpiryHold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells up to which expiry keys may be deleted: not beyond the arrival of a message that
- * still waits, and without the time that the clock has skipped.
+ * Computes the latest expiry time up to which de-duplication keys may be deleted. The
+ * cutoff never passes the arrival of the oldest unhandled message, and ignores forward
+ * jumps of the system clock.
  * <p>
- * A forward step of the clock shows as a later origin, which is the time of day minus the
- * monotonic time. The step is discounted for one or two retentions, by when the keys from
- * before it have expired. Discounting it forever would keep every key on a machine that
- * boots in 1970.
+ * A jump is detected by a later <em>origin</em>, which is the time of day minus the
+ * monotonic time. The jump is subtracted for one or two retention periods, by when the
+ * keys from before it have expired. Subtracting it forever would keep every key on a
+ * machine that boots in 1970.
  */
 final class ExpiryCutoff {
 
@@ -27,7 +28,7 @@ final class ExpiryCutoff {
 
 	private Duration retention = Duration.ZERO;
 
-	/** When the current period began, in monotonic time. */
+	/** When the period that {@code earliestOrigin} covers began, in monotonic time. */
 	private long periodStart;
 
 	private Instant earliestOrigin;
@@ -42,14 +43,15 @@ final class ExpiryCutoff {
 		this.earliestOriginOfLastPeriod = this.earliestOrigin;
 	}
 
-	/** A route keeps its keys for this long. */
+	/** Registers how long a route keeps its keys. The longest retention counts. */
 	synchronized void retain(Duration retention) {
 		this.retention = Collections.max(List.of(this.retention, retention));
 	}
 
-	/** May block. */
+	/** Computes the bounds of the next round of deletions. May block. */
 	Round next() {
-		// The time first: a message that arrives meanwhile is younger.
+		// Read the clock before asking for the oldest message, so that a message that
+		// arrives in between is younger than the cutoff.
 		long nanos = this.clock.nanoTime();
 		Instant now = this.clock.now();
 		ExpiryHold hold = this.oldestWaiting.get();
@@ -84,8 +86,10 @@ final class ExpiryCutoff {
 	 * The bounds of one round of deletions, in epoch milliseconds.
 	 *
 	 * @param expiredBy the latest expiry to delete
-	 * @param overdueBy keys up to this expiry have been kept for one retention too long
-	 * @param cause why later keys stay, with the remedy
+	 * @param overdueBy keys up to this expiry are overdue: they expired at least one
+	 * retention period ago
+	 * @param cause why keys that expire after {@code expiredBy} are kept, and the remedy,
+	 * for the log
 	 * @param nanoTime when the round began, in monotonic time
 	 */
 	record Round(long expiredBy, long overdueBy, String cause, long nanoTime) {

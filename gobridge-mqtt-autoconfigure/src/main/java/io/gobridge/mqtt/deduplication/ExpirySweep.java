@@ -6,18 +6,24 @@ import java.util.function.BooleanSupplier;
 import io.gobridge.mqtt.deduplication.KeyTable.ExpiredKey;
 
 /**
- * Deletes the expired keys of one table in steps, so that no transaction holds many
- * locks. For one thread at a time.
+ * Deletes the expired de-duplication keys of one table in steps, so that no transaction
+ * holds many locks. Not thread-safe.
  * <p>
- * Deleted keys stay in the index while any older transaction is open. So each step, and
- * each round, continues at the expiry where the last one ended.
+ * Deleted keys stay in the index while any older transaction is open. To avoid scanning
+ * them again, each query continues at the expiry time of the last deleted key.
  */
 final class ExpirySweep {
 
-	/** Keys that expire at the same time are read again by each query, so few are run. */
+	/**
+	 * Large, so that few queries are needed: each query scans again the deleted keys that
+	 * share the expiry time at which it starts.
+	 */
 	private static final int KEYS_PER_QUERY = 20_000;
 
-	/** A key may turn up behind the position: after a late commit, or a slow clock. */
+	/**
+	 * After this many rounds, the scan restarts at the earliest expiry. A late commit or
+	 * a slow clock can add a key that expires before the current position.
+	 */
 	static final int ROUNDS_PER_RESTART = 10;
 
 	private final KeyTable table;
@@ -31,9 +37,9 @@ final class ExpirySweep {
 	}
 
 	/**
-	 * Runs one round.
+	 * Runs one round of deletions.
 	 * @param expiredBy the latest expiry to delete
-	 * @param stopped asked after each step
+	 * @param stopped checked after each step; {@code true} ends the round early
 	 */
 	void run(long expiredBy, BooleanSupplier stopped) {
 		if (this.round == 0 || expiredBy < this.position) {

@@ -12,12 +12,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A session's {@code route.transaction-idle-timeout}. The database enforces it by closing
- * the connection, which the route cannot tell from an outage, so a warning names the key.
+ * the connection, which the route cannot tell from an outage, so this class logs a
+ * warning that names the property.
  *
  * @param session the name of the session
- * @param duration positive
+ * @param duration how long a transaction may be idle; positive
  * @param clock measures the transactions
- * @param sentAlone set once the pool has refused it as a part of another statement
+ * @param sentAlone whether the timeout must be set in a statement of its own, because the
+ * pool has refused a combined statement
  */
 record HandlerIdleTimeout(String session, Duration duration, SessionClock clock, AtomicBoolean sentAlone) {
 
@@ -33,7 +35,8 @@ record HandlerIdleTimeout(String session, Duration duration, SessionClock clock,
 
 	/**
 	 * Times a transaction that begins now.
-	 * @return takes its failure, and warns if this timeout can be the cause
+	 * @return a listener for the transaction's failure, which warns if this timeout can
+	 * be the cause
 	 */
 	Consumer<Throwable> watch() {
 		long begun = this.clock.nanoTime();

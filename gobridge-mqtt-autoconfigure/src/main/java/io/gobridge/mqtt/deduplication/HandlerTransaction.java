@@ -86,13 +86,14 @@ public final class HandlerTransaction implements RouteTransaction {
 		return of(beans, method, KEYS);
 	}
 
-	/** The same for a route that has a transaction size. */
+	/** Finds the transaction of a handler whose route has a {@code transactionSize}. */
 	public static HandlerTransaction shared(ListableBeanFactory beans, @Nullable MethodTarget method) {
 		return of(beans, method, "transactionSize");
 	}
 
 	private static HandlerTransaction of(ListableBeanFactory beans, @Nullable MethodTarget method, String setting) {
-		// Never one that an earlier handler has left open on the thread.
+		// REQUIRES_NEW, so as not to join a transaction that an earlier handler has left
+		// open on the thread.
 		DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
 				TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 		TransactionManager manager = null;
@@ -116,7 +117,7 @@ public final class HandlerTransaction implements RouteTransaction {
 		return new HandlerTransaction(platform, definition, declared, setting, null);
 	}
 
-	/** The same with an idle timeout. */
+	/** Returns a copy with the given idle timeout. */
 	HandlerTransaction with(@Nullable HandlerIdleTimeout timeout) {
 		return new HandlerTransaction(this.manager, this.definition, this.declared, this.setting, timeout);
 	}
@@ -145,7 +146,9 @@ public final class HandlerTransaction implements RouteTransaction {
 		}
 	}
 
-	/** Chooses as Spring's interceptor does. */
+	/**
+	 * Chooses the transaction manager as Spring's {@code TransactionInterceptor} does.
+	 */
 	private static @Nullable TransactionManager declaredManager(ListableBeanFactory beans, TransactionAdvice advice,
 			Class<?> type) {
 		String qualifier = advice.attribute().getQualifier();
@@ -194,7 +197,10 @@ public final class HandlerTransaction implements RouteTransaction {
 		return this.dataSource.obtain().orElseThrow(() -> unsuitable(this.manager, this.setting));
 	}
 
-	/** By reflection, since {@code spring-orm} is no dependency. */
+	/**
+	 * Gets the manager's data source by reflection, because the JPA manager is in
+	 * {@code spring-orm}, which is not a dependency.
+	 */
 	private Optional<DataSource> findDataSource() {
 		Method getter = ClassUtils.getMethodIfAvailable(this.manager.getClass(), "getDataSource");
 		Object found = (getter != null) ? ReflectionUtils.invokeMethod(getter, this.manager) : null;
@@ -205,8 +211,9 @@ public final class HandlerTransaction implements RouteTransaction {
 	public <T> T execute(Callable<T> work) throws Exception {
 		TransactionStatus status = this.manager.getTransaction(this.definition);
 		return new OpenTransaction(this.manager, status, boundConnection(), this.idleTimeout).complete(() -> {
-			// The wait for a connection may have spanned a failover. On the new primary,
-			// this call would overtake the messages that the leader has yet to repeat.
+			// Check again that the handler may run: the database may have failed over
+			// during the wait for a connection. On the new primary, this call would
+			// overtake earlier messages that have to be handled again.
 			AbandonableCall.admitCurrent();
 			return work.call();
 		});

@@ -42,8 +42,8 @@ import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.util.ClassUtils;
 
 /**
- * The message keys of an application, each in the database of its handler's transaction
- * manager.
+ * Provides the de-duplication keys and the transactions of an application's routes. A
+ * route's keys are stored in the database of its handler's transaction manager.
  */
 public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseable {
 
@@ -52,7 +52,10 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	/** How long the start waits for the targets of a routing data source. */
 	private static final Duration TARGET_TIMEOUT = Duration.ofSeconds(5);
 
-	/** Longer than any deployment, and short enough not to overflow. */
+	/**
+	 * The longest retention: longer than any deployment, and short enough not to
+	 * overflow.
+	 */
 	private static final Duration FOREVER = ChronoUnit.MILLENNIA.getDuration();
 
 	private final ListableBeanFactory beans;
@@ -71,22 +74,27 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	private final Map<DataSource, KeyDatabases> databases = new ConcurrentHashMap<>();
 
-	/** Databases that could not be reached at startup; asking again would delay it. */
+	/**
+	 * Databases that could not be reached at startup; trying again for each route would
+	 * delay the startup.
+	 */
 	private final Set<KeyTable> unreachable = ConcurrentHashMap.newKeySet();
 
 	private final KeyCleaner cleaner;
 
 	/**
-	 * Creates the stores. Opens no connection.
+	 * Creates the factory without opening a connection.
 	 * @param beans has the transaction managers
-	 * @param application part of every key; may be empty
+	 * @param application the application's name, which is part of every key; may be empty
 	 * @param retention how long keys are kept, by the name of the session
 	 * @param kind how new keys are stored, by the name of the session
-	 * @param idleTimeout that of transactions, by the name of the session; zero for none
+	 * @param idleTimeout the idle timeout of transactions, by the name of the session;
+	 * zero for none
 	 * @param creates whether a missing table may be created in a database
 	 * @param clock tells when keys expire
-	 * @param oldestWaiting when the oldest message arrived that waits for a handler;
-	 * {@code null} if none waits, and the epoch if that is unknown
+	 * @param oldestWaiting the arrival time of the oldest message that waits for a
+	 * handler; {@code null} if no message waits, and {@code Instant.EPOCH} as the time if
+	 * it is unknown
 	 */
 	public JdbcDeduplication(ListableBeanFactory beans, String application, Function<String, Duration> retention,
 			Function<String, DeduplicationKeys> kind, Function<String, Duration> idleTimeout,
@@ -154,7 +162,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	}
 
 	/**
-	 * Only the class tells, and that of a bean that does not exist yet may be unknown.
+	 * Returns whether an interceptor bean may override {@code beforeAttempt}. Assumes so
+	 * if the bean's class is unknown, as it can be before the bean exists.
 	 */
 	private boolean maySetUpAttempts(String interceptor) {
 		Class<?> type = this.beans.getType(interceptor);
@@ -166,7 +175,10 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		return setUp == null || setUp.getDeclaringClass() != MqttHandlerInterceptor.class;
 	}
 
-	/** A missing table fails no start here: a target may be a replica, or unused. */
+	/**
+	 * Finds or creates the table in each target of a routing data source. A missing table
+	 * only causes a warning, because a target may be a read replica or unused.
+	 */
 	private void prepareTargets(KeyDatabases databases) {
 		this.cleaner.inEach(databases.all(), (database) -> {
 			KeySchema schema = database.direct.schema();
@@ -208,7 +220,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		}
 	}
 
-	/** Deletes now, and waits for it. */
+	/** Deletes the expired keys now, and waits until that is done. */
 	void deleteExpired() {
 		this.cleaner.deleteExpired().join();
 	}
@@ -218,7 +230,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		this.cleaner.close();
 	}
 
-	/** What a native image needs. */
+	/** Registers the SQL scripts and reflective calls for a native image. */
 	public static final class Hints implements RuntimeHintsRegistrar {
 
 		@Override

@@ -21,20 +21,25 @@ import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
- * Records keys in the handler's transaction. The primary key decides between instances:
- * rows are read only after an insert has skipped some. A shared transaction instead reads
- * its keys first and inserts them last.
+ * Records de-duplication keys in the handler's transaction. Keys are inserted first, so
+ * the primary key constraint decides which instance handles a message. Rows are read only
+ * if the insert has skipped existing keys. A transaction that several calls share instead
+ * reads its keys first and inserts them last.
  * <p>
- * A redriven message whose key is known with another payload gets a second row, whose key
- * is the digest of both.
+ * A redriven dead letter whose key is stored with another payload gets a second row,
+ * whose key is the digest of key and payload.
  * <p>
- * Keys that have aliases are looked up first. A message that is known under an alias is
- * then judged under that one, in the same way as any other. While the table may hold the
- * kind of key that this store does not write, each key has an alias of that kind.
+ * An alias is another key under which a message may already be stored. Aliases are looked
+ * up first, and a stored alias then takes the place of the key. While the table may hold
+ * the {@linkplain DeduplicationKeys kind of key} that this store does not write, each key
+ * has an alias of that kind.
  */
 final class JdbcMessageKeys implements MessageKeys {
 
-	/** For conflicts before the handler is called, which cost the message no retry. */
+	/**
+	 * How often the keys are inserted if other transactions conflict. The handler has not
+	 * been called yet, so these attempts use up none of the message's retries.
+	 */
 	private static final int ATTEMPTS = 8;
 
 	private final KeyDatabases databases;
@@ -51,7 +56,10 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	private final LongSupplier expiry;
 
-	/** Whether the handler's transaction reads committed, as a look-up has found out. */
+	/**
+	 * For each table, whether the handler's transaction has the isolation READ COMMITTED.
+	 * Filled by the first look-up.
+	 */
 	private final Map<KeyTable, Boolean> readCommitted = Collections.synchronizedMap(new WeakHashMap<>());
 
 	/**
@@ -116,14 +124,20 @@ final class JdbcMessageKeys implements MessageKeys {
 		return keys.stream().map((key) -> candidates(key, kinds)).toList();
 	}
 
-	/** The kind that is written, and then the other if the table may hold it. */
+	/**
+	 * Returns the kinds of key to look for: first the kind that this store writes, then
+	 * the other kind if the table may hold it.
+	 */
 	private List<DeduplicationKeys> kindsIn(KeyTable table) {
 		DeduplicationKeys other = (this.kind == DeduplicationKeys.SORTED) ? DeduplicationKeys.DIGEST
 				: DeduplicationKeys.SORTED;
 		return table.census().mayHold(other) ? List.of(this.kind, other) : List.of(this.kind);
 	}
 
-	/** The key that a new message gets, and then its aliases. */
+	/**
+	 * Returns the keys under which a message may be stored: first the key that a new
+	 * message gets, then its aliases.
+	 */
 	private List<StoredKey> candidates(Key key, List<DeduplicationKeys> kinds) {
 		List<Alias> names = new ArrayList<>();
 		names.add(new Alias(key.value(), key.series(), false));
@@ -141,9 +155,10 @@ final class JdbcMessageKeys implements MessageKeys {
 	}
 
 	/**
-	 * Returns what gives the handler's transaction the result of a read. Unless that is
-	 * known to read committed, it is read now, in another one: a read before the insert
-	 * would fix a snapshot too early, and make serializable transactions conflict.
+	 * Returns a supplier of a query's result, for use in the handler's transaction. If
+	 * that transaction is known to be READ COMMITTED, the supplier runs the query.
+	 * Otherwise the query runs now, in a separate transaction: a read before the insert
+	 * would fix the snapshot too early, and make serializable transactions conflict.
 	 */
 	private <T> Supplier<T> lookUp(KeyTable table, Supplier<T> read) throws Exception {
 		if (this.readCommitted.getOrDefault(table, false)) {
@@ -168,13 +183,17 @@ final class JdbcMessageKeys implements MessageKeys {
 			.flatMap((candidates) -> candidates.stream().skip(1))
 			.map(StoredKey::value)
 			.toList();
-		// Most messages are new, and for those the aliases alone tell enough.
+		// Query only the aliases first. Most messages are new, so no alias is stored and
+		// the larger query is not needed.
 		Map<ByteBuffer, KeyTable.Row> rows = (aliases.isEmpty() || table.find(aliases).isEmpty()) ? Map.of()
 				: table.findWithPayloads(keys.stream().flatMap(List::stream).toList());
 		return keys.stream().map((candidates) -> resolve(candidates, rows)).toList();
 	}
 
-	/** Prefers a candidate that knows the payload, and then one that knows the key. */
+	/**
+	 * Chooses the candidate that is stored with the same payload, or else an unambiguous
+	 * candidate that is stored at all, or else the first.
+	 */
 	private static StoredKey resolve(List<StoredKey> candidates, Map<ByteBuffer, KeyTable.Row> rows) {
 		if (rows.isEmpty()) {
 			return candidates.get(0);

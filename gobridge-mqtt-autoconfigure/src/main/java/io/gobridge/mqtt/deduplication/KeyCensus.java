@@ -10,21 +10,25 @@ import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.store.JdbcStatements;
 
 /**
- * Knows which kinds of key one database may hold for the application, and so whether a
- * route must look up the kind that it does not write. It learns this from the table
- * alone, so it needs no clock and nothing that outlives a restart.
+ * Tracks which kinds of de-duplication key, sorted keys or digests, one database may hold
+ * for the application. A route can then skip the look-up of the kind that it does not
+ * write. The answer comes from the table alone, so it needs no clock and no state that
+ * outlives a restart.
  * <p>
- * A table without digests proves little, since an older instance may write one at any
- * moment. So digests are ruled out only if a sorted key has expired too: then nobody has
- * written one for a whole retention beside sorted keys.
+ * A table without digests proves little, since an older instance may write a digest at
+ * any moment. So digests are ruled out only once a sorted key has expired too: then only
+ * sorted keys have been written for a whole retention period.
  * <p>
- * The queries are not run for each message, because they pass every deleted index entry
+ * The queries are not run for each message, because they scan every deleted index entry
  * until the database has vacuumed. For the same reason, a kind that no route asks about
- * is just assumed to exist once sorted keys are being deleted.
+ * is assumed to exist once sorted keys are being deleted.
  */
 final class KeyCensus {
 
-	/** From the top, where keys that count upwards are the last to be deleted. */
+	/**
+	 * Finds any key in a range. Searches downwards to meet few deleted index entries,
+	 * since the highest of ascending keys are deleted last.
+	 */
 	private static final String ANY_KEY = "SELECT KEY_DIGEST FROM GOBRIDGE_MESSAGE_KEY WHERE KEY_DIGEST BETWEEN ? AND ? ORDER BY KEY_DIGEST DESC LIMIT 1";
 
 	private final KeyRange sortedRange;
@@ -54,7 +58,10 @@ final class KeyCensus {
 		}
 	}
 
-	/** Reads the table; at startup and after each clean-up. */
+	/**
+	 * Queries which kinds of key the table holds. Called at startup and after each
+	 * clean-up.
+	 */
 	void update(Connection connection) throws SQLException {
 		if (!this.sortedKeyExpired) {
 			this.sortedKeys = holdsAny(connection, this.sortedRange);

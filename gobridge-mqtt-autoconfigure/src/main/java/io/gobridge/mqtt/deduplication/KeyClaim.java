@@ -14,11 +14,12 @@ import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 
 /**
- * The keys of one call, inserted ahead of it so that a copy elsewhere waits for its end.
+ * Claims the de-duplication keys of one handler call by inserting them before the call.
+ * Another transaction with a copy of the message then waits until this transaction ends.
  * <p>
- * Where a stored procedure or DDL commits them early, the claim is {@linkplain KeyClaims
- * pending} until the handler has succeeded. Otherwise the retry of a call that fails or
- * crashes after that commit would pass for a duplicate.
+ * In databases where a stored procedure or DDL can commit the keys early, the claim is
+ * {@linkplain KeyClaims pending} until the handler has succeeded. Otherwise the retry of
+ * a call that fails or crashes after that commit would pass for a duplicate.
  */
 final class KeyClaim {
 
@@ -30,7 +31,10 @@ final class KeyClaim {
 
 	private final boolean redriven;
 
-	/** The rows that this transaction has written and not confirmed. */
+	/**
+	 * The keys that this transaction has inserted, until {@code confirm} has checked them
+	 * before the commit.
+	 */
 	private final List<byte[]> written = new ArrayList<>();
 
 	private boolean made;
@@ -42,7 +46,9 @@ final class KeyClaim {
 		this.redriven = redriven;
 	}
 
-	/** Whether the handler may have been called. */
+	/**
+	 * Whether the keys have been claimed, after which the handler may have been called.
+	 */
 	boolean isMade() {
 		return this.made;
 	}
@@ -65,8 +71,8 @@ final class KeyClaim {
 				this.table.awaitStandbyFor(keys.get(0));
 			}
 		}
-		// Runs after the application's before-commit callbacks, which may catch errors
-		// too.
+		// Confirm the keys after the application's before-commit callbacks. Like the
+		// handler, these may catch an SQL error that has rolled back the transaction.
 		transaction.<Runnable>check(this, () -> this::confirm);
 		this.made = true;
 		return verdicts;
@@ -107,7 +113,8 @@ final class KeyClaim {
 			return Verdict.REUSED;
 		}
 		StoredKey second = key.withPayload();
-		// The second row is only found through the first.
+		// Keep the key's original row as long as the row for the new payload, which is
+		// only looked up if the original row exists.
 		this.table.keep(key.value(), this.expiresAt);
 		if (this.table.insert(List.of(second), this.id, this.expiresAt) == 0) {
 			return Verdict.DUPLICATE;

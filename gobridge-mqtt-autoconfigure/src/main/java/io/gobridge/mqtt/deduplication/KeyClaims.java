@@ -3,12 +3,13 @@ package io.gobridge.mqtt.deduplication;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The values of the column {@code CLAIM}, a stored format. In form 1 a claim is any
- * random number. Form 2 adds pending claims, whose upper half is a fixed mark: the
- * handler of such a key has not succeeded, so the key does not count.
+ * The values of the column {@code CLAIM}, by which a transaction recognizes the
+ * de-duplication keys that it has inserted. This is a stored format. In form 1, a claim
+ * is any random number. Form 2 adds pending claims, whose upper half is a fixed value:
+ * the handler of such a key has not succeeded, so the key does not count.
  * <p>
- * One claim of form 1 in four billion has the mark. A copy of its message is handled
- * again.
+ * One in four billion claims of form 1 looks pending by chance. A copy of its message is
+ * handled again.
  */
 final class KeyClaims {
 

@@ -20,12 +20,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Deletes the expired keys, whoever wrote them. Each database has its own task, so that
- * one that does not answer holds up no other.
+ * Periodically deletes expired de-duplication keys, including keys of other instances and
+ * applications. Each database has its own task, so that an unresponsive database does not
+ * delay the others.
  */
 final class KeyCleaner implements AutoCloseable {
 
-	/** One name for all that de-duplication logs. */
+	/**
+	 * Named after {@link JdbcDeduplication}, so that users have one logger to configure.
+	 */
 	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
 
 	private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
@@ -49,14 +52,14 @@ final class KeyCleaner implements AutoCloseable {
 
 	/**
 	 * Creates a cleaner that is not scheduled yet.
-	 * @param sources a live view
+	 * @param sources the databases to clean; later changes of the collection take effect
 	 */
 	KeyCleaner(Collection<KeyDatabases> sources, ExpiryCutoff cutoff) {
 		this.sources = sources;
 		this.cutoff = cutoff;
 	}
 
-	/** Deletes often enough for keys that are kept this long. */
+	/** Schedules the deletion at an interval that suits the given retention of keys. */
 	void schedule(Duration retention) {
 		this.cutoff.retain(retention);
 		Duration interval = (retention.compareTo(LONGEST_INTERVAL) < 0) ? SHORTEST_INTERVAL : LONGEST_INTERVAL;
@@ -73,7 +76,7 @@ final class KeyCleaner implements AutoCloseable {
 					(database) -> deleteExpired(database, round));
 		}
 		catch (RuntimeException ex) {
-			// An exception would end the schedule.
+			// Not rethrown: the timer would cancel all later runs.
 			logger.atLevel(this.timer.isShutdown() ? Level.DEBUG : Level.WARN)
 				.setCause(ex)
 				.log("Expired de-duplication keys are not deleted this time");
@@ -81,7 +84,7 @@ final class KeyCleaner implements AutoCloseable {
 		}
 	}
 
-	/** Runs a task for each database that is not busy with an earlier one. */
+	/** Runs a task for each database that is not busy with an earlier task. */
 	CompletableFuture<Void> inEach(List<Target> databases, Consumer<Target> task) {
 		return CompletableFuture.allOf(databases.stream()
 			.filter((database) -> database.busy.compareAndSet(false, true))
@@ -101,13 +104,14 @@ final class KeyCleaner implements AutoCloseable {
 				database.overdue.check(database.direct, database.name, round);
 			}
 			finally {
-				// Otherwise a failing deletion would hide the other kind of key.
+				// Also after a failed deletion, or routes would not learn that the table
+				// has both kinds of key, sorted keys and digests.
 				database.direct.updateCensus();
 			}
 			database.warned = false;
 		}
 		catch (RuntimeException ex) {
-			// The routes report an outage.
+			// No warning for an unavailable database, since the routes report that.
 			boolean quiet = database.warned || this.timer.isShutdown() || DatabaseFailures.isUnavailable(ex);
 			database.warned |= !quiet;
 			logger.atLevel(quiet ? Level.DEBUG : Level.WARN)

@@ -25,7 +25,10 @@ import org.springframework.util.ReflectionUtils;
  */
 final class KeyDatabases {
 
-	/** Protected, and the only way to learn the target without opening a connection. */
+	/**
+	 * The method of {@link AbstractRoutingDataSource} that is called by reflection. It is
+	 * protected, but is the only way to learn the target without opening a connection.
+	 */
 	static final String DETERMINE_TARGET = "determineTargetDataSource";
 
 	private static final Method TARGET = Objects
@@ -69,8 +72,9 @@ final class KeyDatabases {
 	}
 
 	/**
-	 * The databases as of now, since targets may be added and removed. One that the
-	 * router does not list is included if it was used since the last call.
+	 * Returns the current databases, since a routing data source may gain and lose
+	 * targets. A target that it does not list is included if the target was used since
+	 * the last call.
 	 */
 	List<Target> all() {
 		Map<DataSource, String> listed = new LinkedHashMap<>();
@@ -92,7 +96,8 @@ final class KeyDatabases {
 				.forEach((key, target) -> collect(target, "database '" + key + "'", targets));
 		}
 		catch (IllegalStateException ex) {
-			// A subclass that finds its targets by itself need not initialize the list.
+			// The router's targets are not initialized, as in a subclass that finds its
+			// targets by itself.
 		}
 		DataSource fallback = router.getResolvedDefaultDataSource();
 		if (fallback != null) {
@@ -126,27 +131,36 @@ final class KeyDatabases {
 		}
 	}
 
-	/** One database. */
+	/** One database, with its table of keys and the state of its clean-up. */
 	static final class Target {
 
-		/** For a thread that selects this database; takes part in its transaction. */
+		/**
+		 * The table as reached through the transaction manager's data source. It joins
+		 * the transaction of a thread that is routed to this database.
+		 */
 		final KeyTable selected;
 
-		/** For any thread. */
+		/** The table as reached without routing, which works on any thread. */
 		final KeyTable direct;
 
-		/** For the cleaner's task. */
+		/** Deletes expired keys. Used only by the task of the {@link KeyCleaner}. */
 		final ExpirySweep sweep;
 
 		final OverdueKeys overdue = new OverdueKeys();
 
-		/** Whether a task of the cleaner is queued or running for it. */
+		/**
+		 * Whether a task of the {@link KeyCleaner} is queued or running for this
+		 * database.
+		 */
 		final AtomicBoolean busy = new AtomicBoolean();
 
-		/** Whether the last deletion failed with a warning. */
+		/**
+		 * Whether a failure to delete keys has been logged as a warning since the last
+		 * success.
+		 */
 		volatile boolean warned;
 
-		/** For the log. */
+		/** How log messages name this database. */
 		volatile String name;
 
 		Target(String name, KeyTable selected, KeyTable direct) {

@@ -5,16 +5,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The first and the last number in the text of a key's value. One of them is usually what
- * counts upwards, whatever constant or random text surrounds it. A date with a time, a
- * version 7 UUID and a ULID are one number each. Signs are ignored, since counting
- * downwards stays on few pages too.
+ * The first and the last number in the text of a de-duplication key. One of them is
+ * usually a counter or timestamp, and sorting by it keeps consecutive keys on few index
+ * pages. A date with a time, a version 7 UUID and a ULID are one number each. Signs are
+ * ignored, since descending numbers stay on few pages too.
  * <p>
  * This is part of the {@link SortedKeyFormat stored format}.
  *
  * @param count how many numbers the text has
- * @param first unsigned
- * @param last unsigned; the same as the first if there is one number
+ * @param first the first number, unsigned
+ * @param last the last number, unsigned; the same as the first if there is only one
  */
 record KeyNumbers(int count, long first, long last) {
 
@@ -31,7 +31,7 @@ record KeyNumbers(int count, long first, long last) {
 					|(?<decimal>\\d\\.\\d{1,20}E\\+?\\d\\d?|\\d{10}\\.\\d{1,20})(?!\\d)\
 					|(?<digits>\\d++))""");
 
-	/** As many as always fit an unsigned long. */
+	/** The most decimal digits that always fit an unsigned long. */
 	private static final int MAX_DIGITS = 19;
 
 	private static final int HEAD_DIGITS = 12;
@@ -44,7 +44,8 @@ record KeyNumbers(int count, long first, long last) {
 			digits++;
 		}
 		if (digits > 0 && digits == text.length() - 1 && text.endsWith("/")) {
-			// A counter and the slash behind it are spared the pattern.
+			// Fast path without the regular expression, for a plain counter such as
+			// "42/".
 			return NONE.andDigits(text.substring(0, digits));
 		}
 		KeyNumbers numbers = NONE;
@@ -72,11 +73,15 @@ record KeyNumbers(int count, long first, long last) {
 				.mapToLong(BASE_32::indexOf)
 				.reduce(0, (sum, digit) -> sum * 32 + digit));
 		}
-		// Epoch seconds with a fraction, which a double writes with an exponent
+		// The remaining case is epoch seconds with a fraction, possibly in the exponent
+		// notation of a double. Convert them to milliseconds.
 		return and(new BigDecimal(match.group("decimal")).movePointRight(3).longValue());
 	}
 
-	/** A number that is too long counts as two: its head and its tail. */
+	/**
+	 * Adds a decimal number. A number that is too long for a long counts as two: its
+	 * first digits and its last digits.
+	 */
 	private KeyNumbers andDigits(String digits) {
 		int end = digits.length();
 		int start = 0;
@@ -94,7 +99,10 @@ record KeyNumbers(int count, long first, long last) {
 		return new KeyNumbers(this.count + 1, (this.count == 0) ? number : this.first, number);
 	}
 
-	/** Needs only to ascend, so every month has 31 days and no date is invalid. */
+	/**
+	 * Converts a date and time to approximate milliseconds. Only their order matters, so
+	 * every month has 31 days and no date is invalid.
+	 */
 	private static long millis(Matcher match) {
 		String time = match.group("time");
 		long days = (Long.parseLong(time, 0, 4, 10) * 12 + Long.parseLong(time, 5, 7, 10)) * 31

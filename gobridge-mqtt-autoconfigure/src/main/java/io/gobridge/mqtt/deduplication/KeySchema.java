@@ -19,8 +19,9 @@ import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
- * Makes sure that the table of keys exists in one database. Its script is apart from the
- * migrations of the stores, so that only applications that de-duplicate need it.
+ * Makes sure that the table of de-duplication keys exists in one database. Its script is
+ * separate from the other schema migrations, so that only applications that de-duplicate
+ * need it.
  */
 final class KeySchema {
 
@@ -50,7 +51,10 @@ final class KeySchema {
 		this.census = census;
 	}
 
-	/** Unknown until it has been prepared. */
+	/**
+	 * Returns the database product, or a placeholder until {@link #prepare()} has
+	 * connected.
+	 */
 	Database database() {
 		return this.database;
 	}
@@ -65,7 +69,8 @@ final class KeySchema {
 		if (this.ready) {
 			return;
 		}
-		// Not the thread's connection: a route may be registered in a transaction.
+		// Use a separate connection, since the thread that registers a route may be in a
+		// transaction.
 		try (Connection connection = this.dataSource.getConnection()) {
 			prepare(connection);
 			this.ready = true;
@@ -76,8 +81,9 @@ final class KeySchema {
 	}
 
 	/**
-	 * The database has refused a statement: the next transaction checks the table again.
-	 * No message is at fault, so the exception is one that counts as an outage.
+	 * Records that the database has refused a statement, so that the next transaction
+	 * checks the table again. No message is at fault, so the returned exception counts as
+	 * an outage.
 	 */
 	CannotCreateTransactionException refused(Throwable cause) {
 		this.ready = false;
@@ -91,9 +97,11 @@ final class KeySchema {
 	}
 
 	private void prepare(Connection connection) throws SQLException {
-		// Like its script, it is found by its name in any case.
+		// Look up the product by the directory name of its script, which ignores the case
+		// of the name that the driver reports.
 		this.database = Database.ofPlatform(Database.of(connection).platform());
-		// PostgreSQL would abort a transaction after the failed probe.
+		// Use auto-commit, because PostgreSQL would abort a transaction if the probe
+		// fails.
 		boolean autoCommit = connection.getAutoCommit();
 		connection.setAutoCommit(true);
 		try (Statement statement = connection.createStatement()) {

@@ -32,8 +32,8 @@ import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionException;
 
 /**
- * The statements on the table of keys. They take part in the calling thread's
- * transaction.
+ * The statements on the table of de-duplication keys. They take part in the calling
+ * thread's transaction.
  * <p>
  * An insert skips the keys that exist, because a failed statement would abort a
  * PostgreSQL transaction. Each row carries the random claim of the transaction that wrote
@@ -41,7 +41,9 @@ import org.springframework.transaction.TransactionException;
  */
 final class KeyTable {
 
-	/** Keeps a statement far below every limit on parameters and packets. */
+	/**
+	 * The most keys in one statement; far below every limit on parameters and packets.
+	 */
 	private static final int PART = 500;
 
 	private static final String INTO = " INTO GOBRIDGE_MESSAGE_KEY (KEY_DIGEST, PAYLOAD_DIGEST, CLAIM, EXPIRES_AT) ";
@@ -52,7 +54,11 @@ final class KeyTable {
 
 	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
-	/** A row lock needs a privilege that de-duplication can otherwise do without. */
+	/**
+	 * Asks PostgreSQL whether it has a synchronous standby, and whether the user may lock
+	 * rows. Locking needs the UPDATE privilege, which de-duplication can otherwise do
+	 * without.
+	 */
 	private static final String CAN_AWAIT_STANDBY = "SELECT current_setting('synchronous_standby_names', true) <> '' "
 			+ "AND has_any_column_privilege('gobridge_message_key', 'UPDATE')";
 
@@ -84,7 +90,8 @@ final class KeyTable {
 
 	/**
 	 * Inserts the keys that are not known. Waits for transactions that have inserted one
-	 * of them and are still open. Applies the idle timeout, since it takes locks.
+	 * of them and are still open. Also sets the transaction's idle timeout, since the
+	 * insert takes locks.
 	 * @param keys distinct, and sorted so that two batches cannot deadlock
 	 * @return how many were inserted
 	 */
@@ -117,7 +124,9 @@ final class KeyTable {
 		return this.jdbc.update("INSERT" + INTO + row + SKIP_KNOWN, values(keys, claim, expiresAt));
 	}
 
-	/** One prepared statement for every size of batch. */
+	/**
+	 * Passes the keys as arrays, so that one prepared statement serves every batch size.
+	 */
 	private int insertArrays(List<StoredKey> keys, long claim, long expiresAt, String where) {
 		return this.jdbc.update(
 				"INSERT" + INTO + "SELECT K, P, ?, ? FROM UNNEST(?, ?) AS BATCH (K, P)" + where + SKIP_KNOWN,
@@ -153,8 +162,9 @@ final class KeyTable {
 		RowCallbackHandler collect = (row) -> found.put(ByteBuffer.wrap(row.getBytes(1)),
 				new Row(row.getBytes(2), row.getLong(3)));
 		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS) {
-			// No parameters: the plan of a prepared statement is kept, and one from when
-			// the table was small would scan it.
+			// The keys are literals, not parameters: the database caches the plan of a
+			// prepared statement, and a plan from when the table was small would scan the
+			// whole table.
 			String wanted = keys.stream().map(HexFormat.of()::formatHex).collect(Collectors.joining(",", "'{", "}'"));
 			this.jdbc.query("SELECT FOUND.* FROM UNNEST(" + wanted + "::text[]) AS WANTED (K), LATERAL (" + COLUMNS
 					+ "KEY_DIGEST = DECODE(K, 'hex') LIMIT 1) AS FOUND", collect);
@@ -165,20 +175,25 @@ final class KeyTable {
 		return found;
 	}
 
-	/** Also reads the second rows that a redrive may have written. */
+	/**
+	 * Reads the rows of the keys, and the extra rows that are written when a dead letter
+	 * is redriven with a known key but another payload.
+	 */
 	Map<ByteBuffer, Row> findWithPayloads(List<StoredKey> keys) {
 		return find(keys.stream().flatMap((key) -> Stream.of(key.value(), key.withPayload().value())).toList());
 	}
 
 	/**
-	 * Makes a PostgreSQL transaction that writes no key wait until the synchronous
-	 * standby has a known one, which may come from a cancelled commit. The weakest row
-	 * lock counts as a write there, and blocks no other copy of the message.
+	 * Makes the commit of a PostgreSQL transaction that has found only known keys wait
+	 * for the synchronous standby. A known key may come from a cancelled commit, and so
+	 * may not be replicated yet. PostgreSQL waits only after a write, so this takes the
+	 * weakest row lock, which counts as a write and blocks no other copy of the message.
 	 */
 	void awaitStandbyFor(StoredKey known) {
 		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS
 				&& Boolean.TRUE.equals(this.jdbc.queryForObject(CAN_AWAIT_STANDBY, Boolean.class))) {
-			// No parameter, for the same reason as in find.
+			// The key is a literal, since the cached plan of a prepared statement may
+			// scan the table.
 			this.jdbc.execute(COLUMNS + "KEY_DIGEST = DECODE('" + HexFormat.of().formatHex(known.value())
 					+ "', 'hex') FOR KEY SHARE");
 		}
@@ -189,18 +204,21 @@ final class KeyTable {
 		return this.schema.database().transactions().commitImplicitly();
 	}
 
-	/** Whether a read leaves this transaction without a snapshot or locks. */
+	/**
+	 * Whether the current transaction is READ COMMITTED, where a read fixes no snapshot
+	 * and keeps no locks.
+	 */
 	boolean isReadCommitted() {
 		Integer isolation = this.jdbc.execute((ConnectionCallback<Integer>) Connection::getTransactionIsolation);
 		return isolation != null && isolation == Connection.TRANSACTION_READ_COMMITTED;
 	}
 
-	/** Deletes a key, and returns whether it still had this claim. */
+	/** Deletes a key if it still has the given claim, and returns whether it did. */
 	boolean release(byte[] key, long claim) {
 		return this.jdbc.update(deleteOf(List.of(key)) + " AND CLAIM = ?", key, claim) == 1;
 	}
 
-	/** Keeps a key at least until a time. */
+	/** Extends a key's expiry to the given time, unless it is already later. */
 	void keep(byte[] key, long expiresAt) {
 		this.jdbc.update("UPDATE GOBRIDGE_MESSAGE_KEY SET EXPIRES_AT = ? WHERE KEY_DIGEST = ? AND EXPIRES_AT < ?",
 				expiresAt, key, expiresAt);
@@ -222,14 +240,16 @@ final class KeyTable {
 	}
 
 	/**
-	 * Fails unless a commit would still store some keys, and makes a pending claim on
-	 * them final. After an error that the handler has caught, PostgreSQL ignores the
-	 * commit; after a deadlock, the others have rolled back and begun anew.
+	 * Checks that a commit would still store the given keys, and makes a pending claim on
+	 * them final. The keys can be gone if the handler has caught an SQL error: PostgreSQL
+	 * then ignores the commit, and after a deadlock other databases have rolled back and
+	 * begun a new transaction.
 	 */
 	void confirm(List<byte[]> keys, long claim) {
 		try {
-			// Reading the table would make serializable transactions conflict.
-			// The template's statement also checks the transaction's timeout.
+			// Test the transaction without reading the table, which would make
+			// serializable transactions conflict. JdbcTemplate also checks the
+			// transaction's timeout.
 			StatementCallback<Boolean> probe = AbortedTransactions::probe;
 			boolean intact = !KeyClaims.isPending(claim) && Boolean.TRUE.equals(this.jdbc.execute(probe));
 			if (!intact && parts(keys).mapToInt((part) -> replaceClaim(part, claim)).sum() != keys.size()) {
@@ -240,7 +260,8 @@ final class KeyTable {
 			throw DatabaseFailures.isUnavailable(ex) ? ex : rolledBack(ex);
 		}
 		catch (TransactionException ex) {
-			// Spring would not roll back after one of these, such as a timeout.
+			// Wrapped, because Spring does not roll back if a before-commit callback
+			// throws a TransactionException, such as a timeout.
 			throw new IllegalStateException(ex.getMessage(), ex);
 		}
 	}
@@ -251,7 +272,10 @@ final class KeyTable {
 				Stream.concat(Stream.of(KeyClaims.newFinal(), claim), keys.stream()).toArray());
 	}
 
-	/** No TransactionException, after which Spring would not roll back. */
+	/**
+	 * Returns the exception that prevents the commit. It is not a
+	 * {@code TransactionException}, after which Spring would not roll back.
+	 */
 	private static RuntimeException rolledBack(Throwable cause) {
 		return new IllegalStateException(
 				"The database has rolled back the transaction after an SQL error that the handler caught. "
@@ -264,7 +288,8 @@ final class KeyTable {
 		List<ExpiredKey> expired = this.store.call((template) -> {
 			String avoidSorting = this.schema.database().sql().avoidSorting();
 			if (avoidSorting != null) {
-				// With old statistics, it would read and sort all expired keys each time.
+				// Force the use of the index. With outdated statistics, the database
+				// would read and sort all expired keys for each query.
 				template.execute(avoidSorting);
 			}
 			return template.query(
@@ -277,18 +302,22 @@ final class KeyTable {
 	}
 
 	/**
-	 * Deletes keys in a transaction of its own, unless they were kept or written again.
-	 * @param expired one part, in the order of expiry
+	 * Deletes keys in a transaction of its own, except keys that have got a later expiry
+	 * meanwhile.
+	 * @param expired as many keys as fit one statement, in the order of expiry
 	 */
 	void delete(List<ExpiredKey> expired) {
 		List<byte[]> keys = expired.stream().map(ExpiredKey::key).toList();
 		Object[] arguments = Stream.concat(keys.stream(), Stream.of(expired.get(keys.size() - 1).expiresAt()))
 			.toArray();
-		// The sum keeps the database from choosing the index of the expiry.
+		// The "+ 0" keeps the database from choosing the index on EXPIRES_AT.
 		this.store.call((template) -> template.update(deleteOf(keys) + " AND EXPIRES_AT + 0 <= ?", arguments));
 	}
 
-	/** Finds out which kinds of key there are, in a transaction of its own. */
+	/**
+	 * Lets the {@link KeyCensus} query which kinds of key the table holds, in a
+	 * transaction of its own.
+	 */
 	void updateCensus() {
 		this.store.call((template) -> template.execute((ConnectionCallback<Boolean>) (connection) -> {
 			this.census.update(connection);
@@ -296,7 +325,10 @@ final class KeyTable {
 		}));
 	}
 
-	/** A scan would lock the whole table, and so wait for every open handler. */
+	/**
+	 * Builds the DELETE for some keys, with a hint to use the primary key. A scan would
+	 * lock the whole table, and so wait for the transaction of every running handler.
+	 */
 	private String deleteOf(List<byte[]> keys) {
 		String hint = this.schema.database().sql().primaryKeyHint();
 		return "DELETE " + (hint.isEmpty() ? "" : "GOBRIDGE_MESSAGE_KEY ") + "FROM GOBRIDGE_MESSAGE_KEY" + hint
@@ -307,7 +339,7 @@ final class KeyTable {
 		return "KEY_DIGEST " + JdbcStatements.in(keys.size());
 	}
 
-	/** Splits a list into as many as one statement takes. */
+	/** Splits a list into parts that each fit one statement. */
 	static <T> Stream<List<T>> parts(List<T> all) {
 		return JdbcStatements.parts(all, PART).stream();
 	}

@@ -13,12 +13,13 @@ import org.springframework.dao.ConcurrencyFailureException;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 
 /**
- * The keys of a shared transaction: read ahead of its calls, and inserted after them. So
- * a call that commits stores no key, and one that hangs locks none.
+ * The de-duplication keys of a transaction that several handler calls share. The keys are
+ * read before the calls and inserted after them. So a call that commits prematurely
+ * stores no key, and a call that hangs locks no key.
  *
- * @param table has the keys
- * @param keys one for each message
- * @param verdicts one for each message
+ * @param table the table of keys
+ * @param keys the key of each message
+ * @param verdicts for each message, whether its key is new
  */
 record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 
@@ -32,7 +33,8 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 		}
 		List<Verdict> verdicts = new ArrayList<>(keys.size());
 		for (StoredKey key : keys) {
-			// Later copies find the first.
+			// Add each new key to the rows, so that a later copy in the same transaction
+			// counts as a duplicate.
 			if (rows.putIfAbsent(ByteBuffer.wrap(key.value()), new KeyTable.Row(key.payload(), 0)) == null) {
 				verdicts.add(Verdict.NEW);
 			}
@@ -43,7 +45,10 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 		return new LateKeys(table, keys, verdicts);
 	}
 
-	/** Inserts the new keys among the first few, or fails if one is known by now. */
+	/**
+	 * Inserts the new keys of the first {@code used} messages. Fails if another
+	 * transaction has inserted one of these keys meanwhile.
+	 */
 	void insert(int used, long expiresAt) {
 		List<StoredKey> fresh = IntStream.range(0, used)
 			.filter((i) -> this.verdicts.get(i) == Verdict.NEW)

@@ -16,8 +16,10 @@ import io.gobridge.mqtt.transaction.SqlError;
 import io.gobridge.mqtt.transaction.TransactionRefusals;
 
 /**
- * Keeps a transaction that exists only for {@code transactionSize} from committing less
- * than its calls have done, and tells whether it has failed because it exists.
+ * Watches a transaction that the engine has begun only because of
+ * {@code transactionSize}. Prevents the commit if the database has undone work of the
+ * handler's calls, and reports a {@link SharingObstacle} if a failure may be due to that
+ * transaction.
  */
 final class ObstacleWatch {
 
@@ -28,10 +30,16 @@ final class ObstacleWatch {
 
 	private final Consumer<SharingObstacle> listener;
 
-	/** Until it is released or the transaction rolls back; none for a single message. */
+	/**
+	 * The savepoint of a transaction with several messages. {@code null} for a single
+	 * message, and once the savepoint is released or the transaction rolls back.
+	 */
 	private @Nullable SavepointGuard guard;
 
-	/** That of a single message, where a rollback would go unnoticed. */
+	/**
+	 * The savepoint of a transaction with a single message, in databases where a rollback
+	 * would otherwise go unnoticed.
+	 */
 	private @Nullable SavepointGuard loneGuard;
 
 	private boolean unguarded;
@@ -44,7 +52,10 @@ final class ObstacleWatch {
 		this.listener = listener;
 	}
 
-	/** Prepares for the calls of several messages, or fails. */
+	/**
+	 * Sets the savepoint before the calls of several messages, or fails if that is
+	 * impossible.
+	 */
 	void guard(Set<String> provenDrivers, PendingIdleTimeout idleTimeout) {
 		if (this.connection == null) {
 			this.unguarded = true;
@@ -59,7 +70,10 @@ final class ObstacleWatch {
 		}
 	}
 
-	/** Prepares for the call of one message. */
+	/**
+	 * Sets a savepoint before the call of a single message, if the database needs one to
+	 * reveal a rollback.
+	 */
 	void guardAlone() {
 		try {
 			this.loneGuard = (this.connection != null) ? SavepointGuard.setAgainstRollback(this.connection) : null;
@@ -120,7 +134,8 @@ final class ObstacleWatch {
 		if (this.unguarded) {
 			return SharingObstacle.NO_GUARD;
 		}
-		// First, since the database itself may have ended or aborted the transaction.
+		// Check for a lock conflict first. It can make the database end or abort the
+		// transaction, which the checks below would blame on the handler.
 		if (DatabaseFailures.isLockConflict(failure)) {
 			return SharingObstacle.LOCK_CONFLICT;
 		}

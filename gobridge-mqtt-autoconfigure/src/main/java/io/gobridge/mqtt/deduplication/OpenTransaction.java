@@ -51,7 +51,10 @@ final class OpenTransaction {
 
 	private @Nullable Runnable lastWrite;
 
-	/** Why the commit was prevented. A rollback that fails would replace it. */
+	/**
+	 * The exception that prevented the commit. Kept because Spring throws another
+	 * exception instead if the rollback fails too.
+	 */
 	private @Nullable RuntimeException veto;
 
 	/** Whether a commit that Spring reports as a success may still be lost. */
@@ -71,12 +74,15 @@ final class OpenTransaction {
 		}
 	}
 
-	/** The one whose work the calling thread runs. */
+	/** Returns the transaction whose work the calling thread is running. */
 	static OpenTransaction current() {
 		return Objects.requireNonNull(CURRENT.get());
 	}
 
-	/** That of the current one; none during its commit, which follows the handler. */
+	/**
+	 * Returns the idle timeout of the current transaction. During the commit, when the
+	 * handler is done, returns a timeout that does nothing.
+	 */
 	static PendingIdleTimeout currentIdleTimeout() {
 		OpenTransaction current = CURRENT.get();
 		return (current != null) ? current.idleTimeout : new PendingIdleTimeout(null, null);
@@ -93,7 +99,8 @@ final class OpenTransaction {
 			return result;
 		}
 		catch (Throwable failure) {
-			// The failure of an aborted transaction says nothing about its handler.
+			// Do not report the failure if another thread has aborted the transaction: it
+			// then says nothing about the handler.
 			if (!this.abort.close()) {
 				failed(failure);
 			}
@@ -136,7 +143,8 @@ final class OpenTransaction {
 	/** The last steps that can prevent the commit. */
 	private void prepare() throws Exception {
 		if (this.shield != null && this.status.isRollbackOnly()) {
-			// Spring would commit and report a rollback, so all would be repeated.
+			// At this point Spring would commit but report a rollback, so all messages of
+			// the transaction would be handled again.
 			throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
 		}
 		TransactionalHandler.awaitPublishes();
@@ -168,14 +176,20 @@ final class OpenTransaction {
 		}
 	}
 
-	/** After {@link #prepare()} has passed, nothing is left to do here. */
+	/**
+	 * Refuses further aborts, and lets the {@link ObstacleWatch} inspect the transaction
+	 * before a rollback. Has no effect after a successful {@link #prepare()}.
+	 */
 	private void beforeEnd() {
 		if (!this.abort.close() && this.watch != null) {
 			this.watch.beforeRollback();
 		}
 	}
 
-	/** Of the two failures, one that shows an outage must reach the route. */
+	/**
+	 * Rolls back after a failure. If the rollback fails too, and only its exception shows
+	 * an outage, that exception is thrown so that the route sees the outage.
+	 */
 	private void rollBack(Throwable failure) {
 		try {
 			this.manager.rollback(this.status);
@@ -193,7 +207,7 @@ final class OpenTransaction {
 		return this.idleTimeout;
 	}
 
-	/** See {@link ConnectionAbort#abort}. */
+	/** Rolls back from another thread; see {@link ConnectionAbort#abort}. */
 	void abort(Runnable before) {
 		this.abort.abort(before);
 	}
@@ -203,7 +217,10 @@ final class OpenTransaction {
 		return this.watch;
 	}
 
-	/** Runs a statement once all code of the application is done, and the guard holds. */
+	/**
+	 * Registers a write to run just before the commit, after the application's code and
+	 * after the check that the transaction is intact.
+	 */
 	void writeLast(Runnable write) {
 		this.lastWrite = write;
 	}
@@ -227,8 +244,9 @@ final class OpenTransaction {
 	}
 
 	/**
-	 * Registered last, so it follows the application's before-commit callbacks, which may
-	 * publish, catch errors or ask for a rollback too.
+	 * Runs the final checks before the commit. It is registered last, so that it follows
+	 * the application's before-commit callbacks, which may also publish, catch errors or
+	 * ask for a rollback.
 	 */
 	private final class LastCallback implements TransactionSynchronization {
 
@@ -238,7 +256,8 @@ final class OpenTransaction {
 				prepare();
 			}
 			catch (TransactionException ex) {
-				// Spring would not roll back after one of these, such as a timeout.
+				// Wrapped, because Spring does not roll back if this callback throws a
+				// TransactionException, such as a timeout.
 				throw prevent(new IllegalStateException(ex.getMessage(), ex));
 			}
 			catch (RuntimeException ex) {
@@ -259,7 +278,10 @@ final class OpenTransaction {
 			beforeEnd();
 		}
 
-		/** Also reached if an after-commit callback makes the commit throw. */
+		/**
+		 * Reports the commit even if an after-commit callback makes {@code commit()}
+		 * throw.
+		 */
 		@Override
 		public void afterCompletion(int status) {
 			if (status == STATUS_COMMITTED && !OpenTransaction.this.unconfirmed) {

@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns while a table has keys that expired more than one retention ago and must stay.
- * The table tells that, so a restart hides nothing, and a standby is quiet while another
- * process deletes. For one thread at a time.
+ * Warns while a table has de-duplication keys that expired more than one retention period
+ * ago but may not be deleted yet. It queries the table, so a restart hides nothing, and a
+ * standby does not warn while another process deletes the keys. Not thread-safe.
  */
 final class OverdueKeys {
 
@@ -22,7 +22,8 @@ final class OverdueKeys {
 	private ExpiryCutoff.@Nullable Round warned;
 
 	void check(KeyTable table, String database, ExpiryCutoff.Round round) {
-		// The first round of a new leader is always delayed.
+		// Warn only if two rounds of deletions in a row are delayed, because the first
+		// round of a new leader always is.
 		boolean before = this.delayed;
 		this.delayed = round.expiredBy() < round.overdueBy();
 		ExpiryCutoff.Round last = this.warned;

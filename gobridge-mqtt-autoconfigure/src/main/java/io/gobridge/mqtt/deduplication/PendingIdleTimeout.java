@@ -10,15 +10,15 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
- * The idle timeout of one handler's transaction. On PostgreSQL it travels with the first
- * statement of the engine, if there is one before the handler, and so costs no round
- * trip. Confined to the thread of the transaction.
+ * The idle timeout of one handler's transaction, until it is sent to the database. On
+ * PostgreSQL it is combined with the first statement that the engine runs before the
+ * handler, if any, and so costs no round trip. Confined to the thread of the transaction.
  */
 final class PendingIdleTimeout {
 
 	private final @Nullable Connection connection;
 
-	/** {@code null} without one, or once it is sent. */
+	/** {@code null} if no timeout is configured, or once it is sent. */
 	private @Nullable HandlerIdleTimeout timeout;
 
 	PendingIdleTimeout(@Nullable Connection connection, @Nullable HandlerIdleTimeout timeout) {
@@ -27,8 +27,8 @@ final class PendingIdleTimeout {
 	}
 
 	/**
-	 * Sends it to PostgreSQL as a part of a statement, unless a SQL filter of the pool
-	 * refuses that, as Druid's does.
+	 * Sends the timeout to PostgreSQL as a part of a statement, unless a SQL filter of
+	 * the pool refuses that, as Druid's does.
 	 * @return the statement's result, or {@code null} if it has not run. The timeout is
 	 * applied in both cases
 	 */
@@ -43,7 +43,8 @@ final class PendingIdleTimeout {
 			return statement.runWith(pending.ofDatabase());
 		}
 		catch (Exception ex) {
-			// Whatever PostgreSQL or its driver reports has a state.
+			// Only an SQLException without a SQL state is a refusal by the pool. Errors
+			// of PostgreSQL and its driver always have a state.
 			if (!(NestedExceptionUtils.getMostSpecificCause(ex) instanceof SQLException refusal)
 					|| refusal.getSQLState() != null) {
 				throw ex;
@@ -55,7 +56,7 @@ final class PendingIdleTimeout {
 		}
 	}
 
-	/** Sends it by itself, unless it was sent. */
+	/** Sends the timeout in a statement of its own, unless it was already sent. */
 	void send() {
 		HandlerIdleTimeout taken = this.timeout;
 		this.timeout = null;

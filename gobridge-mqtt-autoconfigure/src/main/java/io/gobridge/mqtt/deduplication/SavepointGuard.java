@@ -16,22 +16,28 @@ import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.SqlError;
 
 /**
- * Notices that a transaction is no longer the one that was begun. A savepoint from its
- * start cannot be released after a commit or rollback, nor once PostgreSQL has aborted
- * it.
+ * Detects that the handler or the database has ended a transaction, by setting a
+ * savepoint at its start. The savepoint cannot be released after a commit or rollback,
+ * nor once PostgreSQL has aborted the transaction.
  * <p>
- * The savepoint is set on the connection, also under JPA, since no work continues after a
- * rollback to it.
+ * The savepoint is set directly on the connection. That is safe under JPA too, since no
+ * work continues after a rollback to it.
  */
 final class SavepointGuard {
 
-	/** It sends several statements in one round trip. */
+	/** This driver can send several statements in one round trip. */
 	private static final String POSTGRESQL_DRIVER = "PostgreSQL JDBC Driver";
 
-	/** Their releases reach the server. A probe would put an error into the logs. */
+	/**
+	 * Drivers that are known to send the release of a savepoint to the server. They are
+	 * not probed, because the probe puts an error into the logs.
+	 */
 	private static final Set<String> KNOWN_DRIVERS = Set.of(POSTGRESQL_DRIVER, "MariaDB Connector/J");
 
-	/** H2's driver ignores a release, so there a temporary row shows a rollback. */
+	/**
+	 * H2's driver ignores the release of a savepoint, so a row in a temporary table is
+	 * used to detect a rollback.
+	 */
 	private static final String H2_DRIVER = "H2 JDBC Driver";
 
 	private static final String NAME = "gobridge_guard";
@@ -40,17 +46,20 @@ final class SavepointGuard {
 
 	private final Connection connection;
 
-	/** {@code null} if it was set by SQL, as {@link #NAME}. */
+	/** {@code null} if the savepoint was set with SQL, under {@link #NAME}. */
 	private final @Nullable Savepoint savepoint;
 
 	private final boolean marked;
 
 	private String countsQuery = "";
 
-	/** The session's counts at the start, if the handler may commit. */
+	/**
+	 * The database session's counts of commits and rollbacks when the guard was set. Only
+	 * filled by {@link #setAgainstRollback}.
+	 */
 	private Map<String, String> counts = Map.of();
 
-	/** Returns to {@link #NAME}. */
+	/** The SQL that rolls back to the savepoint {@link #NAME}. */
 	private String rollback = "ROLLBACK TO SAVEPOINT " + NAME;
 
 	private SavepointGuard(Connection connection, @Nullable Savepoint savepoint, boolean marked) {
@@ -61,9 +70,12 @@ final class SavepointGuard {
 
 	/**
 	 * Guards a transaction in which nothing has been done yet.
-	 * @param proven the names of the drivers that have passed the probe; is added to
-	 * @param idleTimeout is applied so that no rollback to a savepoint ends it
-	 * @throws SQLException if the database is away, or no guard would work
+	 * @param proven the names of the drivers that have passed the probe; this method adds
+	 * to the set
+	 * @param idleTimeout the timeout to apply, in such a way that a rollback to the
+	 * savepoint does not undo it
+	 * @throws SQLException if the database is unavailable, or the driver's savepoints are
+	 * unusable
 	 */
 	static SavepointGuard set(Connection connection, Set<String> proven, PendingIdleTimeout idleTimeout)
 			throws SQLException {
@@ -90,8 +102,9 @@ final class SavepointGuard {
 	}
 
 	/**
-	 * The savepoint comes first. With {@code autosave}, pgjdbc wraps any other request in
-	 * a savepoint of its own, whose release would take ours with it.
+	 * Sets the savepoint and runs a setting's statement in one round trip. The savepoint
+	 * must come first: with {@code autosave}, pgjdbc wraps any other request in a
+	 * savepoint of its own, whose release would release ours too.
 	 */
 	private static SavepointGuard setWith(Connection connection, String setting) throws SQLException {
 		update(connection, "SAVEPOINT " + NAME + "; " + setting);
@@ -101,11 +114,14 @@ final class SavepointGuard {
 	}
 
 	/**
-	 * Guards the transaction of one message, whose handler may commit it, as a stored
-	 * procedure does. A missing savepoint does not tell a commit from a rollback, and the
-	 * session's count of rollbacks includes those of single statements, so it takes both.
-	 * They prove nothing in a call that has also committed.
-	 * @return {@code null} if the database has no such counts
+	 * Guards the transaction of a single message against a rollback only, since its
+	 * handler may commit, as a stored procedure does.
+	 * <p>
+	 * A rollback is assumed if the savepoint is gone and the database session's count of
+	 * rollbacks has risen. Neither is enough alone: a commit also removes the savepoint,
+	 * and the count includes rollbacks of single statements. Nothing is detected if the
+	 * call has also committed.
+	 * @return {@code null} if the database does not count commits and rollbacks
 	 */
 	static @Nullable SavepointGuard setAgainstRollback(Connection connection) throws SQLException {
 		String query = Database.of(connection).transactions().countsQuery();
@@ -131,7 +147,7 @@ final class SavepointGuard {
 
 	/** Fails if a rollback has ended the transaction since the guard was set. */
 	void failIfRolledBack() throws SQLException {
-		// The counts come first, since drivers log a release that fails.
+		// Check the counts before the savepoint, because drivers log a failed release.
 		Map<String, String> changed = count();
 		changed.entrySet().removeAll(this.counts.entrySet());
 		if (!changed.keySet().equals(Set.of(Database.Transactions.ROLLBACKS))) {
@@ -147,7 +163,10 @@ final class SavepointGuard {
 		}
 	}
 
-	/** The driver must release a savepoint that exists, and refuse one that is gone. */
+	/**
+	 * Checks that the driver releases a savepoint that exists, and refuses to release a
+	 * savepoint that is gone.
+	 */
 	private static void probe(Connection connection) throws SQLException {
 		Savepoint outer = connection.setSavepoint();
 		Savepoint gone = connection.setSavepoint("gobridge_probe");
@@ -186,8 +205,9 @@ final class SavepointGuard {
 	}
 
 	/**
-	 * Whether somebody has committed or rolled back. Only ahead of a rollback, and
-	 * instead of a successful release.
+	 * Returns whether the transaction was committed or rolled back since the guard was
+	 * set. This rolls back to the savepoint, so call it only before a rollback, and not
+	 * after a successful {@link #release()}.
 	 */
 	boolean findsEnded() {
 		try {

@@ -7,8 +7,9 @@ import java.util.Arrays;
 import io.gobridge.mqtt.route.key.MessageKeys;
 
 /**
- * Form 3 of a stored key: its digest, with the first bytes replaced by what it sorts by.
- * This is a stored format: a change forgets all sorted keys.
+ * The layout of a sorted de-duplication key: the key's digest, with its first bytes
+ * replaced by fields to sort by. This is form 3 of a stored format, so after a change of
+ * the layout no existing sorted key would be found.
  *
  * <pre>
  * 3 bytes         the number of the form
@@ -18,9 +19,9 @@ import io.gobridge.mqtt.route.key.MessageKeys;
  * 96 bits or more what is left of the digest
  * </pre>
  *
- * Only the digest tells keys apart. If the other fields are equal, keys share pages. That
- * works for counters, epoch and ISO times, version 7 UUIDs and ULIDs, also with text
- * around them, but not for hashes or hexadecimal counters.
+ * The digest alone makes a key unique. The other fields only keep consecutive keys on the
+ * same index pages. That works for counters, epoch and ISO times, version 7 UUIDs and
+ * ULIDs, also with text around them, but not for hashes or hexadecimal counters.
  */
 final class SortedKeyFormat {
 
@@ -36,13 +37,22 @@ final class SortedKeyFormat {
 
 	private static final int DIGEST_START = 20;
 
-	/** A number begins with its length, so that 9 sorts before 10. */
+	/**
+	 * The width of the bit length that precedes each number, so that short numbers sort
+	 * before long numbers.
+	 */
 	private static final int LENGTH_BITS = 7;
 
-	/** Holds epoch milliseconds, and leaves 32 bits for the last number. */
+	/**
+	 * The most bits for the first of two numbers: enough for epoch milliseconds, while 32
+	 * bits remain for the last number.
+	 */
 	private static final int FIRST_OF_TWO_BITS = 42;
 
-	/** All that sorts behind the sorted keys of every application. */
+	/**
+	 * The range above the sorted keys of all applications, which holds only plain
+	 * digests.
+	 */
 	static final KeyRange DIGESTS = new KeyRange(padded(new byte[] { 0, 0, FORM + 1 }, 0), padded(new byte[0], -1));
 
 	private final byte[] prefix;
@@ -52,7 +62,7 @@ final class SortedKeyFormat {
 		this.prefix = new byte[] { 0, 0, FORM, name[0], name[1] };
 	}
 
-	/** Where the application's sorted keys are. */
+	/** Returns the range that holds this application's sorted keys. */
 	KeyRange range() {
 		return new KeyRange(padded(this.prefix, 0), padded(this.prefix, -1));
 	}
@@ -61,7 +71,7 @@ final class SortedKeyFormat {
 	 * Makes a sorted key.
 	 * @param digest the key as it would be stored without sorting
 	 * @param series the hash code of route id and topic
-	 * @param numbers those of the value
+	 * @param numbers the numbers in the text of the key's value
 	 */
 	byte[] key(byte[] digest, int series, KeyNumbers numbers) {
 		byte[] key = digest.clone();
@@ -76,7 +86,7 @@ final class SortedKeyFormat {
 		return key;
 	}
 
-	/** Makes a further key that sorts next to a sorted one. */
+	/** Makes a key from another digest that sorts next to the given sorted key. */
 	static byte[] beside(byte[] key, byte[] digest) {
 		byte[] neighbor = digest.clone();
 		System.arraycopy(key, 0, neighbor, 0, DIGEST_START);
@@ -107,7 +117,7 @@ final class SortedKeyFormat {
 		return key;
 	}
 
-	/** Stored keys from one to another, both included. */
+	/** A range of stored keys, including both bounds. */
 	record KeyRange(byte[] first, byte[] last) {
 
 		boolean contains(byte[] key) {

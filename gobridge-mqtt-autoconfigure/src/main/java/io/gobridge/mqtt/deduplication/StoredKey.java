@@ -8,23 +8,31 @@ import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.key.MessageKeys;
 
 /**
- * A key as the table holds it, or would.
+ * A de-duplication key in the form in which the table stores it.
  *
  * @param value the primary key
  * @param payload the digest of the payload
  * @param kind the format of the value
- * @param ambiguous whether it only counts together with the same payload
+ * @param ambiguous whether a stored row with this key only identifies the message if the
+ * payload matches too
  */
 record StoredKey(byte[] value, byte[] payload, DeduplicationKeys kind, boolean ambiguous) {
 
-	/** Whether it is known with this payload, as its first or as a redriven one. */
+	/**
+	 * Whether the rows have this key with this payload, either in the key's own row or in
+	 * the extra row of {@link #withPayload()}.
+	 */
 	boolean isRecordedIn(Map<ByteBuffer, KeyTable.Row> rows) {
 		KeyTable.Row row = rows.get(ByteBuffer.wrap(this.value));
 		return row != null && (Arrays.equals(row.payload(), this.payload)
 				|| rows.containsKey(ByteBuffer.wrap(withPayload().value())));
 	}
 
-	/** The second key of a redriven message, which is of the same kind as its first. */
+	/**
+	 * Returns the extra key that is stored when a dead letter is redriven with a known
+	 * key but another payload. It is derived from key and payload, and has the same kind
+	 * as this key.
+	 */
 	StoredKey withPayload() {
 		byte[] digest = MessageKeys.Key.digest(this.value, this.payload);
 		byte[] second = (this.kind == DeduplicationKeys.SORTED) ? SortedKeyFormat.beside(this.value, digest) : digest;
