@@ -31,7 +31,7 @@ import org.springframework.messaging.support.InterceptableChannel;
  */
 final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 
-	/** For flows that begin with a route. */
+	/** The interceptor for integration flows that begin with an MQTT route. */
 	static final FlowErrorInterceptor ROUTES = new FlowErrorInterceptor((headers) -> (headers
 		.get(IntegrationMessageHeaderAccessor.ACKNOWLEDGMENT_CALLBACK) instanceof DeliveryAcknowledgment callback)
 				? callback : null);
@@ -88,7 +88,7 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 
 	/** Whether a send to the channel returns before the message is handled. */
 	private static boolean handsOver(MessageChannel channel) {
-		// The channel has no getter for its executor.
+		// Reflection, because the channel has no getter for its executor.
 		return channel instanceof PublishSubscribeChannel broadcast && broadcast.getSubscriberCount() > 0
 				&& new DirectFieldAccessor(channel).getPropertyValue("executor") != null;
 	}
