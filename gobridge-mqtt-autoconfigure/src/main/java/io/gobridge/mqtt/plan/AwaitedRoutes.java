@@ -3,11 +3,14 @@ package io.gobridge.mqtt.plan;
 import java.util.Set;
 
 /**
- * The provided routes that a session may still lack. What an earlier process has left for
- * them is kept without a time limit: filters, backlogs and stored retries.
+ * The routes of topology providers that a session may still lack. The filters, backlogs
+ * and stored retries that an earlier process has left for these routes are kept without a
+ * time limit.
  *
- * @param all whether the providers have not answered since the session began to lead
- * @param ids the entries that were refused, and have no earlier version in this process
+ * @param all whether any route may be missing, because the providers have not answered
+ * since the session became active in this process
+ * @param ids the provided routes that were refused, and have no earlier version in this
+ * process
  */
 public record AwaitedRoutes(boolean all, Set<String> ids) {
 

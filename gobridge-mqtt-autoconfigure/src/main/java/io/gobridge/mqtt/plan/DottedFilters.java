@@ -32,7 +32,10 @@ public final class DottedFilters {
 		this.rewritten = rewritten.build();
 	}
 
-	/** Returns {@code null} if no filter has a dot. */
+	/**
+	 * Creates an instance for the filters, or returns {@code null} if no filter has a
+	 * dot.
+	 */
 	static @Nullable DottedFilters of(List<TopicFilter> filters) {
 		return filters.stream().anyMatch((filter) -> rewrite(filter) != null) ? new DottedFilters(filters) : null;
 	}
@@ -51,15 +54,17 @@ public final class DottedFilters {
 			return slashed.isShared() ? null : slashed;
 		}
 		catch (InvalidTopicFilterException ex) {
-			// Such as "$queue.a", which turns into a reserved prefix.
+			// The rewritten filter is invalid. For example, "$queue.a" gets a reserved
+			// prefix.
 			return null;
 		}
 	}
 
 	/**
-	 * On other brokers {@code a/b} and {@code a.b} are different topics, so one that a
-	 * filter matches as it is changes only if the broker is known to rewrite, and no
-	 * filter loses it.
+	 * Returns the topic name with its dots restored, or {@code null} to leave it
+	 * unchanged. On other brokers, {@code a/b} and {@code a.b} are different topics. So a
+	 * topic that filters already match is only restored if the broker is known to rewrite
+	 * topics, and these filters match the result too.
 	 */
 	@Nullable String restore(String topic, boolean rewriting) {
 		if (topic.indexOf('.') >= 0 || !this.rewritten.matchesAny(topic)) {
