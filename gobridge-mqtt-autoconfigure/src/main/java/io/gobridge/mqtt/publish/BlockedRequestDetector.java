@@ -10,8 +10,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns, before the timeout, about a handler's request whose reply may be stuck behind
- * the unacknowledged messages of its own session. Brokers do not announce their window,
- * so this is a suspicion and fails no request. Thread-safe.
+ * the unacknowledged messages of its own session. Brokers do not announce how many
+ * unacknowledged messages they allow, so this is only a suspicion, and no request fails
+ * because of it. Thread-safe.
  */
 final class BlockedRequestDetector {
 

@@ -29,8 +29,9 @@ public final class DurablePublishFuture extends TrackedFuture<PublishResult> {
 	}
 
 	/**
-	 * Keeps this type, because the action runs after a timeout too. Other dependent
-	 * stages do not: their failure can mean that work was skipped.
+	 * Returns a {@code DurablePublishFuture}, so that a timeout after storing is still
+	 * recognized as harmless: the action runs after a timeout too. Other dependent stages
+	 * lose this type, because their failure can mean that their work was skipped.
 	 */
 	@Override
 	public CompletableFuture<PublishResult> whenComplete(BiConsumer<? super PublishResult, ? super Throwable> action) {

@@ -8,10 +8,12 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the durable publishes that a handler makes on its own thread. Its message must
- * not be acknowledged before each is stored, or the handler has seen that it was not.
- * Also tells whether a failed publish of any kind is a loss: not if the route repeats the
- * call. Internal.
+ * Collects the durable publishes that a handler makes on its own thread, in case the
+ * handler ignores their results. The handler's message must not be acknowledged until
+ * each publish is stored, or the handler has seen its failure.
+ * <p>
+ * Also tells whether a failed publish of any kind counts as lost, which it does not if
+ * the route calls the handler again. Internal.
  */
 public final class IgnoredPublishes {
 
@@ -21,7 +23,10 @@ public final class IgnoredPublishes {
 
 	private boolean collecting;
 
-	/** Completes when the call will not be repeated. Created by its first publish. */
+	/**
+	 * Completes once it is certain that the handler's call will not be repeated. Created
+	 * by the call's first publish.
+	 */
 	private @Nullable CompletableFuture<Void> lastAttempt;
 
 	private @Nullable List<DurablePublishFuture> publishes;
@@ -29,7 +34,7 @@ public final class IgnoredPublishes {
 	/** Whether the publish under way is stored by the commit of a transaction. */
 	private boolean joining;
 
-	/** Those of the publishes that do not wait for a commit. */
+	/** The collected publishes that are stored outside the handler's transaction. */
 	private @Nullable List<DurablePublishFuture> independent;
 
 	private IgnoredPublishes() {
@@ -53,8 +58,8 @@ public final class IgnoredPublishes {
 	}
 
 	/**
-	 * Returns what the caller completes if the stopped call is not repeated, or
-	 * {@code null} if it has not published.
+	 * After {@link #stop()}, returns the future to complete if the handler's call will
+	 * not be repeated, or {@code null} if the handler has not published.
 	 */
 	public @Nullable CompletableFuture<Void> lastAttempt() {
 		return this.lastAttempt;
@@ -75,11 +80,15 @@ public final class IgnoredPublishes {
 		return current.lastAttempt;
 	}
 
-	/** The calling handler's work so far has taken effect, whatever fails afterwards. */
+	/**
+	 * Records that the calling handler's transaction has committed, so its publishes so
+	 * far will not be repeated, whatever fails afterwards.
+	 */
 	public static void committed() {
 		IgnoredPublishes current = CURRENT.get();
 		CompletableFuture<Void> attempt = current.lastAttempt;
-		// Later publishes belong to other work: a lookup may commit ahead of the handler.
+		// Later publishes need a new future: this commit may only be that of a key
+		// look-up, which precedes the handler.
 		current.lastAttempt = null;
 		if (attempt != null) {
 			attempt.complete(null);
@@ -103,12 +112,18 @@ public final class IgnoredPublishes {
 		current.joining = false;
 	}
 
-	/** The publish that the calling thread is making has joined its transaction. */
+	/**
+	 * Records that the calling thread's current publish has joined the thread's
+	 * transaction.
+	 */
 	public static void joinsTransaction() {
 		CURRENT.get().joining = true;
 	}
 
-	/** The calling handler's transaction has rolled back, and its call is repeated. */
+	/**
+	 * Forgets the calling handler's publishes, because its transaction has rolled back
+	 * and its call will be repeated.
+	 */
 	public static void forgetRolledBack() {
 		IgnoredPublishes current = CURRENT.get();
 		current.publishes = null;
@@ -118,7 +133,8 @@ public final class IgnoredPublishes {
 
 	/**
 	 * Waits for the calling handler's publishes that are stored outside its transaction.
-	 * Once its key has committed, no redelivery would repeat a lost one.
+	 * Once the message's de-duplication key has committed, a redelivery is skipped and
+	 * would not repeat a lost publish.
 	 * @throws Exception the failure of a publish that the handler has not seen
 	 */
 	public static void awaitIndependent() throws Exception {
@@ -129,7 +145,8 @@ public final class IgnoredPublishes {
 			}
 		}
 		catch (ExecutionException ex) {
-			// Unwrapped, since the handler is rolled back and can be retried.
+			// Unwrap NotStoredException, which is never retried: here the transaction
+			// rolls back, so the handler can be retried.
 			throw (ex.getCause() instanceof NotStoredException ignored && ignored.getCause() instanceof Exception cause)
 					? cause : ex;
 		}
@@ -150,7 +167,10 @@ public final class IgnoredPublishes {
 			})).toArray(CompletableFuture[]::new));
 	}
 
-	/** Never retried, because the handler itself has succeeded. */
+	/**
+	 * A handler has ignored that a durable publish could not be stored. Its message is
+	 * not retried, because the handler itself has succeeded.
+	 */
 	public static final class NotStoredException extends RuntimeException {
 
 		NotStoredException(Throwable cause) {

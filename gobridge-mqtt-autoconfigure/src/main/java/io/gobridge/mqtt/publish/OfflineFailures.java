@@ -28,7 +28,7 @@ public final class OfflineFailures {
 	/**
 	 * Records whether the session lacked a connection while a publish waited.
 	 * @param failure a failure that has not been thrown yet
-	 * @param offline whether it did
+	 * @param offline whether the session lacked a connection
 	 * @return the failure
 	 */
 	public static MqttPublishException mark(MqttPublishException failure, boolean offline) {

@@ -53,13 +53,15 @@ public final class PreparedPublish {
 
 	/**
 	 * Sends the message.
-	 * @param waitsOffline asked at each timeout that is due to a missing connection
-	 * whether the message keeps waiting; must not block. With {@code null} it fails
-	 * @return completes when the broker has it or, if it is durable, the outbox, which
-	 * has its own retries and dead letters
+	 * @param waitsOffline decides whether the message keeps waiting when it times out for
+	 * lack of a connection; must not block. With {@code null}, the message fails
+	 * @return completes when the broker has the message or, for a durable message, when
+	 * it is stored in the outbox, which has its own retries and dead letters
 	 */
 	public CompletableFuture<?> send(@Nullable Predicate<MqttPublishException> waitsOffline) {
-		// A reply that fails is retried or dead-lettered, and has a loss of its own.
+		// The new future never completes, so a failure is not counted as a lost publish.
+		// This is a handler's reply, which the route retries, dead-letters or counts as
+		// lost itself.
 		return this.template.isDurable(this.options)
 				? this.template
 					.store(this.message.topic(), this.message.payload(), this.options, new CompletableFuture<>())

@@ -13,14 +13,18 @@ import io.gobridge.mqtt.runtime.TimeoutSweep;
 final class PublishRateLimiter {
 
 	/**
-	 * More than a second, so that jitter does not take the rate over the broker's limit.
+	 * The time over which one second's messages are spread. Slightly more than a second,
+	 * so that jitter does not take the rate over the broker's limit.
 	 */
 	private static final long PERIOD = Duration.ofMillis(1050).toNanos();
 
 	/** How much of a late timer's delay is made up for. */
 	private static final long CATCH_UP = Duration.ofMillis(20).toNanos();
 
-	/** A single stall at low traffic says little about the broker's limit. */
+	/**
+	 * The lowest rate that is derived from the broker's answers per second, because a
+	 * single stall at low traffic says little about the broker's limit.
+	 */
 	private static final int MIN_FIRST_RATE = 10;
 
 	private static final double GROWTH_PER_SECOND = 1.02;
@@ -58,7 +62,8 @@ final class PublishRateLimiter {
 	}
 
 	/**
-	 * The reduced rate is measured in acknowledgements, so it does not apply to QoS 0.
+	 * Returns the rate for a QoS. A reduced rate is derived from acknowledgements, so it
+	 * does not apply to QoS 0.
 	 */
 	private double rate(int qos) {
 		return (qos == 0) ? this.configured : this.rate;
@@ -82,15 +87,19 @@ final class PublishRateLimiter {
 	}
 
 	/**
-	 * Halves the rate.
-	 * @param answeredPerSecond the most that the broker has answered in a second
+	 * Reduces the rate to half or less, after the broker has left a message unanswered.
+	 * @param answeredPerSecond the most publishes that the broker has answered in a
+	 * second
 	 */
 	void slowDown(long answeredPerSecond) {
 		this.rate = Math.max(1, Math.min(this.rate / 2, Math.max(answeredPerSecond / 2, MIN_FIRST_RATE)));
 		this.secondsWithoutDelay = 0;
 	}
 
-	/** Called for each second in which no answer is late. */
+	/**
+	 * Raises a reduced rate towards the configured rate. Called for each second in which
+	 * no answer of the broker is late.
+	 */
 	void speedUp() {
 		if (this.rate < this.configured) {
 			this.rate = (++this.secondsWithoutDelay < RESET_AFTER_SECONDS)

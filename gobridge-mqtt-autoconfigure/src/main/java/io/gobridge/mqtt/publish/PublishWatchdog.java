@@ -69,17 +69,22 @@ final class PublishWatchdog {
 		this.reconnect = reconnect;
 	}
 
-	/** Called once per {@link #INTERVAL} while there is a connection. */
+	/**
+	 * Reconnects if a publish has been unanswered for too long. Called once per
+	 * {@link #INTERVAL} while there is a connection.
+	 */
 	void check() {
 		this.peakAnswers = Math.max(this.peakAnswers, this.inFlight.answers() - this.answers);
 		this.answers = this.inFlight.answers();
 		if (this.stalled != null && this.stalled.ended && this.stalled.packetId == 0) {
 			clearStall();
 		}
-		// A message may be queued behind 65,535 PUBREL packets.
+		// Do not count time while QoS 2 packet identifiers are being released: a message
+		// may be queued behind up to 65,535 PUBREL packets.
 		boolean releasing = this.inFlight.released() > this.released;
 		this.released = this.inFlight.released();
-		// An answer may be unread, and a reconnect loses an ephemeral session's messages.
+		// While the reader is paused, the answer may just be unread, and a needless
+		// reconnect would lose the messages of a session that ends with its connection.
 		if (this.readerPaused.getAsBoolean() || releasing || this.reconnecting || this.timeout.isZero()) {
 			return;
 		}
@@ -100,7 +105,8 @@ final class PublishWatchdog {
 	}
 
 	private void onStall(PendingPublish oldest, int seconds) {
-		// No answer at all, or none to the same message again, is not a matter of rate.
+		// Slow down only if a rate limit can be the cause: not if the broker has answered
+		// nothing at all, or if the same message has stalled again.
 		if (this.peakAnswers > 0 && oldest != this.stalled) {
 			this.limiter.slowDown(this.peakAnswers);
 		}
@@ -132,7 +138,10 @@ final class PublishWatchdog {
 		}
 	}
 
-	/** Called when a connection has ended, before its messages are taken off the wire. */
+	/**
+	 * Called when a connection has ended, while its unanswered messages are still in
+	 * {@link InFlight}.
+	 */
 	void disconnected() {
 		if (this.reconnecting) {
 			this.inFlight.recovering();

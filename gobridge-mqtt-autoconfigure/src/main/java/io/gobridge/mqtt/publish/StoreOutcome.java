@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreOutcome {
 
-	/** Fails only after the caller's own stages have received the failure. */
+	/**
+	 * Completes when the message is stored. Fails only after the caller's own stages have
+	 * received the failure.
+	 */
 	final CompletableFuture<Void> stored = new CompletableFuture<>();
 
 	private volatile @Nullable MqttPublishException failure;
@@ -24,8 +27,8 @@ final class StoreOutcome {
 	}
 
 	/**
-	 * Notes what the caller has received. Other failures, such as its own timeout, do not
-	 * count.
+	 * Records that the caller has received an exception. Only the failure to store counts
+	 * as seen, and not, for example, the caller's own timeout.
 	 */
 	void received(@Nullable Throwable thrown) {
 		if (thrown != null && Futures.unwrap(thrown) == this.failure) {

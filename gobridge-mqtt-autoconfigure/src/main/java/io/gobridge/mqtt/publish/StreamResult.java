@@ -21,7 +21,8 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 public final class StreamResult extends CompletableFuture<@Nullable Object> implements CoreSubscriber<Object> {
 
 	/**
-	 * Reactor's key for a subscriber's own hook, which it does not publish as a constant.
+	 * Reactor's context key for a subscriber's hook on dropped errors. Reactor has no
+	 * public constant for it.
 	 */
 	private static final String ON_ERROR_DROPPED = "reactor.onErrorDropped.local";
 
@@ -32,7 +33,10 @@ public final class StreamResult extends CompletableFuture<@Nullable Object> impl
 
 	private final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
 
-	/** A stream has no thread to interrupt, so an abandoned call cancels it. */
+	/**
+	 * Creates a subscriber that cancels its stream if the handler's current call is
+	 * abandoned, since a stream has no thread to interrupt.
+	 */
 	public StreamResult() {
 		AbandonableCall.cancelWithCurrent(() -> this.subscription.thenAccept((running) -> {
 			running.cancel();
@@ -41,14 +45,16 @@ public final class StreamResult extends CompletableFuture<@Nullable Object> impl
 	}
 
 	/**
-	 * Returns the running stream that a callback of Reactor passes errors on to, if any.
+	 * Returns the unfinished {@code StreamResult} that gets the errors of a Reactor
+	 * callback, or {@code null} if they do not reach one.
 	 */
 	static @Nullable StreamResult fedBy(Object callback) {
 		Object step = Scannable.from(callback).scanUnsafe(Scannable.Attr.ACTUAL);
 		StreamResult result = (step instanceof CoreSubscriber<?> actual)
 				? actual.currentContext().getOrDefault(StreamResult.class, null) : null;
 		for (; step != null && step != result; step = Scannable.from(step).scanUnsafe(Scannable.Attr.ACTUAL)) {
-			// A separate subscriber that copied the context, or an operator that gave up.
+			// The error would stop here: at a separate subscriber that only copied the
+			// context, or at a cancelled operator.
 			if (step instanceof Disposable || step instanceof Future
 					|| Boolean.TRUE.equals(Scannable.from(step).scan(Scannable.Attr.CANCELLED))) {
 				return null;

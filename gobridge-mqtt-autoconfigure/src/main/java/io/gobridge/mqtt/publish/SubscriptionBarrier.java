@@ -12,13 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds publishes back until the subscriptions requested before them are answered. A
- * SUBSCRIBE waits for a ledger write, so a later PUBLISH would overtake it, and the
- * message, or the reaction to it, would find no subscription. Guarded by the lock of
- * {@link OutboundMessages}.
+ * SUBSCRIBE is only sent once the subscription is stored, so a later PUBLISH would
+ * overtake it, and the message, or the reaction to it, would find no subscription.
+ * Guarded by the lock of {@link OutboundMessages}.
  */
 final class SubscriptionBarrier {
 
-	/** A subscription that cannot complete must not stop publishing. */
+	/**
+	 * The longest that a publish is held back, so that a subscription that cannot
+	 * complete does not stop publishing.
+	 */
 	private static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
 	/** Unanswered subscriptions with the time of their request, oldest first. */
@@ -32,12 +35,16 @@ final class SubscriptionBarrier {
 
 	private boolean enabled;
 
-	/** The connection whose first reconciliation is outstanding. */
+	/**
+	 * The new connection until its initial subscriptions have been made, then
+	 * {@code null}.
+	 */
 	private @Nullable ConnectionEpoch unreconciled;
 
 	/**
 	 * Creates a disabled barrier.
-	 * @param release runs a change under the lock, and then sends what has become free
+	 * @param release runs a change of the barrier under the lock, and then sends the
+	 * publishes that no longer have to wait
 	 */
 	SubscriptionBarrier(SessionLoop loop, Executor release) {
 		this.loop = loop;
@@ -70,7 +77,8 @@ final class SubscriptionBarrier {
 	}
 
 	/**
-	 * Whether the next message has to wait. If so, the wait is limited from now.
+	 * Returns whether the next message has to wait. If so, starts the timer that limits
+	 * the wait, unless it is running.
 	 */
 	boolean holds(PendingPublish next) {
 		if (this.unreconciled == null

@@ -81,13 +81,16 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 		if (!fn.getClass().getName().startsWith("reactor.")) {
 			return super.handle(tracked(fn));
 		}
-		// Reactor subscribes with handle(), also for a subscriber that drops errors.
+		// Reactor subscribes with handle() even if its subscriber drops errors. So the
+		// failure only counts as seen if it enters the stream that the handler has
+		// returned.
 		return super.handle((result, failure) -> {
 			StreamResult stream = (failure != null) ? StreamResult.fedBy(fn) : null;
 			if (stream == null || failure == null || this.outcome.isFailureSeen()) {
 				return fn.apply(result, failure);
 			}
-			// First, because the callback may complete the handler.
+			// Mark the failure as seen before the callback, which may complete the
+			// handler's result.
 			this.outcome.received(failure);
 			int dropped = stream.droppedErrors();
 			U value = fn.apply(result, failure);
@@ -140,9 +143,10 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 	}
 
 	/**
-	 * Tracks this future and not the function, which an executor may call much later. An
-	 * asynchronous recovery is tracked on both sides, since stages fire in either order
-	 * and its thread may take over those that remain.
+	 * Marks the failure as seen when this future fails, and not when the recovery
+	 * function runs, which an executor may delay. For an asynchronous recovery, this is
+	 * called both before and after the stage is added: stages fire in either order, and
+	 * the executor's thread may take over the remaining stages.
 	 */
 	private <F> F tracked(F recovery) {
 		super.whenComplete((result, failure) -> this.outcome.received(failure));
