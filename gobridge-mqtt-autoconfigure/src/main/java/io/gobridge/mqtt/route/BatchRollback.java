@@ -7,15 +7,17 @@ package io.gobridge.mqtt.route;
 public enum BatchRollback {
 
 	/**
-	 * They count as handled if the call site of the transaction had committed once for
-	 * each of them. This suits a transaction per message, and mistakes any other loop of
-	 * transactions for one.
+	 * The earlier messages count as handled if the code location that began the
+	 * rolled-back transaction had committed once for each of them. This suits a handler
+	 * with a transaction per message, but mistakes any other loop of transactions for
+	 * that pattern.
 	 */
 	CALL_SITE,
 
 	/**
-	 * They are handed over again after any rollback, and if the exception comes from
-	 * asynchronous work, whose transactions cannot be seen.
+	 * The earlier messages are passed to the handler again after any rollback. The same
+	 * applies if the exception comes from asynchronous work, whose transactions cannot be
+	 * observed.
 	 */
 	REPEAT
 

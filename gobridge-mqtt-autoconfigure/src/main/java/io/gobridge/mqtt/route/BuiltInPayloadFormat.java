@@ -6,22 +6,23 @@ import io.gobridge.mqtt.route.payload.RouteWarnings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal. A format of Jackson. Unlike other formats, JSON also gets payloads that are
- * mislabelled, padded or in another charset, as clean UTF-8.
+ * Internal. A payload format that is implemented with Jackson. Unlike other formats, the
+ * JSON format also gets payloads that have a wrong content type, padding or another
+ * charset, after they are converted to plain UTF-8.
  */
 public interface BuiltInPayloadFormat extends PayloadFormat {
 
 	/**
-	 * Creates a decoder that announces what it guesses.
+	 * Creates a decoder that warns when it has to guess what a value means.
 	 * @param type the type to read, without type variables
-	 * @param warnings those of the route
+	 * @param warnings receives the route's warnings
 	 * @return reads payloads as this type
 	 */
 	Decoder decoder(Type type, RouteWarnings warnings);
 
 	/**
-	 * Whether a payload was refused for its size or depth, so that no other reading may
-	 * accept it.
+	 * Whether a payload was refused for its size or depth, in which case no other way of
+	 * decoding it may be tried.
 	 * @param failure the exception of a decoder
 	 * @return whether a limit was exceeded
 	 */
@@ -36,8 +37,8 @@ public interface BuiltInPayloadFormat extends PayloadFormat {
 	boolean isValueFree(Exception failure);
 
 	/**
-	 * The format for payloads that this one leaves alone because they are CBOR.
-	 * @return the format, or {@code null} without Jackson's module for it
+	 * Returns the format for CBOR payloads, which this format does not read.
+	 * @return the format, or {@code null} without Jackson's CBOR module
 	 */
 	default @Nullable BuiltInPayloadFormat cbor() {
 		return null;

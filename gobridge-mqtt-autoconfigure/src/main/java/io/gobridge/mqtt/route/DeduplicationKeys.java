@@ -7,15 +7,15 @@ package io.gobridge.mqtt.route;
 public enum DeduplicationKeys {
 
 	/**
-	 * As digests, which every version can read. Each insert changes a random page of the
-	 * index, so inserts slow down as the table grows.
+	 * Keys are stored as digests, which every version can read. Each insert changes a
+	 * random page of the index, so inserts slow down as the table grows.
 	 */
 	DIGEST,
 
 	/**
-	 * Sorted by route, topic and the numbers or times in the value, so that a device that
-	 * counts upwards keeps inserting into the same page. A version without this setting
-	 * does not see such keys.
+	 * Keys are sorted by route, topic and the numbers or times in the value, so that a
+	 * device that counts upwards keeps inserting into the same page. A version without
+	 * this setting does not see such keys.
 	 */
 	SORTED
 

@@ -23,7 +23,10 @@ final class Deduplicator {
 
 	private final KeyExpression expression;
 
-	/** By handler method, since each may name its own transaction manager. */
+	/**
+	 * The store of keys for each handler method, since each method may name its own
+	 * transaction manager. A lambda has the key {@code null}.
+	 */
 	private final Map<@Nullable HandlerMethod, MessageKeys> stores = new IdentityHashMap<>();
 
 	private Deduplicator(KeyExpression expression) {
@@ -33,7 +36,7 @@ final class Deduplicator {
 	/**
 	 * Checks a route and finds the stores of its keys.
 	 * @return {@code null} if the route does not de-duplicate
-	 * @throws InvalidRouteException if it cannot
+	 * @throws InvalidRouteException if the route cannot de-duplicate as it is defined
 	 */
 	static @Nullable Deduplicator of(MqttRouteDefinition route, String session, RouteConfiguration configuration,
 			Supplier<HandlerMethodSettings> settings) {
@@ -62,7 +65,7 @@ final class Deduplicator {
 	private static KeyExpression.DocumentReader documentReader(MqttRouteDefinition route,
 			HandlerMethodSettings settings) {
 		HandlerArgument document = new PayloadArguments(settings, false, route.content()).reader(Map.class, null);
-		// The key is computed from a delivery that is decoded already.
+		// RouteContent.NONE, because the delivery's content encoding is already decoded.
 		return (content) -> document.resolve(new HandlerInvocation(content, Settled.INSTANCE, RouteContent.NONE));
 	}
 

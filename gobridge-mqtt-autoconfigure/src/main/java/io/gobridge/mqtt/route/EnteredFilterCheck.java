@@ -9,9 +9,10 @@ import io.gobridge.mqtt.topic.TopicNames;
 import org.springframework.util.StringUtils;
 
 /**
- * Refuses the legal filters for which brokers end the connection. One user's entry would
- * otherwise stop all routes until it is corrected. Only for provided routes: a released
- * program may use such a filter at a broker that allows it.
+ * Refuses topic filters that MQTT allows, but for which brokers close the connection. One
+ * filter that a user has entered would otherwise stop all routes until it is corrected.
+ * Applies only to the routes of topology providers, because existing application code may
+ * use such a filter with a broker that allows it.
  */
 final class EnteredFilterCheck {
 

@@ -4,16 +4,20 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 
-/** Refuses a route whose {@code formerly} names an id that it cannot have had. */
+/**
+ * Refuses a route whose {@code formerly} property, the list of its earlier ids, names an
+ * id that the route cannot have had.
+ */
 final class FormerIdCheck {
 
 	private FormerIdCheck() {
 	}
 
 	/**
-	 * Checks a route that is being added, and the others against it.
-	 * @param routes the others, by id
-	 * @param successors those of them that name its id as an earlier one
+	 * Checks the earlier ids of a new route, and of the routes that name the new route's
+	 * id as an earlier id.
+	 * @param routes the registered routes, by id
+	 * @param successors the registered routes whose {@code formerly} names the new route
 	 */
 	static void check(RouteRegistration added, Map<String, RouteRegistration> routes,
 			Collection<RouteRegistration> successors) {
@@ -27,7 +31,11 @@ final class FormerIdCheck {
 		successors.forEach((successor) -> checkPair(successor, added));
 	}
 
-	/** The old id may stay with another part of a route that was split. */
+	/**
+	 * Checks a route whose earlier id still belongs to another route. That is allowed so
+	 * that a route can be split, unless the filters overlap or the successor
+	 * de-duplicates.
+	 */
 	private static void checkPair(RouteRegistration successor, RouteRegistration other) {
 		String problem = "names '" + other.id() + "', which is still a route";
 		String remedy = "Remove that id from the key, or give route '" + other.id() + "' a new id too.";

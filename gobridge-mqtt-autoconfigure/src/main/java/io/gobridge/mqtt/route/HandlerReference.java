@@ -5,8 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's code behind a registered route. It is read for each call, so that it
- * can be swapped without touching the route's lanes, converters or retries.
+ * Holds the handler and failure handler of a registered route. They are read for each
+ * call, so that they can be swapped without touching the route's queues, converters or
+ * retries.
  */
 final class HandlerReference {
 
@@ -20,13 +21,17 @@ final class HandlerReference {
 		swap(route);
 	}
 
-	/** Takes the handlers of a route that has the same handler signature. */
+	/**
+	 * Replaces the handlers with those of a route that has the same handler signature.
+	 */
 	void swap(MqttRouteDefinitionBuilder route) {
 		this.function = route.function;
 		this.failureHandler = route.failureHandler;
 	}
 
-	/** From now on, gives the handlers of the route's next version. */
+	/**
+	 * Makes this reference return the handlers of the route's next version from now on.
+	 */
 	void forwardTo(HandlerReference next) {
 		this.successor = next;
 	}

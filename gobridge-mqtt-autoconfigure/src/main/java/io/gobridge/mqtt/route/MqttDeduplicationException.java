@@ -32,9 +32,9 @@ public final class MqttDeduplicationException extends RuntimeException {
 	}
 
 	/**
-	 * Tells the two causes apart.
+	 * Returns whether the message's key was reused, as opposed to missing.
 	 * @return {@code true} if the key is known with another payload, {@code false} if the
-	 * message has none
+	 * message has no key
 	 */
 	public boolean isKeyReused() {
 		return this.keyReused;

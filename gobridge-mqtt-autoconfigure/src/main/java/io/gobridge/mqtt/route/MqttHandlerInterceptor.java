@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public interface MqttHandlerInterceptor {
 
 	/**
-	 * Decides whether a route gets a message. One that any interceptor refuses is
+	 * Decides whether a route gets a message. A message that any interceptor refuses is
 	 * acknowledged without being converted, also with manual acknowledgement, and counted
 	 * as skipped. A dead letter or stored retry that is skipped is deleted.
 	 * <p>
-	 * The answer holds for retries in place. A redelivery, stored retry or redrive asks
-	 * again.
+	 * This method is not called again for ordinary retries, but is for a redelivery, a
+	 * stored retry or the redrive of a dead letter.
 	 * @param route the id of the route
 	 * @param delivery the message
 	 * @return {@code false} to skip the message
@@ -56,9 +56,10 @@ public interface MqttHandlerInterceptor {
 	}
 
 	/**
-	 * Clears the thread. Follows every call of {@link #beforeAttempt}, even one that
-	 * threw, in the reverse order of the interceptors. Runs as soon as the handler
-	 * returns or suspends, so work that it has returned may still run or fail.
+	 * Cleans up the thread's context after an attempt. Follows every call of
+	 * {@link #beforeAttempt}, even one that threw, in the reverse order of the
+	 * interceptors. Runs as soon as the handler returns or suspends, so work that it has
+	 * returned may still run or fail.
 	 * @param attempt what {@link #beforeAttempt} got
 	 * @param failure what conversion, the handler or an interceptor threw, or
 	 * {@code null}

@@ -14,8 +14,9 @@ public enum OnOutage {
 	DEFAULT,
 
 	/**
-	 * The route holds its place and tries the message again until the dependency is back
-	 * or {@code gobridge.mqtt.route.outage-timeout} has passed. No retry is used up.
+	 * The message keeps its place in the order, and is tried again until the dependency
+	 * is back or {@code gobridge.mqtt.route.outage-timeout} has passed. No retry is used
+	 * up.
 	 */
 	WAIT,
 

@@ -21,8 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the provided routes in the registry equal to an answer of the topology providers.
- * Internal. The registry's lock guards its fields.
+ * Makes the provided routes in the registry equal to an <em>answer</em>, which is the
+ * complete list of routes from the application's topology providers. An <em>entry</em> is
+ * one route of an answer. A session <em>leads</em> while it is active in this process,
+ * and not on standby.
+ * <p>
+ * Internal. The registry's lock guards the fields.
  */
 public final class ProvidedRoutes {
 
@@ -55,16 +59,16 @@ public final class ProvidedRoutes {
 
 	/**
 	 * Announces that the application has providers. Call it before any session starts.
-	 * @param leadBegun has the providers asked, whenever a session begins to lead. It
-	 * must not block
+	 * @param leadBegun called whenever a session begins to lead, to trigger a new request
+	 * to the providers. It must not block
 	 */
 	public void expect(Runnable leadBegun) {
 		this.leadBegun = leadBegun;
 	}
 
 	/**
-	 * A session begins to lead. The previous leader may have had a newer answer, so any
-	 * route may be missing until the providers have been asked again.
+	 * Records that a session begins to lead. The previous leader may have had a newer
+	 * answer, so any route may be missing until the providers have been asked again.
 	 * @param session the name of the session
 	 */
 	public void beginLead(String session) {
@@ -80,7 +84,7 @@ public final class ProvidedRoutes {
 	}
 
 	/**
-	 * Lets provided routes name a provided session.
+	 * Adds a session that comes from a provider, so that provided routes may use it.
 	 * @param session the name of the session
 	 */
 	public void addSession(String session) {
@@ -115,21 +119,24 @@ public final class ProvidedRoutes {
 	}
 
 	/**
-	 * Marks the moment at which the providers are asked.
-	 * @return the mark for {@link #apply}
+	 * Returns a counter to be read before the providers are asked. With it,
+	 * {@link #apply} detects sessions that have begun to lead since then.
+	 * @return the {@code mark} argument of {@link #apply}
 	 */
 	public long mark() {
 		return this.lock.get(() -> this.leads);
 	}
 
 	/**
-	 * Applies a complete answer, as one plan for each session. For one thread at a time.
-	 * @param mark taken before the providers were asked
+	 * Applies a complete answer, with all changes of a session in one step. For one
+	 * thread at a time.
+	 * @param mark the result of {@link #mark()} before the providers were asked
 	 * @param entries the routes by id. Only those that have changed are built
 	 * @param invalid the ids of entries that the caller has refused
-	 * @param changing sessions that stop or have yet to be created. Routes that are in
-	 * one or name one stay as they are, so that its subscriptions outlast it
-	 * @return what could not be applied
+	 * @param changing the sessions that are stopping or have yet to be created. Routes
+	 * that are in such a session, or name it, stay unchanged, so that its subscriptions
+	 * are kept
+	 * @return the outcome, with the entries that were refused
 	 */
 	public Outcome apply(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid,
 			Set<String> changing) {
@@ -144,14 +151,14 @@ public final class ProvidedRoutes {
 	 * The result of applying an answer.
 	 *
 	 * @param refused why the registry has refused entries, by id
-	 * @param outdated whether a session began to lead after the mark. Its routes were
-	 * neither edited nor removed, and the providers have to be asked again
+	 * @param outdated whether a session began to lead after the providers were asked. Its
+	 * routes were neither edited nor removed, and the providers have to be asked again
 	 * @param routed completes when the running sessions route by this answer
 	 */
 	public record Outcome(Map<String, RuntimeException> refused, boolean outdated, CompletableFuture<Void> routed) {
 	}
 
-	/** One answer on its way into the registry. */
+	/** Applies one answer of the providers to the registry. */
 	private final class Answer {
 
 		private final long mark;
@@ -187,7 +194,10 @@ public final class ProvidedRoutes {
 				.forEach((route) -> this.running.put(route.id(), route));
 		}
 
-		/** Needs no lock, since nobody else changes provided routes. */
+		/**
+		 * Compares the answer with the running routes, and builds the new and edited
+		 * routes. Needs no lock, since no other thread changes provided routes.
+		 */
 		void prepare() {
 			RegistrationFactory factory = ProvidedRoutes.this.factory;
 			Map<String, MqttRouteDefinitionBuilder> valid = new LinkedHashMap<>();
@@ -265,7 +275,10 @@ public final class ProvidedRoutes {
 					CompletableFuture.allOf(routed.toArray(CompletableFuture[]::new)));
 		}
 
-		/** A user's session does not wait for the entries that name another session. */
+		/**
+		 * Returns the ids of the refused routes that a session has to wait for. A
+		 * provided session does not wait for entries that name another session.
+		 */
 		private Set<String> missingIn(String session, Set<String> absent) {
 			if (!ProvidedRoutes.this.factory.providedSessions().contains(session)) {
 				return absent;
@@ -280,14 +293,18 @@ public final class ProvidedRoutes {
 			return ProvidedRoutes.this.leadingSince.getOrDefault(session, 0L) > this.mark;
 		}
 
-		/** In this order, so that a new route never displaces one that runs. */
+		/**
+		 * Removes, edits and then adds routes in the {@link RouteBook}. In this order, a
+		 * conflict refuses the new route and never a running route.
+		 */
 		private void updateBook() {
 			RouteBook book = ProvidedRoutes.this.book;
 			this.removed.removeIf((route) -> isOutdatedFor(route.session()));
 			this.removed.forEach(book::remove);
 			this.edited.removeIf((route) -> isOutdatedFor(running(route.id()).session()));
 			try {
-				// Routes with the same filter can only change its options together.
+				// Try all edits at once first: routes that share a filter can only change
+				// its subscription options together.
 				book.replace(this.edited);
 			}
 			catch (RuntimeException ex) {

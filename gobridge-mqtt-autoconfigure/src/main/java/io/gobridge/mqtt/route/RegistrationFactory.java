@@ -19,9 +19,9 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 		Supplier<HandlerMethodSettings> settings, RouteConfiguration configuration) {
 
 	/**
-	 * How many topics of still earlier versions an edited route can read, besides those
-	 * of the version that it replaces. Without a bound, they would pile up for months. A
-	 * route with a backlog keeps them all.
+	 * How many topics from older versions an edited route can still read, besides the
+	 * topics of the version that it replaces. Without a limit, they would pile up over
+	 * months of edits. The limit does not apply to a route with a backlog.
 	 */
 	private static final int MAX_OLDER_TOPICS = 8;
 
@@ -46,7 +46,8 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 	private String sessionOf(MqttRouteDefinition definition, RouteOrigin origin) {
 		if (this.providedSessions.contains(definition.session())) {
 			if (origin != RouteOrigin.PROVIDED) {
-				// The route would vanish with the next change of the session's keys.
+				// Refused, because the route would vanish when the provider changes the
+				// session's properties and the session is rebuilt.
 				throw new InvalidRouteException(definition.description(),
 						"its session '" + definition.session() + "' comes from an MqttTopologyProvider",
 						"Declare the route in a provider too.", null);
@@ -62,8 +63,8 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 	}
 
 	/**
-	 * Creates the next version of a route. It can also read the topics that the edit
-	 * drops, whose last messages would otherwise be stranded by every edit under traffic.
+	 * Creates the next version of an edited route. It can also read the topics that the
+	 * edit drops, because their last messages would otherwise be left without a route.
 	 */
 	RouteRegistration nextVersion(RouteRegistration previous, MqttRouteDefinition edited) {
 		previous.markEdited();
@@ -77,14 +78,18 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 				return next;
 			}
 			catch (InvalidRouteException ex) {
-				// For example, they lack the variable of the new orderBy.
+				// For example, the dropped topics lack the topic variable that the new
+				// orderBy uses.
 				logger.debug("The new version of {} cannot read the topics that it drops", previous, ex);
 			}
 		}
 		return create(edited, previous.origin());
 	}
 
-	/** The most recently dropped come first. */
+	/**
+	 * Returns the topics that the previous version can read and the edited route lacks,
+	 * the most recently dropped first.
+	 */
 	private static List<TopicTemplate> droppedTopics(RouteRegistration previous, MqttRouteDefinition edited) {
 		List<TopicTemplate> readable = previous.definition().templates();
 		int most = previous.definition().topics().size() + MAX_OLDER_TOPICS;

@@ -26,7 +26,10 @@ import io.gobridge.mqtt.topic.TopicNames;
  */
 public record Reply(MqttDelivery request, String topic, Object value, @Nullable String problem) {
 
-	/** Like the other outbound headers, named as in Spring Integration. */
+	/**
+	 * The message header that sets the topic of a reply. Like the other outbound headers,
+	 * it has the same name as in Spring Integration.
+	 */
 	static final String TOPIC_HEADER = "mqtt_topic";
 
 	private static final Logger logger = LoggerFactory.getLogger(Reply.class);
@@ -91,7 +94,8 @@ public record Reply(MqttDelivery request, String topic, Object value, @Nullable 
 			case MqttMessageHeaders.CONTENT_TYPE -> options.contentType(header.toString());
 			case MqttMessageHeaders.CORRELATION_DATA -> options.correlationData(
 					(header instanceof byte[] bytes) ? bytes : header.toString().getBytes(StandardCharsets.UTF_8));
-			// Copied from the request, it would ask for an answer to the answer.
+			// Drop a response topic that equals the reply's own topic. It was copied from
+			// the request, and would ask for a reply to the reply.
 			case MqttMessageHeaders.RESPONSE_TOPIC ->
 				options.responseTopic(header.equals(this.topic) ? null : header.toString());
 			default -> {

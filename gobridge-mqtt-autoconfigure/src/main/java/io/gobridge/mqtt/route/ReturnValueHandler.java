@@ -29,8 +29,8 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.annotation.SendTo;
 
 /**
- * Turns the return value of a handler method into replies, once the work that it stands
- * for has succeeded.
+ * Turns the return value of a handler method into replies. If the value is asynchronous,
+ * such as a future or a stream, the replies are made from its results.
  */
 final class ReturnValueHandler {
 
@@ -124,8 +124,8 @@ final class ReturnValueHandler {
 
 	private CompletionStage<?> replyWhenResolved(List<MqttDelivery> requests, Object work, ReplyPublisher target) {
 		StreamedReplies stream = new StreamedReplies(new CompletableFuture<>(), new CompletableFuture<>());
-		// Completes early, with the stream, if a part has to be sent before the work
-		// ends.
+		// Normally completes when the work ends. If some replies must be sent before
+		// then, it completes early with the StreamedReplies.
 		CompletableFuture<@Nullable Object> outcome = stream.rest().copy();
 		ReplySink sink = new ReplySink(requests, (element) -> sizeOf(requests.get(0), element, target),
 				(origin, elements) -> {
@@ -145,7 +145,7 @@ final class ReturnValueHandler {
 
 	private long sizeOf(MqttDelivery request, @Nullable Object element, ReplyPublisher target) {
 		long[] bytes = { ELEMENT_OVERHEAD };
-		// Only measured, so any valid topic will do.
+		// This reply is only measured and never sent, so any valid topic will do.
 		forEachOutput(element, (output) -> bytes[0] += target.sizeOf(new Reply(request, "-", output, null)));
 		return bytes[0];
 	}
@@ -193,7 +193,8 @@ final class ReturnValueHandler {
 			return (value instanceof Collection<?> collection) ? new ArrayList<>(collection) : null;
 		}
 		catch (RuntimeException ex) {
-			// An unreadable collection fails in conversion, without failing the handler.
+			// Treat a collection that cannot be iterated as a single value. Its
+			// conversion then fails the reply, and not the handler.
 			return null;
 		}
 	}

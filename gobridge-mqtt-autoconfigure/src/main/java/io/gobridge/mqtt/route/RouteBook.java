@@ -17,14 +17,17 @@ final class RouteBook {
 
 	private final Map<String, RouteRegistration> routes = new LinkedHashMap<>();
 
-	/** By their earlier ids, so that a new route is not checked against all. */
+	/**
+	 * The routes by their earlier ids ({@code formerly}), so that a new route need not be
+	 * checked against every route.
+	 */
 	private final Map<String, List<RouteRegistration>> successors = new HashMap<>();
 
 	private final Map<String, SessionDemands> demands = new HashMap<>();
 
 	private final Map<String, List<RouteLimit>> limits = new HashMap<>();
 
-	/** In the order of their registration. */
+	/** Returns all routes, in the order of their registration. */
 	Collection<RouteRegistration> all() {
 		return this.routes.values();
 	}

@@ -6,17 +6,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How an answer of the providers differs from the provided routes that run, by route id.
+ * The differences between the routes that the topology providers now return, their
+ * <em>answer</em>, and their routes that are running. Each list has route ids.
  *
  * @param edited the routes with another setting or payload type
- * @param unchanged the routes that only get the answer's handlers. Lambdas cannot be
- * compared, and each answer has new ones
+ * @param unchanged the routes with the same settings. They still get the answer's
+ * handlers, since each answer has new lambdas, which cannot be compared
  */
 record RouteChanges(List<String> added, List<String> edited, List<String> unchanged, List<String> removed) {
 
 	/**
-	 * Compares. A pure function.
-	 * @param invalid the ids of further entries, which keep their running version
+	 * Compares the running routes with the providers' answer, without changing either.
+	 * @param invalid the ids of routes that were left out of {@code answer}, but keep
+	 * their running version and so do not count as removed
 	 */
 	static RouteChanges between(Map<String, MqttRouteDefinitionBuilder> running,
 			Map<String, MqttRouteDefinitionBuilder> answer, Set<String> invalid) {

@@ -7,15 +7,15 @@ package io.gobridge.mqtt.route;
 public interface RouteHold {
 
 	/**
-	 * Decides about a route, before it gets its first message and whenever the registry
-	 * is asked to reconsider it.
+	 * Decides whether a route is kept paused. Called before the route gets its first
+	 * message, and whenever the registry is asked to check it again.
 	 * @param route the route
-	 * @return whether it must not run
+	 * @return whether the route must stay paused
 	 */
 	boolean holds(RouteRegistration route);
 
 	/**
-	 * A paused route was asked to resume.
+	 * Called when a paused route is asked to resume.
 	 * @param route the route
 	 */
 	void resumed(RouteRegistration route);

@@ -56,7 +56,10 @@ final class SendToTopic {
 		}
 	}
 
-	/** Addresses a value that belongs to all the given requests. */
+	/**
+	 * Creates one reply to all the given requests, with the topic variables filled in. If
+	 * that gives no single valid topic, the reply carries the problem.
+	 */
 	Reply reply(List<MqttDelivery> requests, Object value) {
 		MqttDelivery request = Collections.max(requests, Comparator.comparingInt(MqttDelivery::qos));
 		String topic = this.pattern;

@@ -2,18 +2,21 @@ package io.gobridge.mqtt.route;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 
-/** An acknowledgement that knows whether anything waits for it. Internal. */
+/**
+ * An acknowledgement that knows whether the source of its message, the broker or the
+ * inbox, waits for it. Internal.
+ */
 public interface SourcedAcknowledgment extends Acknowledgment {
 
 	/**
 	 * Whether the message came at QoS 0 and not through the inbox.
-	 * @return whether it has no other copy
+	 * @return whether neither the broker nor the inbox could deliver the message again
 	 */
 	boolean isAtMostOnce();
 
 	/**
-	 * Whether its source still waits for it: the inbox, or the broker on the connection
-	 * that delivered the message.
+	 * Whether the inbox or the broker still waits for this acknowledgement. The broker
+	 * waits only on the connection that delivered the message.
 	 * @return whether settling has an effect
 	 */
 	boolean isOwed();

@@ -9,12 +9,13 @@ import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 
 /**
- * A handler that converts a message before it is called, and is not meant to continue
- * after the call. De-duplication reads the key between the two steps.
+ * A synchronous handler that works in two separate steps: converting a message, and
+ * calling the application's code. De-duplication reads the message's key between the two
+ * steps.
  */
 interface StagedHandler {
 
-	/** The methods that it may call; none for a lambda. */
+	/** Returns the handler methods that may be called; empty for a lambda. */
 	default List<HandlerMethod> methods() {
 		return List.of();
 	}
@@ -31,10 +32,10 @@ interface StagedHandler {
 	 * A message that is ready for its handler.
 	 *
 	 * @param method the method that gets it, or {@code null} for a lambda
-	 * @param payload the payload as the handler gets it, if it {@link #takesPayload takes
-	 * one}
-	 * @param element what {@link BatchRouteHandler#read} returns, otherwise a
-	 * {@link Call}
+	 * @param payload the payload as the handler gets it, if it
+	 * {@link #takesPayload takes one}
+	 * @param element for a batch handler, the result of {@link BatchRouteHandler#read};
+	 * otherwise the {@link Call} that handles the message
 	 */
 	record Input(@Nullable HandlerMethod method, @Nullable Object payload, Object element) {
 
@@ -42,7 +43,10 @@ interface StagedHandler {
 			return new Input(method, payload, call);
 		}
 
-		/** A lambda that takes one never gets {@code null}. */
+		/**
+		 * Whether the handler has a payload parameter. For a lambda the payload shows
+		 * this, since a lambda never gets a {@code null} payload.
+		 */
 		boolean takesPayload() {
 			return (this.method != null) ? this.method.payloadType() != null : this.payload != null;
 		}

@@ -43,7 +43,10 @@ public final class TransactedMessage {
 		this.key = (expression != null) ? key(expression, invocation.content(), this.input) : null;
 	}
 
-	/** From the inflated bytes: gzip has the time of compression in its header. */
+	/**
+	 * Computes the de-duplication key from the decompressed content. Compressed copies of
+	 * a message can differ, since gzip has the time of compression in its header.
+	 */
 	private static MessageKeys.Key key(KeyExpression expression, MqttDelivery content, StagedHandler.Input input)
 			throws Exception {
 		return expression.key(content, input.takesPayload() ? input.payload() : content.payload());
@@ -68,7 +71,11 @@ public final class TransactedMessage {
 		return finished(stage, (this.key != null) ? TransactionSetting.DEDUPLICATE_BY : TransactionSetting.SIZE);
 	}
 
-	/** A method that is declared to return {@code Object} may still return a future. */
+	/**
+	 * Returns the handler's result, or throws if it has failed or is unfinished. This
+	 * check is needed at run time, because a method that is declared to return
+	 * {@code Object} may return a future.
+	 */
 	static @Nullable CompletionStage<?> finished(@Nullable CompletionStage<?> stage, TransactionSetting setting)
 			throws Exception {
 		if (stage == null) {
@@ -87,12 +94,16 @@ public final class TransactedMessage {
 	}
 
 	/**
-	 * Lets a handler settle before it returns. A message that it gives back must not
-	 * commit, and one that it acknowledges must still wait for the commit.
+	 * The acknowledgement that a handler gets inside the transaction. Rejecting or
+	 * failing the message, or asking for its redelivery, rolls the transaction back.
+	 * Acknowledging takes effect only after the commit.
 	 */
 	private static final class EarlySettlement implements Acknowledgment {
 
-		/** Once it is settled: what rolls the transaction back, if anything. */
+		/**
+		 * {@code null} until the message is settled. Then the exception that rolls the
+		 * transaction back, or empty if it may commit.
+		 */
 		private final AtomicReference<@Nullable Optional<Throwable>> outcome = new AtomicReference<>();
 
 		private final Acknowledgment target;
@@ -102,7 +113,8 @@ public final class TransactedMessage {
 		}
 
 		/**
-		 * Refuses further calls, and throws if the message was given back or has failed.
+		 * Refuses further calls, and throws if the handler has rejected or failed the
+		 * message, or asked for its redelivery.
 		 */
 		void end() throws Exception {
 			Optional<Throwable> outcome = this.outcome.compareAndExchange(null, Optional.empty());
@@ -139,7 +151,10 @@ public final class TransactedMessage {
 
 	}
 
-	/** Rolls back for a handler that has rejected its message or wants it again. */
+	/**
+	 * Thrown to roll back the transaction when a handler has rejected its message or
+	 * asked for its redelivery.
+	 */
 	static final class GivenBackException extends Exception {
 
 		private static final long serialVersionUID = 1L;

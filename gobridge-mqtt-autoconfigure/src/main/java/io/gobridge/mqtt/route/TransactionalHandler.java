@@ -51,7 +51,8 @@ public final class TransactionalHandler {
 	private final AtomicBoolean refusalLogged = new AtomicBoolean();
 
 	/**
-	 * With a transaction size. By handler method, which may name its transaction manager.
+	 * The transaction for each handler method, since each method may name its own
+	 * transaction manager. Empty unless the route has a {@code transactionSize}.
 	 */
 	private final Map<@Nullable HandlerMethod, RouteTransaction> transactions = new IdentityHashMap<>();
 
@@ -137,12 +138,14 @@ public final class TransactionalHandler {
 			.anyMatch((method) -> method.target().declared().getReturnType() != void.class);
 	}
 
-	/** The clock that ends its transactions. */
+	/** Returns the clock that limits how long the route's transactions stay open. */
 	public SessionClock clock() {
 		return this.clock;
 	}
 
-	/** Whether messages may share a transaction at present. */
+	/**
+	 * Returns the state that says whether messages may share a transaction at present.
+	 */
 	public TransactionSharing sharing() {
 		return this.sharing;
 	}
@@ -157,13 +160,14 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Handles one message in a transaction of its own, also on a batch route. If that
-	 * transaction is the reason why it fails, and no key needs it, the handler is called
-	 * again without one.
-	 * @param redriven whether an operator has redriven it
-	 * @param duplicate runs if it was handled before
+	 * Handles one message in a transaction of its own, also on a batch route. If the
+	 * handler fails because it runs in that transaction, and the route does not
+	 * de-duplicate, the handler is called again without the transaction.
+	 * @param redriven whether the message is a dead letter that an operator has
+	 * resubmitted
+	 * @param duplicate runs if the message was handled before
 	 * @return the replies to send, or {@code null}
-	 * @throws Exception if it was not handled, or if that is unknown
+	 * @throws Exception if the message was not handled, or if that is unknown
 	 */
 	public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment, boolean redriven,
 			Runnable duplicate) throws Exception {
@@ -191,9 +195,11 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Makes one call, in the transaction that records the keys of its messages.
-	 * @param messages one, or a batch
-	 * @param redriven whether an operator has redriven them
+	 * Calls the handler once, in the transaction that records the de-duplication keys of
+	 * the messages.
+	 * @param messages a single message or a batch
+	 * @param redriven whether the messages are dead letters that an operator has
+	 * resubmitted
 	 * @throws MqttBatchException with an index into these messages; none was handled
 	 * @throws Exception if they were not handled, or if that is unknown
 	 */
@@ -233,8 +239,9 @@ public final class TransactionalHandler {
 
 	private Committed callOnce(List<TransactedMessage> messages, List<Verdict> verdicts) throws Exception {
 		if (this.route.transactionSize() > 0) {
-			// As in a shared transaction, so that the outcome does not depend on the
-			// load.
+			// Only log the failures of after-commit callbacks, as a shared transaction
+			// does. Otherwise the outcome would depend on whether other messages happen
+			// to be waiting.
 			transaction(messages.get(0)).containAfterCommitFailures(() -> {
 			});
 		}
@@ -267,9 +274,10 @@ public final class TransactionalHandler {
 
 	/**
 	 * Waits until the calling handler's durable publishes outside its transaction are
-	 * stored. A store repeats this after its before-commit callbacks.
-	 * @throws Exception if one was not, or if the call was abandoned, so that the key
-	 * must not commit
+	 * stored. Called after the handler, and again after the before-commit callbacks,
+	 * which may publish too.
+	 * @throws Exception if the transaction must not commit, because a publish was not
+	 * stored or the call was abandoned
 	 */
 	public static void awaitPublishes() throws Exception {
 		IgnoredPublishes.awaitIndependent();
@@ -279,17 +287,21 @@ public final class TransactionalHandler {
 		}
 	}
 
-	/** The calling handler's transaction has committed, so its call is not repeated. */
+	/**
+	 * Records that the calling handler's transaction has committed, so its call will not
+	 * be repeated.
+	 */
 	public static void committed() {
 		IgnoredPublishes.committed();
 	}
 
 	/**
-	 * Runs one transaction for as many of some messages as the caller admits. The others
-	 * leave no trace in it.
-	 * @param messages at least one; all {@linkplain #canShare can share} it
-	 * @return the verdicts of those that have committed
-	 * @throws Exception if none was handled, or if that is unknown
+	 * Handles messages in one shared transaction, until the caller admits no more. The
+	 * remaining messages are not handled, and their keys are not stored.
+	 * @param messages at least one message; all {@linkplain #canShare can share} a
+	 * transaction
+	 * @return the verdicts of the messages that have committed
+	 * @throws Exception if no message was handled, or if that is unknown
 	 */
 	public List<Verdict> share(List<TransactedMessage> messages, Caller caller) throws Exception {
 		SharedWork work = new SharedWork(messages, caller);
@@ -300,30 +312,47 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * A transaction that has committed.
+	 * The result of a transaction that has committed.
 	 *
-	 * @param verdicts one for each message; the handler got those that are new
-	 * @param replies what the router has yet to send, or {@code null}
+	 * @param verdicts for each message, whether it was new; the handler got only the new
+	 * messages
+	 * @param replies the replies that the router has yet to send, or {@code null}
 	 */
 	public record Committed(List<Verdict> verdicts, @Nullable CompletionStage<?> replies) {
 	}
 
-	/** The router's part in a shared transaction. Runs inside it. */
+	/**
+	 * The callbacks by which the router controls a transaction that several messages
+	 * share. They run inside that transaction.
+	 */
 	public interface Caller {
 
-		/** Gets what rolls the transaction back if a call is stuck. That may block. */
+		/**
+		 * Called when the transaction has begun.
+		 * @param rollBack aborts the transaction from another thread if a handler is
+		 * stuck; may block
+		 */
 		void began(Runnable rollBack);
 
-		/** Whether the message at an index joins. If not, no later one is asked. */
+		/**
+		 * Whether the message at an index joins the transaction. If not, all later
+		 * messages stay out too.
+		 */
 		boolean admits(int index);
 
-		/** Has {@link TransactedMessage#call()} called for a message that is new. */
+		/**
+		 * Calls the handler, through {@link TransactedMessage#call()}, for the new
+		 * message at an index.
+		 */
 		void call(int index) throws Exception;
 
 		/** Throws if the transaction must not commit. */
 		void beforeCommit();
 
-		/** Gets the result early, since an after-commit callback may never return. */
+		/**
+		 * Reports the commit before the after-commit callbacks run, since a callback may
+		 * never return.
+		 */
 		void committed(List<Verdict> verdicts);
 
 	}

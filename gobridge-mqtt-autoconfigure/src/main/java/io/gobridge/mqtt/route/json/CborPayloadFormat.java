@@ -16,8 +16,8 @@ import tools.jackson.databind.ObjectReader;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Reads CBOR with Jackson, with the same warnings and errors as JSON. Names no class of
- * the optional module.
+ * Reads CBOR with Jackson, with the same warnings and errors as JSON. Refers to no class
+ * of Jackson's CBOR module, which is an optional dependency.
  */
 public final class CborPayloadFormat implements BuiltInPayloadFormat {
 
@@ -46,7 +46,8 @@ public final class CborPayloadFormat implements BuiltInPayloadFormat {
 
 	@Override
 	public Decoder decoder(Type type, RouteWarnings warnings) {
-		// Every route has this decoder, and few get CBOR.
+		// The reader is created lazily: every route has this decoder, but few receive
+		// CBOR.
 		SingletonSupplier<WatchedReader> reader = SingletonSupplier
 			.of(() -> new WatchedReader(this.watchable.obtain(), type, warnings));
 		return (payload) -> read(reader.obtain(), payload);

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
- * Looks at the tags of a CBOR payload. They are no tokens to Jackson, so none of its
- * limits counts them, and it collects nested ones in quadratic time.
+ * Limits the nesting of tags in a CBOR payload. Jackson does not treat tags as tokens, so
+ * none of its limits counts them, and it takes quadratic time to collect nested tags.
  */
 final class CborTags {
 
@@ -22,7 +22,8 @@ final class CborTags {
 	}
 
 	/**
-	 * Walks the heads of all items (RFC 8949, section 3), also behind a malformed one.
+	 * Walks the heads of all items (RFC 8949, section 3), and continues after a malformed
+	 * item.
 	 * @return whether an item refers to an earlier string
 	 * @throws StreamConstraintsException if tags are nested too deeply
 	 */
@@ -47,7 +48,10 @@ final class CborTags {
 		return references;
 	}
 
-	/** Is 0 for an indefinite length, whose chunks have heads of their own. */
+	/**
+	 * Reads the argument of an item's head, such as a length or tag number. Returns 0 for
+	 * an indefinite length, whose chunks have heads of their own.
+	 */
 	private static long argument(int information, ByteBuffer input) {
 		if (information < 24) {
 			return information;

@@ -15,9 +15,9 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * A number in JSON has a decimal comma. Jackson takes the comma of
- * <code>{"value": 21,5}</code> for the end of the property, and so names neither that nor
- * its type.
+ * A number in JSON has a decimal comma. Jackson takes the comma of <code>{"value":
+ * 21,5}</code> for the end of the property, so its own exception names neither the
+ * property nor its type.
  */
 final class DecimalCommaException extends StreamReadException {
 
@@ -25,7 +25,7 @@ final class DecimalCommaException extends StreamReadException {
 
 	private static final Pattern NUMBER = Pattern.compile("\\s*+-?\\d++,\\d++\\s*+");
 
-	/** Enough for the digits of any reading. */
+	/** How many bytes are examined for a number; enough for any measured value. */
 	private static final int LONGEST = 64;
 
 	private final String property;
@@ -39,14 +39,17 @@ final class DecimalCommaException extends StreamReadException {
 		this.property = property;
 	}
 
-	/** The path to the number, without names that the publisher has chosen. */
+	/**
+	 * Returns the path to the number. Map keys and unknown properties are masked, since
+	 * they are payload data.
+	 */
 	String property() {
 		return this.property;
 	}
 
 	/**
 	 * Finds out whether a decimal comma has caused a failure.
-	 * @return the exception that says so, or else the failure
+	 * @return a {@code DecimalCommaException} if so, otherwise the given failure
 	 */
 	static StreamReadException insteadOf(StreamReadException failure, ObjectReader reader, byte[] payload,
 			DeclaredProperties properties) {
@@ -105,7 +108,10 @@ final class DecimalCommaException extends StreamReadException {
 		return new DecimalCommaException(failure, path.toString(), unwrap(type));
 	}
 
-	/** The content of an {@code Optional}. */
+	/**
+	 * Returns the content type of a reference type such as {@code Optional}, and any
+	 * other type unchanged.
+	 */
 	private static @Nullable JavaType unwrap(@Nullable JavaType type) {
 		return (type != null && type.isReferenceType()) ? type.getReferencedType() : type;
 	}

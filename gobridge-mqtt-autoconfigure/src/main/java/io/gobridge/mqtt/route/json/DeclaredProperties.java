@@ -17,7 +17,7 @@ import tools.jackson.databind.introspect.ClassIntrospector;
 
 /**
  * The names of the properties that the application's types declare. Any other name in a
- * JSON document is content. Thread-safe.
+ * JSON document is payload data, which may be confidential. Thread-safe.
  */
 final class DeclaredProperties {
 
@@ -47,13 +47,15 @@ final class DeclaredProperties {
 	}
 
 	private Map<String, JavaType> introspect(JavaType owner) {
-		// A mapper may accept names in any case.
+		// Case-insensitive, because a mapper may be configured to ignore the case of
+		// names.
 		Map<String, JavaType> types = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 		DeserializationConfig config = this.mapper.deserializationConfig();
 		ClassIntrospector introspector = config.classIntrospectorInstance().forOperation(config);
 		try {
 			AnnotatedClass annotated = introspector.introspectClassAnnotations(owner);
-			// Jackson finds the properties of a builder only through what it builds.
+			// Add the fields too, in case the owner is a builder: Jackson finds a
+			// builder's properties only through the class that it builds.
 			annotated.fields().forEach((field) -> types.put(field.getName(), field.getType()));
 			for (BeanPropertyDefinition property : introspector.introspectForDeserialization(owner, annotated)
 				.findProperties()) {
@@ -64,7 +66,8 @@ final class DeclaredProperties {
 			return types;
 		}
 		catch (RuntimeException ex) {
-			// A type with its own deserializer need not be a valid bean.
+			// Introspection may fail, since a type with its own deserializer need not be
+			// a valid bean.
 			return types;
 		}
 	}

@@ -15,8 +15,8 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.EnumFeature;
 
 /**
- * Announces a number, with or without quotes, that Jackson has taken for the position of
- * an enum constant.
+ * Warns about a number, with or without quotes, that Jackson has taken for the position
+ * of an enum constant.
  */
 final class EnumWatch extends ValueWatch {
 
@@ -67,7 +67,10 @@ final class EnumWatch extends ValueWatch {
 		return !text.isEmpty() && Character.isDigit(text.charAt(0)) && text.equals(Integer.toString(ordinal));
 	}
 
-	/** The names, codes and aliases that the application has given its constants. */
+	/**
+	 * Finds out whether the application has explicitly mapped a number to an enum
+	 * constant, as its name, code or alias.
+	 */
 	static final class Codes {
 
 		private final ObjectMapper mapper;
@@ -78,7 +81,10 @@ final class EnumWatch extends ValueWatch {
 			this.mapper = mapper;
 		}
 
-		/** Whether one of them is the position of its constant. */
+		/**
+		 * Whether the constant's ordinal is also its explicit name, code or alias, in
+		 * which case no warning is needed.
+		 */
 		boolean isPosition(Enum<?> constant) {
 			return this.positions.computeIfAbsent(constant, (key) -> {
 				try {

@@ -17,9 +17,10 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Writes one of the {@link ForeignTrees}, whose {@code toString()} is its JSON. Only the
- * Java objects in a tree of Jackson 2 go to our mapper instead: for one such as an
- * {@code Instant}, that library prints an error message as the value.
+ * Writes a JSON tree of another library (see {@link ForeignTrees}), using the JSON from
+ * its {@code toString()}. Java objects inside a Jackson 2 tree are written by the Jackson
+ * 3 mapper instead: for an object such as an {@code Instant}, Jackson 2 prints an error
+ * message as the value.
  */
 final class ForeignTreeSerializer extends ValueSerializer<Object> {
 
@@ -95,13 +96,17 @@ final class ForeignTreeSerializer extends ValueSerializer<Object> {
 		return ReflectionUtils.invokeMethod(ClassUtils.getMethod(node.getClass(), method), node);
 	}
 
-	/** Parses the text, because Gson also prints NaN, which is not JSON. */
+	/**
+	 * Copies JSON text token by token, which validates it: Gson may print NaN, which is
+	 * not JSON.
+	 */
 	private static void copy(String json, JsonGenerator generator) {
-		// Jackson 2 prints a missing node as nothing, and writes it as null.
+		// The toString() of Jackson 2's MissingNode is empty. Write null, as Jackson 2
+		// does.
 		try (JsonParser parser = JsonMapper.shared().createParser(json.isEmpty() ? "null" : json)) {
 			for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
 				if (token.isNumeric()) {
-					// As text, a number keeps all its digits.
+					// Copy a number as text, so that it keeps all its digits.
 					generator.writeNumber(parser.getString());
 				}
 				else {

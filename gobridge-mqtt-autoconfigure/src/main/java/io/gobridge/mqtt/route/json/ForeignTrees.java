@@ -19,13 +19,14 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.ser.Serializers;
 
 /**
- * The trees of other JSON libraries, which Jackson 3 would treat as beans. They are known
- * by name, since the libraries are no dependencies. The trees of fastjson are maps and
- * lists, and need no help.
+ * Recognizes the tree types of other JSON libraries, such as Gson's {@code JsonElement},
+ * which Jackson 3 would treat as beans. They are matched by class name, since the
+ * libraries are not dependencies. The trees of fastjson are maps and lists, and need no
+ * help.
  */
 final class ForeignTrees {
 
-	/** By base class. */
+	/** The name of each library, by the base class of its tree nodes. */
 	private static final Map<String, String> LIBRARIES = Map.of("com.fasterxml.jackson.databind.JsonNode", "Jackson 2",
 			"com.google.gson.JsonElement", "Gson", "org.json.JSONObject", "org.json", "org.json.JSONArray", "org.json");
 
@@ -40,7 +41,10 @@ final class ForeignTrees {
 		return (library != null) ? library : libraryOf(type.getSuperclass());
 	}
 
-	/** Returns the cause and the remedy if Jackson has failed to read such a tree. */
+	/**
+	 * Returns the cause and the remedy if Jackson has failed to read a tree of another
+	 * library.
+	 */
 	static @Nullable String explain(JacksonException failure) {
 		Class<?> type = (failure instanceof MismatchedInputException mismatch) ? mismatch.getTargetType() : null;
 		if (failure instanceof InvalidDefinitionException definition && definition.getType() != null) {
@@ -59,7 +63,8 @@ final class ForeignTrees {
 	}
 
 	/**
-	 * Refuses to read an object as a bean. A constructor may still take a single value.
+	 * Refuses to read a JSON object or array into another library's tree as if the tree
+	 * were a bean. A scalar is still read, since a constructor of the tree may take it.
 	 */
 	static final class ObjectRefusal extends DelegatingDeserializer {
 
@@ -83,7 +88,7 @@ final class ForeignTrees {
 
 	}
 
-	/** Finds the serializers of these trees. */
+	/** Gives Jackson 3 a serializer for the trees of other libraries. */
 	static final class TreeSerializers extends Serializers.Base {
 
 		@Override

@@ -27,7 +27,11 @@ final class IgnoredAnnotations {
 
 	private static final Logger logger = LoggerFactory.getLogger(IgnoredAnnotations.class);
 
-	/** By package. Both Jacksons share {@code com.fasterxml.jackson.annotation}. */
+	/**
+	 * The name of each library, by the package of its annotations.
+	 * {@code com.fasterxml.jackson.annotation} is not listed, since Jackson 3 uses it
+	 * too.
+	 */
 	private static final Map<String, String> LIBRARIES = Map.of("com.fasterxml.jackson.databind.annotation",
 			"Jackson 2", "com.google.gson.annotations", "Gson", "com.alibaba.fastjson.annotation", "fastjson",
 			"com.alibaba.fastjson2.annotation", "fastjson 2");
@@ -39,7 +43,8 @@ final class IgnoredAnnotations {
 	}
 
 	/**
-	 * Names those of some classes and their supertypes, or returns {@code null} for none.
+	 * Describes the ignored annotations on the given classes and their supertypes, or
+	 * returns {@code null} if there are none.
 	 */
 	static @Nullable String describe(Collection<Class<?>> classes) {
 		IgnoredAnnotations found = new IgnoredAnnotations();
@@ -67,7 +72,8 @@ final class IgnoredAnnotations {
 				.forEach((constructor) -> inspectWithParameters(constructor, name, name));
 		}
 		catch (RuntimeException | LinkageError ex) {
-			// A member may name a class of a library that is absent.
+			// Reflection fails if a member refers to a class that is not on the class
+			// path.
 			logger.debug("The annotations of {} cannot be inspected", type, ex);
 		}
 	}
@@ -83,7 +89,8 @@ final class IgnoredAnnotations {
 		collect(element, annotations);
 		for (Class<?> annotation : annotations) {
 			String library = LIBRARIES.get(annotation.getPackageName());
-			// A class that both Jacksons use has each annotation twice.
+			// Do not report an annotation if Jackson 3's equivalent is there too, as in a
+			// class that is used with both versions.
 			String successor = "tools.jackson.databind.annotation." + annotation.getSimpleName();
 			if (library != null && annotations.stream().map(Class::getName).noneMatch(successor::equals)) {
 				this.places.computeIfAbsent(library + "'s @" + annotation.getSimpleName(), (name) -> new TreeSet<>())

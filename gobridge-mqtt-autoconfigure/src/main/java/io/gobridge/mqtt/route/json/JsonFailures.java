@@ -30,12 +30,15 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Says why Jackson refused a payload. Its messages quote the payload, so they only choose
- * among sentences of our own.
+ * Says why Jackson refused a payload. Jackson's messages quote the payload, which may be
+ * confidential, so they are only used to choose among our own sentences.
  */
 final class JsonFailures {
 
-	/** An unknown property has whatever name the publisher chose, however long. */
+	/**
+	 * The longest property path in a description. The name of an unknown property comes
+	 * from the publisher, and can have any length.
+	 */
 	private static final int MAX_PATH = 200;
 
 	private static final String NOT_A_TIMESTAMP = "a date or time is not in the ISO 8601 form of its type. For "
@@ -99,7 +102,10 @@ final class JsonFailures {
 		return describe(failure, cause(failure, String.valueOf(failure.getOriginalMessage()), "JSON"));
 	}
 
-	/** The syntax of CBOR has other faults, but its values have the same. */
+	/**
+	 * Describes a failure to read CBOR. Syntax errors have their own texts, and errors in
+	 * values are described as for JSON.
+	 */
 	static String describeCbor(JacksonException failure) {
 		String message = String.valueOf(failure.getOriginalMessage());
 		if (message.startsWith("Trailing token")) {
@@ -123,8 +129,9 @@ final class JsonFailures {
 	}
 
 	/**
-	 * Whether the description names only properties that their types declare. The
-	 * publisher has chosen any other name.
+	 * Whether the description of a failure has no payload data, because it names only
+	 * properties that the application's types declare. Any other name comes from the
+	 * publisher.
 	 */
 	static boolean isValueFree(JacksonException failure, DeclaredProperties properties) {
 		return failure.getPath()
@@ -142,7 +149,8 @@ final class JsonFailures {
 			return message;
 		}
 		if (failure instanceof StreamConstraintsException) {
-			// The name of the limit and two numbers, nothing of the payload.
+			// This message of Jackson is safe to show: it has only the limit's name and
+			// two numbers.
 			return message.contains("exceeds the maximum allowed") ? message : "it exceeds a limit of Jackson";
 		}
 		String foreignTree = ForeignTrees.explain(failure);
@@ -159,7 +167,8 @@ final class JsonFailures {
 		}
 		Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
 		if (failure instanceof ValueInstantiationException creation) {
-			// That is how the creator of an enum says that it knows no such constant.
+			// The @JsonCreator of an enum reports an unknown constant with an
+			// IllegalArgumentException.
 			boolean unknown = creation.getType() != null && creation.getType().isEnumType()
 					&& failure.getCause() instanceof IllegalArgumentException;
 			return "the constructor threw " + ClassNames.ofInstance(root) + (unknown ? UNKNOWN_CONSTANTS : "");
@@ -190,7 +199,8 @@ final class JsonFailures {
 		if (type == null) {
 			return false;
 		}
-		// The Kotlin module makes primitives required as long as null fails for them.
+		// With FAIL_ON_NULL_FOR_PRIMITIVES, the Kotlin module treats primitives as
+		// required, and so reports them with another message.
 		return NULL_FOR_PRIMITIVE.matcher(message).find()
 				|| (type.isPrimitive() && message.startsWith("Missing required") && isInKotlinClass(failure));
 	}
@@ -227,7 +237,7 @@ final class JsonFailures {
 				+ "value is not a valid " + type.getSimpleName();
 	}
 
-	// Property names belong to the application, but the keys of a map are content.
+	// Shows property names, but masks the keys of maps, which are payload data.
 	private static String path(List<JacksonException.Reference> references) {
 		StringBuilder path = new StringBuilder();
 		for (JacksonException.Reference reference : references) {

@@ -29,13 +29,19 @@ public final class JsonPayloadWriter implements MessageConverter {
 
 	private final SingletonSupplier<MessageConverter> converter;
 
-	/** Leaves the mapper unchanged, and copies it for the first payload. */
+	/**
+	 * Creates a writer that works with a copy of the mapper, which it makes for the first
+	 * payload.
+	 */
 	public JsonPayloadWriter(JsonMapper mapper) {
 		this.converter = SingletonSupplier
 			.of(() -> new JacksonJsonMessageConverter(overridesWriting(mapper) ? mapper : extend(mapper)));
 	}
 
-	/** A copy has the settings of a subclass, but not its methods. */
+	/**
+	 * Whether the mapper is a subclass that overrides writing. Such a mapper is not
+	 * copied, since a copy would lose the overriding methods.
+	 */
 	private static boolean overridesWriting(JsonMapper mapper) {
 		return Stream.of(mapper.getClass().getMethods())
 			.anyMatch((method) -> !method.getDeclaringClass().isAssignableFrom(JsonMapper.class)
@@ -44,7 +50,8 @@ public final class JsonPayloadWriter implements MessageConverter {
 
 	private static JsonMapper extend(JsonMapper mapper) {
 		JsonMapper.Builder builder = mapper.rebuild();
-		// Not a module, so that the serializers of the application's modules come first.
+		// Registered on the factory and not as a module, so that the serializers of the
+		// application's modules take precedence.
 		return builder
 			.serializerFactory(builder.serializerFactory()
 				.withAdditionalSerializers(new ForeignTrees.TreeSerializers())
@@ -57,13 +64,16 @@ public final class JsonPayloadWriter implements MessageConverter {
 		return this.converter.obtain().toMessage(payload, headers);
 	}
 
-	/** Reads nothing, which is the job of {@link JsonPayloadFormat}. */
+	/** Always returns {@code null}, since {@link JsonPayloadFormat} reads payloads. */
 	@Override
 	public @Nullable Object fromMessage(Message<?> message, Class<?> type) {
 		return null;
 	}
 
-	/** Sees each class when Jackson creates its serializer. */
+	/**
+	 * Warns once about each class with annotations of another JSON library, when Jackson
+	 * creates its serializer.
+	 */
 	private static final class AnnotationWatch extends ValueSerializerModifier {
 
 		private static final long serialVersionUID = 1L;

@@ -46,7 +46,8 @@ final class KotlinPayloads {
 				.toList();
 		}
 		catch (RuntimeException | LinkageError ex) {
-			// A constructor may name a class of a library that is absent.
+			// Reflection fails if a constructor refers to a class that is not on the
+			// class path.
 			logger.debug("The payload type {} cannot be inspected", type, ex);
 			return List.of();
 		}
@@ -59,7 +60,8 @@ final class KotlinPayloads {
 		}
 		for (Constructor<?> constructor : type.getDeclaredConstructors()) {
 			int count = constructor.getParameterCount();
-			// For default values, the compiler appends a bit mask and a marker.
+			// For default values, Kotlin generates a synthetic constructor whose last
+			// parameters are an int bit mask and a marker.
 			if (constructor.isSynthetic() ? count > 2 && constructor.getParameterTypes()[count - 2] == int.class
 					: count > 0 && !constructor.getParameters()[0].isNamePresent()
 							&& constructor.getParameterAnnotations()[0].length == 0) {

@@ -10,16 +10,19 @@ import java.util.regex.Pattern;
  */
 final class NonFiniteSpelling {
 
-	/** Also matches strings, to skip them. One that is cut off ends with the payload. */
+	/**
+	 * Matches a spelling of NaN or infinity. Also matches quoted strings, so that their
+	 * content is skipped; an unterminated string extends to the end of the payload.
+	 */
 	private static final Pattern TOKEN = Pattern.compile("(?is)\"(?:[^\"\\\\]++|\\\\.)*+\"?|'(?:[^'\\\\]++|\\\\.)*+'?"
 			+ "|(?<![\\w.])([+-]?)(?:(nan(?:\\(\\w{0,8}\\))?)|inf(?:inity)?)(?!\\w|\\s*+:)");
 
 	private NonFiniteSpelling() {
 	}
 
-	/** Changes nothing but such numbers in UTF-8. */
+	/** Respells NaN and infinity in UTF-8 JSON, and leaves all other bytes unchanged. */
 	static byte[] normalize(byte[] json) {
-		// Latin-1 keeps every byte.
+		// Decode as Latin-1, so that every byte survives the round trip through a String.
 		return TOKEN.matcher(new String(json, StandardCharsets.ISO_8859_1))
 			.replaceAll(NonFiniteSpelling::replacement)
 			.getBytes(StandardCharsets.ISO_8859_1);

@@ -74,7 +74,8 @@ final class PayloadClasses {
 			}
 		}
 		catch (RuntimeException | LinkageError ex) {
-			// A field may name a class of a library that is absent.
+			// Reflection fails if a field refers to a class that is not on the class
+			// path.
 			logger.debug("The payload type {} cannot be inspected", type, ex);
 		}
 	}

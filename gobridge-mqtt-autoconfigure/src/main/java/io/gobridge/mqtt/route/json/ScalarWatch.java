@@ -22,9 +22,11 @@ import tools.jackson.databind.deser.jdk.NumberDeserializers.LongDeserializer;
 import org.springframework.util.ClassUtils;
 
 /**
- * Tells the {@link WatchedContext} which property a number, boolean or string is read
- * for, and from which parser: Jackson buffers the members before a type id. The
- * annotation keeps Jackson's shortcuts for its own deserializers.
+ * Wraps the deserializer of a number, boolean or string, and tells the
+ * {@link WatchedContext} which property and parser are being read, for its warnings. The
+ * parser can differ from the context's own, because Jackson buffers the members before a
+ * type id. {@code @JacksonStdImpl} keeps the fast paths that Jackson has for its own
+ * deserializers.
  */
 @JacksonStdImpl
 class ScalarWatch extends ValueWatch {
@@ -42,8 +44,9 @@ class ScalarWatch extends ValueWatch {
 	}
 
 	/**
-	 * The watches of common numbers read a plain one as their deserializers would. A
-	 * second call for each element makes a list of them measurably slower.
+	 * Wraps a deserializer. The wrappers for int, long and double read a plain number
+	 * directly from the parser, because delegating for each element makes a list of
+	 * numbers measurably slower.
 	 */
 	static ScalarWatch of(ValueDeserializer<?> deserializer, @Nullable Place property) {
 		if (deserializer.getClass() == IntegerDeserializer.class) {
@@ -73,8 +76,8 @@ class ScalarWatch extends ValueWatch {
 	}
 
 	final Object delegate(JsonParser parser, DeserializationContext context) {
-		// A deserializer of the application may keep this one, and serve its own mapper
-		// too.
+		// The context may be an ordinary one: a custom deserializer may cache this
+		// wrapper, and use it with the application's own mapper too.
 		if (context instanceof WatchedContext watched) {
 			watched.begin(parser, this.property);
 			try {

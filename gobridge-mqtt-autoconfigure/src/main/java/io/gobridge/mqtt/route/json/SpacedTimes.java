@@ -19,7 +19,8 @@ import tools.jackson.databind.util.TokenBuffer;
 
 /**
  * Reads a time that has a space in place of its {@code T}, as RFC 3339 allows and SQL
- * writes it. Only after Jackson has refused it, so that a pattern keeps its meaning.
+ * writes it. The space is only replaced after Jackson has refused the text, so that a
+ * custom date pattern keeps its meaning.
  */
 final class SpacedTimes extends DelegatingDeserializer {
 
@@ -66,7 +67,7 @@ final class SpacedTimes extends DelegatingDeserializer {
 		return date.replaceFirst("$1T");
 	}
 
-	/** The same for the keys of a map. */
+	/** Reads times with a space in the keys of a map. */
 	static final class Keys extends KeyDeserializer {
 
 		private final KeyDeserializer deserializer;

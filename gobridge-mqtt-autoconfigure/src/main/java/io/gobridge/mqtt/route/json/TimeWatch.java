@@ -27,12 +27,15 @@ import tools.jackson.databind.deser.ContextualKeyDeserializer;
 import tools.jackson.databind.util.StdDateFormat;
 
 /**
- * Announces a time that Jackson has read from a number in the wrong unit, or from text
- * without an offset.
+ * Warns about a time that Jackson has read from a number in a probably wrong unit, or
+ * from text without an offset.
  */
 final class TimeWatch extends ValueWatch {
 
-	/** Is {@code null} for a type that refuses a time without an offset, or has none. */
+	/**
+	 * Only set for {@code Date} and {@code Calendar}. The other types either refuse a
+	 * time without an offset, or have no offset.
+	 */
 	private final @Nullable Offsets offsets;
 
 	TimeWatch(ValueDeserializer<?> deserializer, @Nullable Place property, @Nullable Offsets offsets) {
@@ -40,7 +43,7 @@ final class TimeWatch extends ValueWatch {
 		this.offsets = offsets;
 	}
 
-	/** Whether a number can stand for a value of a type. */
+	/** Whether a type is a date or time that Jackson can read from a number. */
 	static boolean appliesTo(Class<?> type) {
 		return isLegacy(type)
 				|| List.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class, LocalDate.class).contains(type);
@@ -81,18 +84,25 @@ final class TimeWatch extends ValueWatch {
 		}
 	}
 
-	/** Whether the times of a {@code Date} or {@code Calendar} come with their zone. */
+	/**
+	 * Whether the time zone is known when text is read as a {@code Date} or
+	 * {@code Calendar}.
+	 */
 	enum Offsets {
 
 		/**
-		 * The application has named the zone or reads it itself, or its pattern has one.
+		 * The application has configured the zone or parses dates itself, or the date
+		 * pattern has a zone.
 		 */
 		KNOWN,
 
-		/** Its pattern has none. */
+		/** The date pattern has no zone, so UTC is always a guess. */
 		MISSING,
 
-		/** Jackson's own format reads both. */
+		/**
+		 * Jackson's default format reads times with and without an offset, so it depends
+		 * on the text.
+		 */
 		OPTIONAL;
 
 		static Offsets of(DeserializationConfig config, JsonFormat.Value format) {
@@ -113,7 +123,10 @@ final class TimeWatch extends ValueWatch {
 			return (own instanceof SimpleDateFormat simple) ? of(simple.toPattern()) : OPTIONAL;
 		}
 
-		/** A literal Z is right as well, since Jackson assumes UTC. */
+		/**
+		 * Classifies a date pattern. A literal 'Z' at its end counts as a zone, since
+		 * Jackson assumes UTC.
+		 */
 		private static Offsets of(String pattern) {
 			return (TimeGuesses.readsZone(pattern) || pattern.endsWith("Z'")) ? KNOWN : MISSING;
 		}
@@ -129,7 +142,9 @@ final class TimeWatch extends ValueWatch {
 
 	}
 
-	/** The same for the keys of a map, to which no annotation applies. */
+	/**
+	 * Checks the times in the keys of a map, to which {@code @JsonFormat} does not apply.
+	 */
 	static final class Keys extends KeyDeserializer implements ContextualKeyDeserializer {
 
 		private final KeyDeserializer deserializer;

@@ -32,9 +32,12 @@ import tools.jackson.databind.jsontype.TypeDeserializer;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Announces a top-level object that has members but sets no property, or an array that
- * begins with one. Jackson skips unknown members without telling, so their names are read
- * again, but only if no value has shown that a property was set. Thread-safe.
+ * Warns if no member of a payload's top-level JSON object matches a property of the
+ * target type, so that the handler gets only default values. In an array, the first
+ * object is checked.
+ * <p>
+ * Jackson skips unknown members silently, so the payload is parsed again for their names,
+ * but only if nothing has shown that a property was set. Thread-safe.
  */
 final class UnmatchedMembers {
 
@@ -47,7 +50,10 @@ final class UnmatchedMembers {
 
 	private final boolean inArray;
 
-	/** By the class of the value, which a type id may choose. */
+	/**
+	 * The properties of each class that has been read. With a type id, the class can
+	 * differ between payloads.
+	 */
 	private final Map<Class<?>, Optional<Bean>> beans = new ConcurrentHashMap<>();
 
 	UnmatchedMembers(ObjectReader reader, RouteWarnings warnings) {
@@ -60,9 +66,11 @@ final class UnmatchedMembers {
 	}
 
 	/**
-	 * Looks at a value that was read without a watched number, boolean, string or time.
+	 * Makes a cheap first check of a value for which Jackson has read no number, boolean,
+	 * string, enum or time.
 	 * @param root the parser's context of the payload, which has been read to its end
-	 * @return the value, or a {@link Suspect} with it unless its last member was known
+	 * @return a {@link Suspect} if the member names have to be parsed again, otherwise
+	 * the value
 	 */
 	Object screen(Object value, TokenStreamContext root, DeserializationContext context) {
 		Object object = firstObject(value);
@@ -90,7 +98,10 @@ final class UnmatchedMembers {
 		return elements.isEmpty() ? null : elements.iterator().next();
 	}
 
-	/** Is empty for a type that takes any member, or that the application reads. */
+	/**
+	 * Finds the properties of a class. Empty if they cannot be checked, as for a type
+	 * that accepts any member or has a custom deserializer.
+	 */
 	private Optional<Bean> describe(Class<?> actual, DeserializationContext context) {
 		try {
 			TypeDeserializer ids = context.findTypeDeserializer(this.type);
@@ -113,7 +124,8 @@ final class UnmatchedMembers {
 							(ids != null) ? ids.getPropertyName() : null));
 		}
 		catch (RuntimeException ex) {
-			// The value has been read, and a warning is not worth failing it.
+			// Skip the check: the payload was read successfully, and must not fail for
+			// the sake of a warning.
 			return Optional.empty();
 		}
 	}
@@ -125,7 +137,10 @@ final class UnmatchedMembers {
 		return names;
 	}
 
-	/** Reads the names of the members again, and returns the value. */
+	/**
+	 * Parses the member names of the payload again, warns if none matches a property, and
+	 * returns the suspect's value.
+	 */
 	Object examine(Suspect suspect, byte[] payload) {
 		Bean bean = suspect.bean;
 		boolean hasMembers = false;
@@ -162,11 +177,15 @@ final class UnmatchedMembers {
 				: token) == JsonToken.START_OBJECT;
 	}
 
-	/** Names only what the type declares: the publisher's names may be data. */
+	/**
+	 * Issues the warning. It quotes only names that the type declares, since names from
+	 * the payload may be confidential data.
+	 */
 	private void announce(Bean bean, List<String> similar) {
 		String problem = "an object had members but set no property, so every value is null or its default";
 		if (bean.names.isEmpty()) {
-			// Otherwise the type is a mere signal, and is meant to ignore its payload.
+			// A type without properties may be meant to ignore its payload. So warn only
+			// if the payload's members match fields that Jackson does not see.
 			if (!similar.isEmpty()) {
 				this.warnings.announce(Guess.NO_PROPERTY, bean.place, problem, "Jackson does not see the fields "
 						+ LogText.some(similar) + ". Declare a record, or give them setters or @JsonProperty");
@@ -191,8 +210,8 @@ final class UnmatchedMembers {
 	/**
 	 * A type that Jackson reads by its properties.
 	 *
-	 * @param names the members that set one
-	 * @param hidden its fields, if it has no property
+	 * @param names the names of the JSON members that set a property
+	 * @param hidden the names of the type's fields, if Jackson sees no property
 	 * @param typeId the member that has chosen the type, or {@code null}
 	 */
 	record Bean(Place place, Set<String> names, List<String> hidden, @Nullable String typeId) {

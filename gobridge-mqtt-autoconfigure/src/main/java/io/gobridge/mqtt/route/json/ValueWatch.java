@@ -9,12 +9,16 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.AnnotatedMember;
 
 /**
- * Stands around a deserializer of Jackson, and knows its property. That name comes from
- * the application's class, whereas a path in the payload has the keys of maps.
+ * Base class of the wrappers around Jackson's deserializers that detect values which
+ * Jackson has had to guess. A wrapper knows its property, so that a warning can name it.
+ * That name comes from the application's class, whereas a JSON path could contain payload
+ * data, such as the keys of maps.
  */
 abstract class ValueWatch extends DelegatingDeserializer {
 
-	/** Is {@code null} for a value that belongs to no property. */
+	/**
+	 * The property that is read, or {@code null} for a value that belongs to no property.
+	 */
 	final @Nullable Place property;
 
 	ValueWatch(ValueDeserializer<?> deserializer, @Nullable Place property) {
@@ -27,7 +31,8 @@ abstract class ValueWatch extends DelegatingDeserializer {
 		if (property == null || member == null) {
 			return null;
 		}
-		// Jackson makes up a name for the argument of a delegating creator.
+		// Leave out the placeholder name that Jackson gives the argument of a delegating
+		// creator.
 		String name = property.getName();
 		return new Place(Place.Source.PAYLOAD, member.getDeclaringClass().getSimpleName()
 				+ ((name.isEmpty() || name.equals("#temporary-name")) ? "" : "." + name));
@@ -39,7 +44,7 @@ abstract class ValueWatch extends DelegatingDeserializer {
 		return at(contextual.getDelegatee(), context, property);
 	}
 
-	/** Returns a watch of the same kind for a property. */
+	/** Returns a wrapper of the same kind for the given property. */
 	abstract ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context,
 			@Nullable BeanProperty property);
 

@@ -23,9 +23,10 @@ import tools.jackson.databind.deser.DeserializerFactory;
 import tools.jackson.databind.type.LogicalType;
 
 /**
- * The reading of one payload. Jackson asks it only about values that have another shape
- * than their type, so it sees the guesses among numbers and booleans, also in arrays. It
- * changes one result: NaN does not become the integer 0.
+ * Jackson's context for reading one payload, extended to warn about lossy coercions, such
+ * as 1.5 to an integer or 2 to a boolean. Jackson consults the context for each value
+ * whose shape differs from its target type, also in arrays. Only one result changes: NaN
+ * fails instead of becoming the integer 0.
  */
 @SuppressWarnings("unchecked") // Jackson's own readTree
 final class WatchedContext extends DeserializationContextExt {
@@ -34,7 +35,10 @@ final class WatchedContext extends DeserializationContextExt {
 
 	private @Nullable Place property;
 
-	/** Proves that a member of the payload has found its property. */
+	/**
+	 * Whether a scalar value has been read, which proves that a member of the payload has
+	 * matched a property.
+	 */
 	private boolean hasValue;
 
 	private WatchedContext(TokenStreamFactory streams, DeserializerFactory factory, DeserializerCache cache,
@@ -58,7 +62,8 @@ final class WatchedContext extends DeserializationContextExt {
 	}
 
 	/**
-	 * Returns an {@link UnmatchedMembers.Suspect} for a value that may have nothing set.
+	 * Reads the payload, and wraps the result in an {@link UnmatchedMembers.Suspect} if
+	 * it is possible that none of its properties was set.
 	 */
 	@Override
 	public @Nullable Object readRootValue(JsonParser parser, JavaType type, ValueDeserializer<Object> deserializer,
@@ -93,7 +98,8 @@ final class WatchedContext extends DeserializationContextExt {
 
 	private void checkFraction(JsonParser parser, Class<?> type) {
 		WatchedReader reader = awaiting(Guess.FRACTION);
-		// Asking the parser for a double would change the integer that it makes next.
+		// Parse the text here: getDoubleValue() would change the integer that the parser
+		// returns next.
 		if (reader != null && parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
 				&& (parser.isNaN() || Double.parseDouble(parser.getString()) % 1 != 0)) {
 			reader.warnings()
@@ -115,7 +121,10 @@ final class WatchedContext extends DeserializationContextExt {
 		}
 	}
 
-	/** A negative byte was read. Jackson also takes 128 to 255 for its bits. */
+	/**
+	 * Called when a negative byte was read. Warns if the payload had a number from 128 to
+	 * 255, which Jackson accepts and wraps around.
+	 */
 	void checkSign(JsonParser parser) {
 		WatchedReader reader = parser.getValueAsString("-").strip().startsWith("-") ? null
 				: awaiting(Guess.UNSIGNED_BYTE);
@@ -126,7 +135,10 @@ final class WatchedContext extends DeserializationContextExt {
 		}
 	}
 
-	/** Returns the reader, unless it has announced this guess for the current place. */
+	/**
+	 * Returns the reader to warn with, or {@code null} if there is none or this warning
+	 * was already issued for the current property.
+	 */
 	private @Nullable WatchedReader awaiting(Guess guess) {
 		WatchedReader reader = WatchedReader.of(this);
 		return (reader != null && reader.warnings().isNew(guess, place(reader))) ? reader : null;

@@ -22,9 +22,10 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.ArrayType;
 
 /**
- * Reads payloads of one type with Jackson, and announces what it has guessed. It only
- * watches: reading strictly first could change the result of a deserializer that catches
- * exceptions. Thread-safe.
+ * Reads payloads of one type with Jackson, and warns about values that Jackson has had to
+ * guess, such as a time without a zone. It detects them by wrapping Jackson's
+ * deserializers. Trying a strict read first instead could change the result of a
+ * deserializer that catches exceptions. Thread-safe.
  */
 final class WatchedReader {
 
@@ -37,7 +38,7 @@ final class WatchedReader {
 	private final UnmatchedMembers members;
 
 	/**
-	 * Creates the reader, and announces the annotations that Jackson ignores.
+	 * Creates the reader, and warns about annotations of the type that Jackson ignores.
 	 * @param mapper a {@link #watchable} mapper
 	 */
 	WatchedReader(ObjectMapper mapper, Type type, RouteWarnings warnings) {
@@ -52,8 +53,9 @@ final class WatchedReader {
 	}
 
 	/**
-	 * Returns a copy of a mapper that can be watched and reads {@link SpacedTimes}, or
-	 * itself if a copy may differ.
+	 * Returns a copy of a mapper with the wrappers that detect guessed values and read
+	 * {@link SpacedTimes}. Returns the mapper itself if it is so customized that a copy
+	 * might behave differently.
 	 */
 	static ObjectMapper watchable(ObjectMapper mapper) {
 		if (!mapper.getClass().getName().startsWith("tools.jackson.")) {
@@ -63,20 +65,26 @@ final class WatchedReader {
 		if (builder.deserializationContexts().getClass() != DeserializationContexts.DefaultImpl.class) {
 			return mapper;
 		}
-		// Jackson asks the modifiers of modules before this one, so they see what they
-		// always see.
+		// Registered on the factory, this modifier runs after those of all modules. The
+		// application's modifiers therefore still see Jackson's unwrapped deserializers.
 		builder.deserializerFactory(builder.deserializerFactory().withDeserializerModifier(new ScalarModifier()));
 		return builder.deserializationContexts(new WatchedContext.Factory(null, null, null))
 			.addModule(new SimpleModule(WatchedReader.class.getName()).setDeserializerModifier(new Modifier(mapper)))
 			.build();
 	}
 
-	/** Returns {@code null} if a deserializer of the application reads on its own. */
+	/**
+	 * Returns the reader that is using a context, or {@code null} if a custom
+	 * deserializer has begun a separate read.
+	 */
 	static @Nullable WatchedReader of(DeserializationContext context) {
 		return (context.getAttribute(WatchedReader.class) instanceof WatchedReader watched) ? watched : null;
 	}
 
-	/** Jackson's reader, for its parsers and its type. Values come from {@link #read}. */
+	/**
+	 * Returns Jackson's reader, to create parsers or get the type. To read values, use
+	 * {@link #read}.
+	 */
 	ObjectReader jackson() {
 		return this.reader;
 	}
@@ -89,7 +97,9 @@ final class WatchedReader {
 		return this.members;
 	}
 
-	/** The place of a property, or of the whole payload for a value that has none. */
+	/**
+	 * Returns the place to name in a warning: the property, or else the whole payload.
+	 */
 	Place place(@Nullable Place property) {
 		return (property != null) ? property : this.payload;
 	}
@@ -104,8 +114,8 @@ final class WatchedReader {
 	}
 
 	/**
-	 * Puts the watches around Jackson's own deserializers of enums, times and foreign
-	 * trees.
+	 * Wraps Jackson's own deserializers of enums, times and the trees of other JSON
+	 * libraries.
 	 */
 	private static final class Modifier extends ValueDeserializerModifier {
 
@@ -151,7 +161,10 @@ final class WatchedReader {
 
 	}
 
-	/** The same for numbers, booleans and strings. */
+	/**
+	 * Wraps Jackson's own deserializers of numbers, booleans, strings and primitive
+	 * arrays.
+	 */
 	private static final class ScalarModifier extends ValueDeserializerModifier {
 
 		private static final long serialVersionUID = 1L;

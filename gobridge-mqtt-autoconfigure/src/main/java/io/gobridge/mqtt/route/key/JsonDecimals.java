@@ -22,8 +22,9 @@ import io.gobridge.mqtt.route.payload.PayloadText;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 
 /**
- * Two readings of a JSON payload that has a decimal with more digits than a
- * {@code double} holds. Only loaded if Jackson is on the class path.
+ * A JSON payload parsed in two ways, because it has a decimal with more digits than a
+ * {@code double} holds. This keeps numbers that round to the same {@code double} from
+ * getting the same de-duplication key. Only loaded if Jackson is on the class path.
  *
  * @param rounded the document with every decimal as a {@code double}
  * @param exact the same, except that such decimals have all their digits
@@ -41,11 +42,12 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 	private static final PayloadText TEXT = new PayloadText(PayloadRemedies.NONE, false);
 
 	/**
-	 * Reads a payload.
-	 * @param converted what the expression has read; a tree gets trees, anything else
-	 * maps
-	 * @return {@code null} if it is no JSON, or rounding loses nothing
-	 * @throws MissingKeyException if it is too much to read, and may have been rounded
+	 * Parses a payload with rounded and with exact decimals.
+	 * @param converted the payload as the key expression sees it. For a {@link JsonNode},
+	 * the results are trees too, otherwise maps and lists
+	 * @return {@code null} if the payload is not JSON, or rounding loses nothing
+	 * @throws MissingKeyException if the payload has too many tokens to parse, and may
+	 * have been rounded
 	 */
 	static @Nullable JsonDecimals of(MqttDelivery delivery, @Nullable Object converted, String expression) {
 		if (!mayHaveLongNumber(delivery.payload())) {
@@ -83,7 +85,10 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 		}
 	}
 
-	/** Spares most payloads a second parse. Skips the zero bytes of UTF-16. */
+	/**
+	 * Scans for a long run of digits, so that most payloads need not be parsed again.
+	 * Skips the zero bytes of UTF-16.
+	 */
 	private static boolean mayHaveLongNumber(byte[] payload) {
 		int digitsLeft = SAFE_DIGITS;
 		for (byte next : payload) {
@@ -145,7 +150,10 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 		return new JsonDecimals(rounded, differs ? exact : rounded);
 	}
 
-	/** The readings share the parts that are the same in both. */
+	/**
+	 * Whether rounding has lost digits. Comparing references is enough, since equal parts
+	 * are the same object.
+	 */
 	private boolean differs() {
 		return this.rounded != this.exact;
 	}
@@ -161,7 +169,8 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 		}
 		boolean inRange = Double.isFinite(rounded) && Math.abs(rounded) >= Double.MIN_NORMAL;
 		if (!inRange && exact.signum() != 0) {
-			// As text, since arithmetic on 1e999999999 would exhaust the heap.
+			// Keep a number outside the range of double as text, since arithmetic on
+			// 1e999999999 would exhaust the heap.
 			return new JsonDecimals(rounded, exact.toString());
 		}
 		if (exact.precision() <= SAFE_DIGITS || BigDecimal.valueOf(rounded).compareTo(exact) == 0) {

@@ -14,8 +14,8 @@ import org.springframework.expression.TypedValue;
 import org.springframework.expression.spel.support.SimpleEvaluationContext;
 
 /**
- * Lets an expression read a {@link JsonNode} like a map or list. Only loaded if Jackson
- * is on the class path.
+ * Lets a SpEL expression read a {@link JsonNode} like a map or list. Only loaded if
+ * Jackson is on the class path.
  */
 final class JsonNodeAccessor implements ReadOnlyAccessor, IndexAccessor {
 

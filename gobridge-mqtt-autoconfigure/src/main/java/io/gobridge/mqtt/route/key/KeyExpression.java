@@ -39,36 +39,47 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.runtime.ClassNames;
 
 /**
- * The {@code deduplicateBy} expression of a route. It can read properties and call
- * instance methods, and reaches no types, constructors or beans. Thread-safe.
+ * Computes the de-duplication key of a message with the {@code deduplicateBy} expression
+ * of its route. The expression can read properties and call instance methods, and reaches
+ * no types, constructors or beans. Thread-safe.
  * <p>
  * The encoding of a value is a stored format. Form 1 has the value as it was converted.
  * Form 2 adds the digits that the conversion of a JSON decimal has lost, and is used only
- * if it has lost some. The text and the series of a key are stored too, in sorted keys.
+ * if it has lost some. The {@code text} and {@code series} of a {@link MessageKeys.Key}
+ * belong to the format too, since sorted keys are built from them.
  * <p>
- * A decimal in JSON counts by its value, so 1.5 and 1.50 are one key, except in a {@code
- * BigDecimal} property; 1 and 1.0 are two. Maps and sets count by {@code toString()}, so
- * their order matters, and with an array inside they never match.
+ * A decimal in JSON counts by its value, so 1.5 and 1.50 are one key, except in a
+ * {@code BigDecimal} property; 1 and 1.0 are two. Maps and sets count by
+ * {@code toString()}, so their order matters, and with an array inside they never match.
  */
 public final class KeyExpression {
 
 	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.databind.JsonNode",
 			KeyExpression.class.getClassLoader());
 
-	/** Sets the values of form 2 apart. */
+	/** Digested with each value of form 2, so that it cannot equal a value of form 1. */
 	private static final byte[] FORM_2 = { 2 };
 
-	/** Values may be cyclic. */
+	/**
+	 * The deepest nesting of a key's value. A cyclic value would otherwise be encoded
+	 * forever.
+	 */
 	private static final int MAX_DEPTH = 8;
 
-	/** How much of each end of a binary value is read as a number. */
+	/**
+	 * How many bytes at each end of a binary value are read as a number, to sort its key
+	 * by.
+	 */
 	private static final int NUMBER_BYTES = 5;
 
 	private final String text;
 
 	private final Evaluator evaluator;
 
-	/** Keeps Kotlin's value classes whole, so that their own properties can be read. */
+	/**
+	 * A second evaluator that does not unbox Kotlin's value classes, so that their own
+	 * properties can be read.
+	 */
 	private final @Nullable Evaluator boxingEvaluator;
 
 	private final KeyScope scope;
@@ -85,7 +96,7 @@ public final class KeyExpression {
 	 * Parses and checks an expression.
 	 * @param payloadType the class of every converted payload, or {@code null}
 	 * @param documents called only if properties of an unconverted payload are read
-	 * @throws InvalidHandlerException if it can never find a key
+	 * @throws InvalidHandlerException if the expression can never find a key
 	 */
 	public KeyExpression(String text, KeyScope scope, @Nullable Class<?> payloadType,
 			Supplier<DocumentReader> documents) {
@@ -131,7 +142,7 @@ public final class KeyExpression {
 	/**
 	 * Computes the key of a message.
 	 * @param payload the payload as the handler gets it
-	 * @throws MissingKeyException if it has none
+	 * @throws MissingKeyException if the message has no key
 	 */
 	public MessageKeys.Key key(MqttDelivery delivery, @Nullable Object payload) throws Exception {
 		Object readable = (this.document != null && payload != null && isRaw(payload.getClass()))
@@ -150,8 +161,8 @@ public final class KeyExpression {
 	}
 
 	/**
-	 * Makes a digest for each route id and form. The first is stored, and the others are
-	 * its aliases.
+	 * Makes a digest for each route id and form. The first digest is stored. The others
+	 * are aliases, under which the message may have been stored earlier.
 	 * @param forms the encodings of the value, newest first
 	 */
 	private MessageKeys.Key keyOf(MqttDelivery delivery, List<byte[]> forms, String text) {
@@ -177,8 +188,8 @@ public final class KeyExpression {
 			return null;
 		}
 		try {
-			// Unless the JSON gives the same value, the conversion has done more than
-			// round.
+			// Use the exact digits only if the rounded JSON gives the same value as the
+			// converted payload. Otherwise the conversion has done more than round.
 			if (!Arrays.equals(value, value(delivery, json.rounded(), new StringBuilder()))) {
 				return null;
 			}
@@ -186,7 +197,8 @@ public final class KeyExpression {
 			return Arrays.equals(value, exact) ? null : MessageKeys.Key.digest(FORM_2, value, exact);
 		}
 		catch (MissingKeyException ex) {
-			// The expression reads what only the handler's type has.
+			// The expression reads something that the handler's type has and the plain
+			// JSON lacks, so form 1 is used.
 			return null;
 		}
 	}
@@ -199,7 +211,8 @@ public final class KeyExpression {
 			value = evaluate(this.evaluator, root);
 		}
 		catch (MissingKeyException ex) {
-			// Only second: stored keys were made from what the getters return.
+			// Boxed value classes are only the fallback, because existing keys were made
+			// from the unboxed values that getters return.
 			if (this.boxingEvaluator == null) {
 				throw ex;
 			}
@@ -222,11 +235,12 @@ public final class KeyExpression {
 			return evaluator.expression.getValue(evaluator.context, root);
 		}
 		catch (RuntimeException ex) {
-			// SpEL wraps it on some of its paths.
+			// SpEL sometimes wraps our own MissingKeyException, which already explains
+			// the problem.
 			if (NestedExceptionUtils.getMostSpecificCause(ex) instanceof MissingKeyException explained) {
 				throw explained;
 			}
-			// Its message may quote the payload.
+			// Leave out the exception's message, which may quote the payload.
 			throw missing("cannot be evaluated ("
 					+ ((ex instanceof SpelEvaluationException spel) ? spel.getMessageCode() : ClassNames.ofInstance(ex))
 					+ ")");
@@ -296,7 +310,8 @@ public final class KeyExpression {
 	}
 
 	private String scalar(Object value) {
-		// The text of a Date depends on the time zone, and has no milliseconds.
+		// Use a Date's epoch time, because its toString() depends on the time zone and
+		// has no milliseconds.
 		String scalar = (value instanceof Date date) ? Long.toString(date.getTime()) : value.toString();
 		if (scalar == null || scalar.isBlank()) {
 			throw missing("is blank");
@@ -308,7 +323,10 @@ public final class KeyExpression {
 		return scalar;
 	}
 
-	/** UTF-16 code units, since an encoder would replace unpaired surrogates. */
+	/**
+	 * Returns the UTF-16 code units of a text. A charset encoder would replace unpaired
+	 * surrogates, and so give different texts the same key.
+	 */
 	private static byte[] bytes(String text) {
 		ByteBuffer bytes = ByteBuffer.allocate(text.length() * Character.BYTES);
 		bytes.asCharBuffer().put(text);
@@ -327,7 +345,10 @@ public final class KeyExpression {
 
 	}
 
-	/** Has its own parse, since an expression caches the accessors of its context. */
+	/**
+	 * An expression with its evaluation context. Each context needs a separately parsed
+	 * expression, since an expression caches the accessors of its context.
+	 */
 	private record Evaluator(SpelExpression expression, EvaluationContext context) {
 
 		static Evaluator of(String text, PropertyAccessor... preferred) {
@@ -361,7 +382,10 @@ public final class KeyExpression {
 
 	}
 
-	/** Reads the root and maps. An absent entry is {@code null}. */
+	/**
+	 * Lets the expression read {@code payload}, {@code variables}, {@code userProperties}
+	 * and the entries of maps. An absent entry is {@code null}.
+	 */
 	private static final class Entries implements ReadOnlyAccessor {
 
 		@Override
@@ -377,7 +401,8 @@ public final class KeyExpression {
 		@Override
 		public TypedValue read(EvaluationContext context, @Nullable Object target, String name) throws AccessException {
 			if (!canRead(context, target, name)) {
-				// SpEL has cached this accessor for another type of payload.
+				// This happens if SpEL has cached this accessor for a payload of another
+				// type. The exception makes it look for the right accessor.
 				throw new AccessException("Not a map");
 			}
 			return new TypedValue((target instanceof Map<?, ?> map) ? map.get(name)

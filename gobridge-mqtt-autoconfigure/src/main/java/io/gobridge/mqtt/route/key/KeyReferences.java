@@ -32,8 +32,8 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
- * What a {@code deduplicateBy} expression reads. A mistake that shows here fails the
- * start, and does not turn every message into a dead letter.
+ * Finds and checks the properties that a {@code deduplicateBy} expression reads. A
+ * mistake then fails the start, instead of turning every message into a dead letter.
  */
 final class KeyReferences {
 
@@ -49,7 +49,10 @@ final class KeyReferences {
 
 	private final String text;
 
-	/** The properties that are read of each root. */
+	/**
+	 * The properties that the expression reads, by their root: {@code payload},
+	 * {@code variables} or {@code userProperties}.
+	 */
 	private final Map<String, Set<String>> read = new HashMap<>();
 
 	KeyReferences(String text, SpelNode expression) {
@@ -65,7 +68,11 @@ final class KeyReferences {
 				"Write an expression such as payload.id, userProperties['messageId'] or {variables.device, payload.counter}.");
 	}
 
-	/** Later parts of a chain may be relative to something other than the root. */
+	/**
+	 * Checks a node and its children, and records the properties that they read.
+	 * @param ofRoot whether the node is evaluated against the root object, which the
+	 * later parts of a chain such as {@code payload.id} need not be
+	 */
 	private void visit(SpelNode node, boolean ofRoot) {
 		if (FORBIDDEN.contains(node.getClass()) && (ofRoot || !node.toStringAST().equals("#this"))) {
 			throw invalid(this.text,
@@ -121,7 +128,8 @@ final class KeyReferences {
 	}
 
 	void checkPayload(Class<?> type) {
-		// A converter may choose a subclass that has the property.
+		// Skip types whose properties are only known at run time: maps, JSON trees, and
+		// types for which a converter may choose a subclass.
 		if (Modifier.isAbstract(type.getModifiers()) || Map.class.isAssignableFrom(type)
 				|| type.getName().startsWith("tools.jackson.")
 				|| MergedAnnotations.from(type, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)

@@ -6,7 +6,7 @@ import java.util.function.Function;
 import io.gobridge.mqtt.topic.TopicTemplate;
 
 /**
- * The route to which keys belong.
+ * The route to which de-duplication keys belong.
  *
  * @param id the id of the route
  * @param formerly its earlier ids, under which keys are looked up too

@@ -12,7 +12,8 @@ import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * Port for the keys of the messages that one handler has handled. Thread-safe.
+ * Stores the de-duplication keys of the messages that one handler has handled.
+ * Thread-safe.
  */
 public interface MessageKeys {
 
@@ -20,7 +21,8 @@ public interface MessageKeys {
 	 * Records keys and runs work in one transaction. Returns only if it has committed.
 	 * @param <T> the type of the result
 	 * @param keys at least one, in the order of receipt; of equal keys the first counts
-	 * @param redriven whether a known key with another payload is new, once
+	 * @param redriven whether the messages are resubmitted dead letters. A known key then
+	 * counts as new once for each new payload
 	 * @param work called at most once; any exception rolls back
 	 * @return the result of the work
 	 * @throws Exception if the work or the database failed
@@ -28,9 +30,10 @@ public interface MessageKeys {
 	<T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception;
 
 	/**
-	 * Runs the calls of several messages in one transaction. Returns only if it has
-	 * committed. A call may commit what is before it, so no key is written before the
-	 * work is done; if another transaction has recorded one by then, this one fails.
+	 * Runs the handler calls of several messages in one transaction, and returns only if
+	 * it has committed. The keys are written after the work, since a handler may commit
+	 * prematurely. The transaction fails if another transaction has recorded one of the
+	 * keys by then.
 	 * @param <T> the type of the result
 	 * @param keys at least one, in the order of receipt; of equal keys the first counts
 	 * @param work called at most once; any exception rolls back
@@ -42,12 +45,13 @@ public interface MessageKeys {
 	}
 
 	/**
-	 * What identifies a message. Nobody changes the arrays.
+	 * The de-duplication key of a message. The arrays must not be modified.
 	 *
 	 * @param value the SHA-256 digest of route id, topic and the expression's value
 	 * @param payload the SHA-256 digest of the payload
 	 * @param series the hash code of route id and topic, by which keys can be sorted
-	 * @param text the parts of the expression's value, by which a series can be sorted
+	 * @param text the expression's value as text, by which the keys of one route and
+	 * topic can be sorted
 	 * @param aliases other digests under which the message may have been recorded
 	 */
 	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
@@ -57,8 +61,9 @@ public interface MessageKeys {
 		}
 
 		/**
-		 * Digests fields, each after its length so that their borders count. This is a
-		 * stored format: a change forgets all keys.
+		 * Computes the SHA-256 digest of fields. Each field is prefixed with its length,
+		 * so that "ab", "c" differs from "a", "bc". This is a stored format: after a
+		 * change, no existing key would be found.
 		 * @param fields the fields
 		 * @return 32 bytes
 		 */
@@ -89,22 +94,22 @@ public interface MessageKeys {
 	record Alias(byte[] value, int series, boolean ambiguous) {
 	}
 
-	/** What is known of a key. */
+	/** The result of looking up a message's key. */
 	enum Verdict {
 
-		/** This transaction records it. */
+		/** The key is not stored yet, and this transaction records it. */
 		NEW,
 
-		/** It is known with the same payload. */
+		/** The key is already stored, with the same payload. */
 		DUPLICATE,
 
-		/** It is known with another payload. */
+		/** The key is already stored, but with another payload. */
 		REUSED
 
 	}
 
 	/**
-	 * What commits together with the keys.
+	 * The handler's work, which commits together with the keys.
 	 *
 	 * @param <T> the type of the result
 	 */
@@ -120,10 +125,11 @@ public interface MessageKeys {
 		T run(List<Verdict> verdicts) throws Exception;
 
 		/**
-		 * Tells how far shared work has come, once it has run. The other keys must not be
-		 * recorded. Any other work uses all.
+		 * Returns how many messages the work of {@link MessageKeys#transactShared} has
+		 * taken, once it has run. The keys of the remaining messages must not be
+		 * recorded.
 		 * @param offered the number of keys
-		 * @return how many of them it has used, from the first on
+		 * @return the number of keys to record, counted from the first; by default all
 		 */
 		default int usedKeys(int offered) {
 			return offered;
@@ -135,7 +141,7 @@ public interface MessageKeys {
 	interface Factory {
 
 		/**
-		 * Finds a store.
+		 * Finds the store for the keys of a handler.
 		 * @param session the name of the route's session
 		 * @param method the handler method, or {@code null} for a lambda
 		 * @return the store
@@ -144,16 +150,18 @@ public interface MessageKeys {
 		MessageKeys open(String session, @Nullable MethodTarget method);
 
 		/**
-		 * Finds the transaction that messages share. Needs no store.
+		 * Finds the transaction in which several messages of a handler are handled
+		 * together. Needs no store of keys.
 		 * @param session the name of the route's session
 		 * @param method the handler method, or {@code null} for a lambda
-		 * @return the transaction, of the same kind as those of the handler's store
+		 * @return the transaction, with the same settings as the transactions that record
+		 * the handler's keys
 		 * @throws InvalidHandlerException if the handler would not take part in it
 		 */
 		RouteTransaction transaction(String session, @Nullable MethodTarget method);
 
 		/**
-		 * Returns the clock that ends shared transactions.
+		 * Returns the clock that limits how long a shared transaction stays open.
 		 * @return the clock
 		 */
 		default SessionClock clock() {

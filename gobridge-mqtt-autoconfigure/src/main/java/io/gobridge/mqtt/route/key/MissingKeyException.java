@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.route.key;
 
 /**
- * An expression finds no key in a message. The route reports it as an
- * {@code MqttDeduplicationException}.
+ * A {@code deduplicateBy} expression finds no key in a message. The route reports it as
+ * an {@code MqttDeduplicationException}.
  */
 public final class MissingKeyException extends RuntimeException {
 

@@ -6,7 +6,7 @@ import org.springframework.expression.AccessException;
 import org.springframework.expression.EvaluationContext;
 import org.springframework.expression.PropertyAccessor;
 
-/** Keeps a key's expression from changing the message that it reads. */
+/** Keeps a {@code deduplicateBy} expression from changing the message that it reads. */
 interface ReadOnlyAccessor extends PropertyAccessor {
 
 	@Override

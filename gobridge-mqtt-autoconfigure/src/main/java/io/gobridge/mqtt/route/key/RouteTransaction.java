@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
 /**
- * Port for the transactions that the engine begins around one handler. Thread-safe.
+ * Begins and guards the transactions in which the engine calls one handler. Thread-safe.
  */
 public interface RouteTransaction {
 
@@ -27,27 +27,30 @@ public interface RouteTransaction {
 	}
 
 	/**
-	 * Keeps the failure of an after-commit callback of the current transaction from its
-	 * caller and from the other callbacks.
+	 * Makes sure that a failing after-commit callback of the current transaction neither
+	 * throws to the caller nor prevents the other callbacks.
 	 * @param committed runs after the commit, ahead of those callbacks
 	 */
 	default void containAfterCommitFailures(Runnable committed) {
 	}
 
 	/**
-	 * Makes the current transaction, of one message, fail if the database has aborted it
-	 * or rolled it back.
-	 * @param listener is told after a failure if that shows an obstacle
+	 * Guards the current transaction of a single message, so that it fails if the
+	 * database has aborted it or rolled it back.
+	 * @param listener called if the transaction fails for a reason that prevents sharing
+	 * transactions
 	 */
 	default void watch(Consumer<SharingObstacle> listener) {
 	}
 
 	/**
-	 * Prepares the current transaction for several messages: it fails if it ends or is
-	 * aborted during a call.
-	 * @param listener is told after a failure if that shows an obstacle
-	 * @return rolls it back as stuck, on any thread, unless it commits already; may block
-	 * @throws RuntimeException if it cannot be guarded
+	 * Guards the current transaction for several messages, so that it fails if it is
+	 * committed, rolled back or aborted during a handler's call.
+	 * @param listener called if the transaction fails for a reason that prevents sharing
+	 * transactions
+	 * @return an action that rolls the transaction back when a handler is stuck, unless
+	 * it is already committing. Any thread may run the action, which may block
+	 * @throws RuntimeException if the transaction cannot be guarded
 	 */
 	default Runnable share(Consumer<SharingObstacle> listener) {
 		return () -> {
@@ -55,7 +58,8 @@ public interface RouteTransaction {
 	}
 
 	/**
-	 * Writes what a call has left pending in the current transaction.
+	 * Flushes the pending changes of the current transaction, such as those of JPA, after
+	 * a handler's call.
 	 * @throws RuntimeException if the transaction cannot commit any more
 	 */
 	default void flush() {

@@ -13,20 +13,29 @@ public enum SharingObstacle {
 			"its handler caught an SQL error or the failure of a transactional method, after which the transaction "
 					+ "cannot commit. Avoid the error, for example with ON CONFLICT, or confine it to a savepoint"),
 
-	/** Committed or rolled back; a missing savepoint does not tell which. */
+	/**
+	 * The transaction was committed or rolled back during a handler's call. Which of the
+	 * two is unknown, since the only evidence is a missing savepoint.
+	 */
 	ENDED_IN_CALL(false,
 			"a shared transaction ended during a call, through a stored procedure or statement that commits or rolls "
 					+ "back, or a deadlock or other conflict that the handler caught. Its messages are repeated, which "
 					+ "doubles the rows that were committed. Let SQL errors propagate, remove that commit, or remove "
 					+ "transactionSize"),
 
-	/** Such as a procedure that commits on PostgreSQL. */
+	/**
+	 * The handler did something that is refused inside a running transaction, such as
+	 * calling a procedure that commits on PostgreSQL.
+	 */
 	REFUSED(false,
 			"its handler does something that is refused inside a running transaction, such as a commit in a stored "
 					+ "procedure, a change of the isolation, the propagation NEVER, or a nested transaction under JPA, "
 					+ "as jOOQ's transaction(...) begins one. Remove that, or remove transactionSize"),
 
-	/** A rollback during a call would go unnoticed. */
+	/**
+	 * Savepoints are unavailable, so a rollback during a handler's call would go
+	 * unnoticed.
+	 */
 	NO_GUARD(false,
 			"its JDBC driver or transaction manager cannot set and release savepoints, so a rollback during a "
 					+ "call would go unnoticed. Remove transactionSize, or use a batch route"),
@@ -45,12 +54,18 @@ public enum SharingObstacle {
 		this.explanation = explanation;
 	}
 
-	/** Whether sharing is worth trying again in this process. */
+	/**
+	 * Whether the obstacle may be temporary, so that sharing is worth trying again in
+	 * this process.
+	 */
 	boolean passes() {
 		return this.passes;
 	}
 
-	/** Whether a transaction of one message meets it too, and no retry would help. */
+	/**
+	 * Whether the obstacle also makes a transaction with a single message fail, so that
+	 * no retry in a transaction would help.
+	 */
 	public boolean isInAnyTransaction() {
 		return this == CAUGHT_ERROR || this == REFUSED;
 	}

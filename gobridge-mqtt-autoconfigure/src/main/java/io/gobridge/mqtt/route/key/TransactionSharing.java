@@ -14,18 +14,24 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Whether the messages of a route share transactions at present. An obstacle that may
- * pass suspends sharing for a growing time, and any other for as long as the route is
- * registered. Thread-safe.
+ * Tracks whether several messages of a route may currently be handled in one transaction.
+ * A temporary {@link SharingObstacle} suspends this sharing for a growing time, and any
+ * other obstacle for as long as the route is registered. Thread-safe.
  */
 public final class TransactionSharing {
 
 	private static final Logger logger = LoggerFactory.getLogger(TransactionSharing.class);
 
-	/** Long against the seconds that a database takes to find a deadlock. */
+	/**
+	 * The length of the first suspension. It is long compared with the seconds that a
+	 * database takes to detect a deadlock.
+	 */
 	private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
 
-	/** After this time without an obstacle, the pauses also start over. */
+	/**
+	 * The longest temporary suspension. After the same time without an obstacle, the
+	 * length returns to {@link #FIRST_PAUSE}.
+	 */
 	private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
 	private final String route;
@@ -50,7 +56,9 @@ public final class TransactionSharing {
 		return suspension() == null;
 	}
 
-	/** Returns {@code null} while messages share transactions. */
+	/**
+	 * Returns the current suspension, or {@code null} while messages share transactions.
+	 */
 	public @Nullable Suspension suspension() {
 		Suspension latest = this.latest;
 		return (latest != null && (latest.until() == null || nanosSinceEnd(latest) < 0)) ? latest : null;
@@ -64,7 +72,8 @@ public final class TransactionSharing {
 	public void suspend(SharingObstacle obstacle) {
 		this.lock.run(() -> {
 			Suspension current = suspension();
-			// Several lanes meet the same deadlock.
+			// Several threads may report the same deadlock, so only a permanent obstacle
+			// replaces a running suspension.
 			if (current == null || (current.until() != null && !obstacle.passes())) {
 				begin(obstacle, obstacle.passes() ? nextPause() : null);
 			}
@@ -92,7 +101,7 @@ public final class TransactionSharing {
 	}
 
 	/**
-	 * A time without sharing.
+	 * A period in which each message has its own transaction.
 	 *
 	 * @param obstacle its cause
 	 * @param since its beginning

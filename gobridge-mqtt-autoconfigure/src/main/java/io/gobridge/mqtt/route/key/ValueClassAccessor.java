@@ -88,7 +88,8 @@ final class ValueClassAccessor implements ReadOnlyAccessor {
 	public TypedValue read(EvaluationContext context, @Nullable Object target, String name) throws AccessException {
 		KProperty<?> property = (target != null) ? find(target.getClass(), name) : null;
 		if (target == null || property == null) {
-			// SpEL has cached this accessor for another type of payload.
+			// This happens if SpEL has cached this accessor for a payload of another
+			// type. The exception makes it look for the right accessor.
 			throw new AccessException("No such Kotlin property");
 		}
 		try {
@@ -99,11 +100,15 @@ final class ValueClassAccessor implements ReadOnlyAccessor {
 		}
 	}
 
-	/** Not through Kotlin's reflection, which cannot box a private class. */
+	/**
+	 * Calls a property's getter with Java's reflection, because Kotlin's reflection
+	 * cannot box a private value class.
+	 */
 	private static @Nullable Object content(KProperty<?> property, Object target) throws ReflectiveOperationException {
 		Method getter = Objects.requireNonNull(ReflectJvmMapping.getJavaGetter(property));
 		ReflectionUtils.makeAccessible(getter);
-		// The getters of a value class take its content.
+		// The getters of a value class are static, and take the unboxed value as their
+		// argument.
 		return Modifier.isStatic(getter.getModifiers()) ? getter.invoke(null, unbox(target)) : getter.invoke(target);
 	}
 

@@ -3,8 +3,8 @@ package io.gobridge.mqtt.route.method;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A method, or one of its parameters, cannot be used in a handler. Whoever knows the
- * route reports it to the application.
+ * A method, or one of its parameters, cannot be used in a handler. Callers that know the
+ * route turn this into an {@code InvalidRouteException} for the application.
  */
 public final class InvalidHandlerException extends RuntimeException {
 

@@ -37,8 +37,9 @@ public final class KotlinDefaults {
 	}
 
 	/**
-	 * Finds the defaults of a handler.
-	 * @return {@code null} if it has none, or suspends, where Spring applies them
+	 * Finds the default parameter values of a handler.
+	 * @return {@code null} if the handler has none, if kotlin-reflect is missing, or for
+	 * a suspending function, whose defaults Spring applies
 	 */
 	public static @Nullable KotlinDefaults of(MethodTarget target) {
 		Method declared = target.declared();
@@ -67,7 +68,8 @@ public final class KotlinDefaults {
 	}
 
 	/**
-	 * It is in the type that declares the defaults, or in an interface's DefaultImpls.
+	 * Finds the generated {@code $default} method of a function. It is in the type that
+	 * declares the defaults, or in an interface's {@code DefaultImpls}.
 	 */
 	private static @Nullable Method findIn(Class<?> type, Method function, Object bean) {
 		Stream<Class<?>> holders = Stream.concat(Stream.of(type),
@@ -82,7 +84,10 @@ public final class KotlinDefaults {
 			.orElse(null);
 	}
 
-	/** Its parameters are the receiver, those of the function, bit masks and a marker. */
+	/**
+	 * Whether a method is the function's {@code $default} method, whose parameters are
+	 * the receiver, the function's parameters, bit masks and a marker.
+	 */
 	private static boolean appliesDefaults(Method candidate, Method function, Object bean) {
 		Class<?>[] types = candidate.getParameterTypes();
 		int count = function.getParameterCount();
@@ -115,7 +120,8 @@ public final class KotlinDefaults {
 			arguments[i + 1] = values[i];
 			if (values[i] == null && this.defaulted[i]) {
 				masks[i / Integer.SIZE] |= 1 << (i % Integer.SIZE);
-				// Ignored, but a primitive needs its zero.
+				// Kotlin ignores this argument, but a primitive parameter needs zero
+				// instead of null.
 				arguments[i + 1] = Array.get(Array.newInstance(types[i + 1], 1), 0);
 			}
 		}
@@ -125,7 +131,9 @@ public final class KotlinDefaults {
 		return this.method.invoke(null, arguments);
 	}
 
-	/** Separate, since kotlin-reflect is optional. */
+	/**
+	 * The calls to kotlin-reflect, in a separate class because that library is optional.
+	 */
 	private static final class Reflection {
 
 		static boolean[] defaulted(Method method) {

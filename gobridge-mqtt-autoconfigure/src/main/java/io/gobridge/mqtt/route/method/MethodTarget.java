@@ -37,7 +37,10 @@ import org.springframework.util.ClassUtils;
 public record MethodTarget(Supplier<Object> instance, Method declared, Method invocable, Class<?> type,
 		String description) {
 
-	/** By name: except for the first, their libraries may be missing. */
+	/**
+	 * The annotations that make a method asynchronous. They are listed by name, since the
+	 * Jakarta libraries may be missing.
+	 */
 	private static final List<String> ASYNCHRONOUS = List.of("org.springframework.scheduling.annotation.Async",
 			"jakarta.ejb.Asynchronous", "jakarta.enterprise.concurrent.Asynchronous");
 
@@ -49,7 +52,10 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 		return this.instance.get();
 	}
 
-	/** The same method, called on whichever object of its class a supplier gives. */
+	/**
+	 * Returns a copy that calls the method on the object from the given supplier, which
+	 * must have the same class.
+	 */
 	public MethodTarget on(Supplier<Object> instance) {
 		return new MethodTarget(instance, this.declared, this.invocable, this.type, this.description);
 	}
@@ -75,8 +81,8 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 	}
 
 	/**
-	 * Also finds parameter annotations on interfaces, and resolves type variables against
-	 * the class of the bean.
+	 * Returns a view of the method that also finds parameter annotations on interfaces,
+	 * and resolves type variables against the class of the bean.
 	 */
 	private AnnotatedMethod annotated() {
 		return new AnnotatedMethod(this.declared) {
@@ -103,8 +109,8 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 					"the method is final, so the proxy of the bean cannot delegate it to the bean",
 					"Remove the final modifier.");
 		}
-		// With Spring's interceptor, only a CompletableFuture tells how the method ended:
-		// a void method would be acknowledged before it has run.
+		// With @Async, only a CompletableFuture tells how the method ended: a void method
+		// would be acknowledged before it has run.
 		if (!CompletableFuture.class.isAssignableFrom(method.getReturnType()) && isAsynchronous(method, bean, type)) {
 			throw new InvalidHandlerException(
 					"the method is asynchronous (@Async) and returns " + method.getReturnType().getSimpleName()
@@ -133,8 +139,8 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 	}
 
 	/**
-	 * Whatever annotation or pointcut makes the method asynchronous, it does so through
-	 * an interceptor of the proxy or of a nested proxy.
+	 * Whether the bean's proxy, or a nested proxy, has an interceptor that runs the
+	 * method asynchronously. This also finds custom annotations and pointcuts.
 	 */
 	private static boolean isAdvisedToBeAsynchronous(Method method, Object bean, Class<?> type) {
 		Object candidate = bean;
@@ -158,8 +164,9 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 	}
 
 	/**
-	 * The method of a JDK proxy if the parameters are type variables in the interface:
-	 * their types are erased there, so a lookup by type fails.
+	 * Finds the interface method of a JDK proxy whose parameters are type variables.
+	 * Their types are erased in the interface, so the usual lookup by parameter types
+	 * fails.
 	 */
 	private static @Nullable Method genericInterfaceMethod(Method method, Object bean, Class<?> type) {
 		for (Class<?> each : ClassUtils.getAllInterfaces(bean)) {

@@ -9,10 +9,13 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
-/** The annotations with which a proxy repeats a method within one call. */
+/**
+ * Finds the retry annotations with which a proxy repeats a handler method within one
+ * call.
+ */
 public final class RetryAnnotations {
 
-	/** By name, since their libraries may be missing. */
+	/** The retry annotations, listed by name since their libraries may be missing. */
 	private static final List<String> TYPES = List.of("org.springframework.resilience.annotation.Retryable",
 			"org.springframework.retry.annotation.Retryable", "io.github.resilience4j.retry.annotation.Retry");
 
@@ -20,7 +23,7 @@ public final class RetryAnnotations {
 	}
 
 	/**
-	 * Looks at a handler method, its class and their supertypes.
+	 * Finds a retry annotation on a handler method, its class or their supertypes.
 	 * @return the annotation as the application has written it, such as {@code @Retry}
 	 */
 	public static Optional<String> find(MethodTarget target) {
@@ -29,7 +32,8 @@ public final class RetryAnnotations {
 			.flatMap((annotations) -> TYPES.stream().map(annotations::get))
 			.filter(MergedAnnotation::isPresent)
 			.findFirst()
-			// Spring Retry's stateful kind throws each failure to its caller.
+			// A stateful retry of Spring Retry does not count: it throws each failure to
+			// its caller instead of repeating the method.
 			.filter((retry) -> !retry.getValue("stateful", Boolean.class).orElse(false))
 			.map((retry) -> "@" + retry.getRoot().getType().getSimpleName());
 	}

@@ -23,22 +23,24 @@ import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.ClassUtils;
 
 /**
- * Converts a payload that is one value without JSON's quotes, such as {@code ON}, like a
- * topic variable. Thread-safe.
+ * Converts a payload that is a single unquoted value, such as {@code ON}, in the same way
+ * as a topic variable. Thread-safe.
  */
 final class BareValues {
 
 	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
 
 	/**
-	 * Not all that the service converts: it would make a list or a record with one string
-	 * of any text, and look up a class or host that a publisher names.
+	 * The types that are read from unquoted text. The {@link ConversionService} supports
+	 * more, but it would turn any text into a list or a record with one string, and would
+	 * look up a class or host that a publisher names.
 	 */
 	private static final List<Class<?>> SCALARS = List.of(Enum.class, Boolean.class, Character.class, Number.class,
 			TemporalAccessor.class, TemporalAmount.class, Date.class, UUID.class, URI.class);
 
 	/**
-	 * Each missing method costs an exception, and thousands of routes may share a type.
+	 * Whether a type has a static factory method that takes a string. Cached, because
+	 * each failed lookup costs an exception, and thousands of routes may share a type.
 	 */
 	private static final ClassValue<Boolean> HAS_FACTORY = new ClassValue<>() {
 
@@ -50,18 +52,27 @@ final class BareValues {
 
 	};
 
-	/** The service would read "1 2" as 12, and "70F" as 70. */
+	/**
+	 * The accepted syntax of a number. The {@link ConversionService} alone would read "1
+	 * 2" as 12, and "70F" as 70.
+	 */
 	private static final Pattern NUMBER = Pattern
 		.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?|-?0[xX]\\p{XDigit}++");
 
 	private static final Pattern NOT_FINITE = Pattern.compile("(?i)[+-]?(nan|inf|infinity)");
 
-	/** RFC 3339 allows a space for the T, and Java does not. */
+	/**
+	 * Matches a date with a space before its time. RFC 3339 allows the space in place of
+	 * the T, but Java's parsers do not.
+	 */
 	private static final Pattern DATE_AND_SPACE = Pattern.compile("^(\\d{4}-\\d\\d-\\d\\d) (?=\\d)");
 
 	private static final Pattern QUOTABLE = Pattern.compile("[^\"\\\\\\p{Cntrl}]*+");
 
-	/** As Jackson limits numbers, whose conversion takes quadratic time. */
+	/**
+	 * The longest text to convert. Jackson has the same limit for numbers, whose
+	 * conversion takes quadratic time.
+	 */
 	private static final int LONGEST = 1000;
 
 	private final ConversionService service;
@@ -74,7 +85,10 @@ final class BareValues {
 
 	private final TextWatch watch;
 
-	/** Threads may race to look it up. */
+	/**
+	 * The service with the application's own converter for the type; {@code null} until
+	 * the first lookup. Not synchronized, since a repeated lookup does no harm.
+	 */
 	private @Nullable Optional<ConversionService> own;
 
 	BareValues(ConversionService service, Type type, RouteWarnings warnings) {
@@ -122,7 +136,7 @@ final class BareValues {
 
 	/**
 	 * Converts text with the application's own converter.
-	 * @throws UnreadablePayloadException if it refuses
+	 * @throws UnreadablePayloadException if the converter throws or returns {@code null}
 	 */
 	Object convertWithOwn(String text) {
 		boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")
@@ -136,8 +150,8 @@ final class BareValues {
 			throw failure("the application's Converter threw " + ClassNames.ofInstance(ex.getMostSpecificCause()), ex);
 		}
 		if (value == null) {
-			// A converter may return null for all that it cannot read, such as a broken
-			// document.
+			// For a JSON object or array, null is a failure and not an absent value,
+			// since a converter may return null for a broken document.
 			throw isDocument(text) ? failure("the application's Converter returned null", null)
 					: noValue("the application's Converter returned null");
 		}
@@ -154,13 +168,14 @@ final class BareValues {
 		return Number.class.isAssignableFrom(this.type) && NOT_FINITE.matcher(text).matches();
 	}
 
-	/** Whether {@link #convert} applies to text that is not blank. */
+	/** Whether {@link #convert} applies to the text, which must not be blank. */
 	boolean supports(String text) {
 		return this.scalar && isBare(text.charAt(0)) && text.length() <= LONGEST;
 	}
 
 	/**
-	 * Converts text with the service, or else as the JSON string that it stands for.
+	 * Converts text with the conversion service, or else puts it in quotes and reads it
+	 * as a JSON string.
 	 * @param json reads JSON as the type, or {@code null}
 	 * @throws UnreadablePayloadException if neither can
 	 */
@@ -170,8 +185,8 @@ final class BareValues {
 		}
 		boolean date = TemporalAccessor.class.isAssignableFrom(this.type) || Date.class.isAssignableFrom(this.type);
 		String clean = date ? DATE_AND_SPACE.matcher(text).replaceFirst("$1T") : text;
-		// The service guesses at 01/02/26 by the locale, and counts milliseconds where
-		// Jackson counts seconds.
+		// Bypass the conversion service for ambiguous times: it reads 01/02/26 by the
+		// locale, and takes a number as milliseconds where Jackson takes seconds.
 		boolean ambiguous = (date && this.type != Instant.class && !this.type.isEnum()) || (json != null
 				&& (date || TemporalAmount.class.isAssignableFrom(this.type)) && NUMBER.matcher(clean).matches());
 		Object value = ambiguous ? null : standard(clean);

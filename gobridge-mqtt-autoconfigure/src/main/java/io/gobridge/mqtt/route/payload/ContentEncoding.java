@@ -5,22 +5,29 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the payloads of a route are compressed, by the names of HTTP.
+ * How the payloads of a route are compressed. The names are those of HTTP's
+ * {@code Content-Encoding}.
  */
 public enum ContentEncoding {
 
-	/** Not at all. */
+	/** No compression. */
 	IDENTITY,
 
-	/** RFC 1952. Payloads without its signature are not compressed. */
+	/**
+	 * The gzip format of RFC 1952. A payload without the gzip signature is treated as
+	 * uncompressed.
+	 */
 	GZIP,
 
-	/** RFC 1950 (zlib), or RFC 1951 (raw), which has no signature. */
+	/**
+	 * The zlib format of RFC 1950, or the raw deflate format of RFC 1951, which has no
+	 * signature.
+	 */
 	DEFLATE;
 
 	/**
-	 * Reads a name in any case.
-	 * @throws IllegalArgumentException if it is unknown
+	 * Parses the name of an encoding, ignoring case.
+	 * @throws IllegalArgumentException if the name is unknown
 	 */
 	public static ContentEncoding parse(@Nullable String name) {
 		return switch ((name != null) ? name.strip().toLowerCase(Locale.ROOT) : "") {

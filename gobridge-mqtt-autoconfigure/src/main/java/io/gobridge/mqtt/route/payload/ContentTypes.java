@@ -9,7 +9,8 @@ import org.springframework.util.InvalidMimeTypeException;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * Reads content types: leniently those of messages, and strictly those of routes.
+ * Parses content types. The content type of a message is read leniently, and the content
+ * type that is configured for a route is validated strictly.
  */
 public final class ContentTypes {
 
@@ -18,7 +19,10 @@ public final class ContentTypes {
 	private static final Pattern COMPRESSION = Pattern
 		.compile("(?is)\\s*+(?:application/(?:x-)?)?(gzip|zlib|deflate)\\s*+(;.*)?");
 
-	/** Spring skips a parameter without a value, as in {@code text/plain;GBK}. */
+	/**
+	 * Matches a parameter without a value, as in {@code text/plain;GBK}, which Spring's
+	 * parser would silently skip.
+	 */
 	private static final Pattern BARE_PARAMETER = Pattern.compile(";\\s*+[^;=\"\\s][^;=\"]*+(;|$)");
 
 	private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset\\s*+=[^;]*+");
@@ -33,7 +37,8 @@ public final class ContentTypes {
 	}
 
 	/**
-	 * The {@code content-encoding} for a type that names only a compression.
+	 * The {@code content-encoding} for a content type that names only a compression, such
+	 * as {@code application/gzip}.
 	 * @return {@code null} for any other type
 	 */
 	static @Nullable String encodingOf(@Nullable String contentType) {
@@ -46,7 +51,7 @@ public final class ContentTypes {
 
 	/**
 	 * Checks the content type of a route.
-	 * @return it without surrounding space, or {@code null} if it is blank
+	 * @return the content type without surrounding space, or {@code null} if it is blank
 	 * @throws IllegalArgumentException if it is invalid
 	 */
 	public static @Nullable String parse(@Nullable String contentType) {

@@ -45,7 +45,10 @@ final class ConverterLookup {
 		return (converter instanceof Parser || converter instanceof Printer) && !(converter instanceof Converter);
 	}
 
-	/** A service wraps what is registered in an adapter, a nested class of its own. */
+	/**
+	 * Returns the converter or formatter as it was registered. Spring's conversion
+	 * services wrap it in an adapter, which is a nested class of the service.
+	 */
 	private static Object unwrap(Object converter) {
 		Class<?> outer = converter.getClass().getEnclosingClass();
 		if (outer == null || !ConversionService.class.isAssignableFrom(outer)) {

@@ -9,7 +9,8 @@ import io.gobridge.mqtt.message.UserProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A delivery as conversion sees it. Never stored, and never given to a handler.
+ * A delivery as payload conversion sees it: decompressed, and with its route's default
+ * content type. Never stored, and never given to a handler.
  *
  * @param original the delivery as it came
  * @param payload its payload, inflated

@@ -1,12 +1,14 @@
 package io.gobridge.mqtt.route.payload;
 
 /**
- * The ways in which a value is read although its publisher may have meant another. The
- * endpoint shows these names.
+ * The kinds of lenient conversion that may give a handler another value than the
+ * publisher meant. The actuator endpoint shows these names in its warnings.
  */
 public enum Guess {
 
-	/** An object has members, and none of them is a property of its type. */
+	/**
+	 * A JSON object has members, but none of them matches a property of the target type.
+	 */
 	NO_PROPERTY,
 
 	/** A number was taken for the position of an enum constant. */
@@ -21,22 +23,34 @@ public enum Guess {
 	/** A number from 128 to 255 became a negative {@code byte}. */
 	UNSIGNED_BYTE,
 
-	/** Text became a number without its last letter, or without the spaces in it. */
+	/**
+	 * Text was read as a number by dropping a final letter or inner spaces, as in "70F"
+	 * or "21 5".
+	 */
 	NUMBER_TEXT,
 
-	/** A number became a time that is only plausible in another unit. */
+	/**
+	 * A number was read as an implausible time, so the publisher probably uses another
+	 * unit, such as milliseconds.
+	 */
 	TIME_UNIT,
 
-	/** A time without an offset was placed in a zone that nobody chose for it. */
+	/** A time without an offset was read in a default time zone. */
 	TIME_ZONE,
 
 	/** The locale decided which number of a date is the month. */
 	DATE_ORDER,
 
-	/** A converter from text got a JSON document that Jackson had refused. */
+	/**
+	 * Jackson refused a JSON document, so it was passed to the application's converter
+	 * from {@code String}.
+	 */
 	REFUSED_JSON,
 
-	/** A type was read without the mapping annotations of another JSON library. */
+	/**
+	 * The target type has mapping annotations of another JSON library, which Jackson
+	 * ignores.
+	 */
 	IGNORED_ANNOTATION
 
 }

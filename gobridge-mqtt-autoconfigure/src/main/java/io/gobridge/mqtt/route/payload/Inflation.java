@@ -9,8 +9,9 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * Inflates one payload, and stops at a limit. {@code GZIPInputStream} does not fit: it
- * takes a damaged second member for the end, and recurses once for each empty member.
+ * Decompresses one gzip or deflate payload, and fails if the result exceeds a size limit.
+ * {@code GZIPInputStream} is not used: with concatenated gzip members, it mistakes a
+ * damaged second member for the end of the data, and recurses once for each empty member.
  */
 final class Inflation {
 
@@ -51,7 +52,10 @@ final class Inflation {
 		return payload.length > offset + 1 && payload[offset] == 0x1F && payload[offset + 1] == (byte) 0x8B;
 	}
 
-	/** No encoder begins raw data like this: it would be padding that is not zero. */
+	/**
+	 * Whether the payload has a zlib header. Raw deflate data is not mistaken for one: it
+	 * would need padding bits that are not zero, which no encoder writes.
+	 */
 	static boolean isZlib(byte[] payload) {
 		return payload.length > 1 && (payload[0] & 0x8F) == METHOD_DEFLATE
 				&& ((payload[0] << 8) | (payload[1] & 0xFF)) % 31 == 0;
@@ -99,7 +103,8 @@ final class Inflation {
 		Inflater inflater = new Inflater(!zlib);
 		try {
 			inflate(inflater);
-			// Raw data has no checksum, and text with a NUL may inflate by chance.
+			// Allow trailing NUL bytes only for zlib. Raw deflate has no checksum, and
+			// uncompressed text with a NUL may inflate by chance.
 			return finish(zlib);
 		}
 		catch (BufferUnderflowException ex) {
@@ -120,7 +125,7 @@ final class Inflation {
 		if (method != METHOD_DEFLATE || (flags & FLAGS_RESERVED) != 0) {
 			throw new DataFormatException("invalid header");
 		}
-		// Time, level and operating system.
+		// Skip the header's modification time, compression level and operating system.
 		skip(6);
 		if ((flags & FLAG_EXTRA) != 0) {
 			skip(Short.toUnsignedInt(this.input.getShort()));
@@ -159,7 +164,10 @@ final class Inflation {
 		}
 	}
 
-	/** One byte more than the limit shows that it is exceeded. */
+	/**
+	 * Caps the buffer size at one byte above the limit, which is enough to detect that
+	 * the limit is exceeded.
+	 */
 	private int capacity(long wanted) {
 		return (int) Math.min(wanted, this.limit + 1L);
 	}
@@ -175,7 +183,11 @@ final class Inflation {
 		}
 	}
 
-	/** Firmware in C may send the rest of its buffer, as NUL bytes. */
+	/**
+	 * Checks that no input is left, and returns the inflated bytes.
+	 * @param padded whether trailing NUL bytes are allowed, since firmware in C may send
+	 * the unused rest of its buffer
+	 */
 	private byte[] finish(boolean padded) throws DataFormatException {
 		while (this.input.hasRemaining()) {
 			if (this.input.get() != 0 || !padded) {
@@ -191,7 +203,10 @@ final class Inflation {
 				+ (otherwise.isEmpty() ? ". The publisher has to finish its stream and send all of it" : otherwise));
 	}
 
-	/** The messages of zlib are constants. */
+	/**
+	 * Creates the failure for corrupt data. The cause's message is safe to include, since
+	 * zlib's messages never quote the payload.
+	 */
 	private static UnreadablePayloadException corrupt(String method, DataFormatException cause, String otherwise) {
 		return new UnreadablePayloadException(
 				"The " + method + " data is corrupt (" + cause.getMessage() + ")" + (otherwise.isEmpty()

@@ -3,26 +3,37 @@ package io.gobridge.mqtt.route.payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port for the {@code PayloadFormat} of a route, bound to one type. Thread-safe.
+ * Decodes payloads to one type, with the {@code PayloadFormat} of a route. Thread-safe.
  */
 public interface PayloadDecoder {
 
-	/** Whether it reads payloads with this content type, or without one. */
+	/**
+	 * Whether this decoder reads payloads with the given content type, which is
+	 * {@code null} for a message without one.
+	 */
 	boolean accepts(@Nullable String contentType);
 
-	/** Reads a payload. JSON gets no empty one. */
+	/** Decodes a payload. The JSON decoder is never given an empty payload. */
 	@Nullable Object decode(byte[] payload) throws Exception;
 
 	/** Says what was wrong with a payload, without quoting it. */
 	String describe(Exception failure);
 
-	/** Whether that description is known to hold nothing of the payload. */
+	/**
+	 * Whether the text of {@link #describe} is known to contain no data of the payload.
+	 */
 	boolean isValueFree(Exception failure);
 
-	/** Whether it is the built-in JSON format, which also gets cleaned payloads. */
+	/**
+	 * Whether this is the built-in JSON format. Only that format also gets payloads after
+	 * their padding is removed or their charset is converted.
+	 */
 	boolean isJson();
 
-	/** Whether the size or depth was refused, so that no other reading may be tried. */
+	/**
+	 * Whether the payload was refused for its size or depth, in which case no other way
+	 * of decoding it may be tried.
+	 */
 	boolean exceedsLimit(Exception failure);
 
 }

@@ -3,14 +3,15 @@ package io.gobridge.mqtt.route.payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sentences that say which setting would make a payload readable.
+ * Builds the sentences of an error message that say which setting would make a payload
+ * readable.
  *
  * @param route the id of the route, or {@code null} for the reply to a request, which has
  * no settings
  */
 public record PayloadRemedies(@Nullable String route) {
 
-	/** For payloads without a route. */
+	/** The remedies for payloads that belong to no route. */
 	public static final PayloadRemedies NONE = new PayloadRemedies(null);
 
 	static final String CBOR_MODULE = "tools.jackson.dataformat:jackson-dataformat-cbor";
@@ -34,7 +35,8 @@ public record PayloadRemedies(@Nullable String route) {
 	/**
 	 * The remedies for bytes that are not text.
 	 * @param labelled whether the message has a content type, which a route cannot change
-	 * @param converted whether the type is one that converters are asked for
+	 * @param converted whether a {@code MessageConverter} could read the target type, and
+	 * so is worth suggesting
 	 */
 	String notText(boolean labelled, boolean converted) {
 		String label = (this.route != null && !labelled) ? "set " + key("content-type")

@@ -18,10 +18,16 @@ public final class PayloadText {
 
 	private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-	/** Lenient: neither a label such as JSON nor its other parameters need be valid. */
+	/**
+	 * Finds the charset parameter, even if the rest of the content type is invalid, as in
+	 * {@code JSON;charset=GBK}.
+	 */
 	private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset\\s*+=\\s*+[\"']?([^\\s;\"']++)");
 
-	/** A route sees few content types. Immutable, so threads may race to replace it. */
+	/**
+	 * Caches the last parsed content type, since a route sees few different ones. The
+	 * value is immutable, so threads may replace it without synchronization.
+	 */
 	private Declared last = new Declared("", null, false);
 
 	private final PayloadRemedies remedies;
@@ -30,7 +36,8 @@ public final class PayloadText {
 
 	/**
 	 * Creates a decoder.
-	 * @param converted whether the text is for a type that converters are asked for
+	 * @param converted whether a {@code MessageConverter} could read the target type, so
+	 * that errors suggest one
 	 */
 	public PayloadText(PayloadRemedies remedies, boolean converted) {
 		this.remedies = remedies;
@@ -46,7 +53,8 @@ public final class PayloadText {
 		Declared declared = declared(delivery.contentType());
 		String text = (declared != null && declared.multiByte) ? decode(payload, declared.charset) : null;
 		if (text == null) {
-			// Libraries label UTF-8 as Latin-1, and real Latin-1 is hardly ever UTF-8.
+			// Try UTF-8 before a declared single-byte charset: some libraries label UTF-8
+			// as Latin-1, and real Latin-1 is hardly ever valid UTF-8.
 			text = isAscii(payload) ? new String(payload, StandardCharsets.ISO_8859_1)
 					: decode(payload, StandardCharsets.UTF_8);
 		}
@@ -58,7 +66,8 @@ public final class PayloadText {
 
 	/**
 	 * Converts a JSON object, array or string in a declared charset to UTF-8. Jackson
-	 * would take the bytes for UTF-8, and some are valid in both.
+	 * would take the bytes for UTF-8, and silently misread byte sequences that are valid
+	 * in both charsets.
 	 * @return {@code null} if the payload is to be read as it is
 	 */
 	byte @Nullable [] recodeJson(MqttDelivery delivery) {
@@ -73,7 +82,8 @@ public final class PayloadText {
 		catch (UnreadablePayloadException ex) {
 			return null;
 		}
-		// UTF-8 that is labelled as UTF-16 decodes too, but not to JSON.
+		// Use the decoded text only if it begins like JSON. UTF-8 that is wrongly
+		// labelled as UTF-16 decodes without an error too.
 		String content = json.stripLeading();
 		return (content.isEmpty() || BareValues.isBare(content.charAt(0))) ? null
 				: json.getBytes(StandardCharsets.UTF_8);
@@ -100,12 +110,16 @@ public final class PayloadText {
 				+ this.remedies.notText(DecodedDelivery.isLabelled(delivery), this.converted));
 	}
 
-	/** Explains an unreadable payload if it has the signature of a compression. */
+	/**
+	 * Throws an exception that explains an unreadable payload, if it begins with the
+	 * signature of gzip or zlib.
+	 */
 	void refuseCompressed(MqttDelivery delivery) {
 		if (Inflation.isGzip(delivery.payload())) {
 			throw compressed(delivery, "gzip", "gzip");
 		}
-		// Text may begin like zlib with a window other than the usual one.
+		// Only the usual first byte of zlib counts, since plain text may begin like a
+		// zlib header with another window size.
 		if (Inflation.isZlib(delivery.payload()) && delivery.payload()[0] == 0x78) {
 			throw compressed(delivery, "zlib", "deflate");
 		}
@@ -131,7 +145,8 @@ public final class PayloadText {
 		if (charset == null) {
 			return null;
 		}
-		// .NET calls little-endian text UTF-16, and writes no byte order mark.
+		// Detect little-endian text: .NET labels it as UTF-16 and writes no byte order
+		// mark, so Java would read it as big-endian.
 		boolean littleEndian = charset.equals(StandardCharsets.UTF_16) && payload.length > 1 && payload[0] != 0
 				&& payload[1] == 0;
 		try {
@@ -177,7 +192,8 @@ public final class PayloadText {
 	 * The charset of a content type with parameters.
 	 *
 	 * @param charset {@code null} if there is none, or it is unknown
-	 * @param multiByte whether it is tried before UTF-8
+	 * @param multiByte whether it is a multi-byte charset other than UTF-8, which is
+	 * tried before UTF-8
 	 */
 	private record Declared(String contentType, @Nullable Charset charset, boolean multiByte) {
 

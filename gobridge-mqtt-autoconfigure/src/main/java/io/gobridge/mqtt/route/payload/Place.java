@@ -8,20 +8,22 @@ import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 
 /**
- * Where a value stands in a message.
+ * The location of a value in a message, as a warning names it.
  *
- * @param property a name that the application has declared, never one that a publisher
- * has chosen: {@code Type.property} in a payload, or only the type for all of it
+ * @param property the name of a topic variable or user property, {@code Type.property} in
+ * a payload, or only the type for the whole payload. It is always declared by the
+ * application, and never chosen by a publisher
  */
 public record Place(Source source, String property) {
 
-	/** A whole payload. */
+	/** Returns the place that stands for a whole payload of the given type. */
 	public static Place payload(Type type) {
 		return new Place(Source.PAYLOAD, name(ResolvableType.forType(type)));
 	}
 
 	private static String name(ResolvableType type) {
-		// Only declared arguments: a bound such as E extends Enum<E> never ends.
+		// Only follow declared type arguments, since a bound such as E extends Enum<E>
+		// would recurse forever.
 		return type.toClass().getSimpleName() + ((type.getType() instanceof ParameterizedType)
 				? Stream.of(type.getGenerics()).map(Place::name).collect(Collectors.joining(", ", "<", ">")) : "");
 	}
@@ -35,7 +37,7 @@ public record Place(Source source, String property) {
 		};
 	}
 
-	/** The part of a message. */
+	/** The part of a message that holds the value. */
 	public enum Source {
 
 		PAYLOAD, USER_PROPERTY, TOPIC_VARIABLE

@@ -8,15 +8,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
- * What a route knows of its payloads and messages do not say. Thread-safe.
+ * A route's settings for the content type and compression of its payloads, which messages
+ * often do not declare. Thread-safe.
  *
  * @param contentType assumed for messages without one, or {@code null}
  * @param encoding how payloads are compressed
  * @param maxInflatedSize the most bytes that one payload may inflate to
- * @param remedies name these settings
- * @param assumed whether the handler gets the messages that have that content type, and
- * so must be able to read it
- * @param warnings the values that the route has guessed
+ * @param remedies the hints in error messages that name these settings
+ * @param assumed whether the handler gets the messages with {@code contentType}, and so
+ * must be able to read that type
+ * @param warnings collects the warnings about values that conversion has had to guess
  */
 public record RouteContent(@Nullable String contentType, ContentEncoding encoding, int maxInflatedSize,
 		PayloadRemedies remedies, boolean assumed, RouteWarnings warnings) {
@@ -24,12 +25,15 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	/** Four times the default of {@code session.max-payload-size}. */
 	public static final int DEFAULT_MAX_INFLATED_SIZE = 1 << 20;
 
-	/** For a delivery that needs no decoding. */
+	/**
+	 * Settings that leave a delivery unchanged, for a delivery that needs no decoding.
+	 */
 	public static final RouteContent NONE = withoutRoute("An MQTT handler");
 
 	/**
-	 * For payloads without a route.
-	 * @param owner who reads them, as the subject of a log line
+	 * Returns the default settings, for payloads that belong to no route.
+	 * @param owner names the reader of the payloads in log messages, such as "An MQTT
+	 * handler"
 	 */
 	public static RouteContent withoutRoute(String owner) {
 		return new RouteContent(null, ContentEncoding.IDENTITY, DEFAULT_MAX_INFLATED_SIZE, PayloadRemedies.NONE, true,
@@ -38,7 +42,7 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 
 	/**
 	 * Checks a limit for inflated payloads.
-	 * @return it in bytes
+	 * @return the limit in bytes
 	 * @throws IllegalArgumentException if it is out of range
 	 */
 	public static int checkedLimit(DataSize size) {
@@ -65,18 +69,28 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 		return new DecodedDelivery(delivery, payload, contentType(delivery, payload));
 	}
 
-	/** The same for one of several methods, which may be for other content types only. */
+	/**
+	 * Returns a copy for one of a route's several handler methods. The method only has to
+	 * read the route's content type if that is among the given types.
+	 */
 	public RouteContent forChoice(List<String> types) {
 		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.remedies,
 				this.contentType != null && types.contains(this.contentType), this.warnings);
 	}
 
-	/** The content type of a delivery, or else that of the route as it was set. */
+	/**
+	 * Returns the delivery's own content type, or else the content type that is
+	 * configured for the route.
+	 */
 	public @Nullable String label(MqttDelivery delivery) {
 		return keepsItsLabel(delivery) ? delivery.contentType() : this.contentType;
 	}
 
-	/** A label such as {@code application/gzip} says nothing of the inflated bytes. */
+	/**
+	 * Whether the delivery's own content type applies, instead of the route's. On a route
+	 * that decompresses, a type such as {@code application/gzip} does not apply, since it
+	 * says nothing about the inflated bytes.
+	 */
 	private boolean keepsItsLabel(MqttDelivery delivery) {
 		if (!DecodedDelivery.isLabelled(delivery)) {
 			return this.contentType == null;
@@ -98,15 +112,17 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 		if (this.contentType == null || keepsItsLabel(delivery)) {
 			return label(delivery);
 		}
-		// Much UTF-8 is also valid GBK, so what the publisher says must win.
+		// Ignore the route's charset if the publisher has marked the payload as UTF-8.
+		// Much UTF-8 is also valid in charsets such as GBK, and would be silently
+		// misread.
 		boolean utf8 = delivery.payloadIsUtf8() || (payload.length > 2 && payload[0] == (byte) 0xEF
 				&& payload[1] == (byte) 0xBB && payload[2] == (byte) 0xBF);
 		return (utf8 && PayloadText.isUtf8(payload)) ? ContentTypes.withoutCharset(this.contentType) : this.contentType;
 	}
 
 	/**
-	 * Measures the memory that reading a delivery adds, by inflating it.
-	 * @return 0 if it is not compressed, or cannot be inflated
+	 * Returns the memory that the decompressed payload takes, by inflating it.
+	 * @return 0 if the payload is not compressed, or cannot be inflated
 	 */
 	public int inflatedSize(MqttDelivery delivery) {
 		try {

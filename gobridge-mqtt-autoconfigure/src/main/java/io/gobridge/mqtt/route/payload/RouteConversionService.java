@@ -20,9 +20,10 @@ import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The application's conversion service, with its {@code Converter} beans for what that
- * service cannot convert. Formatters are written for people and their locale, so they are
- * kept away from JDK types and enums. Thread-safe.
+ * Converts with the application's conversion service, and falls back on the application's
+ * {@code Converter} beans. The application's formatters are written for people and their
+ * locale, so they are avoided for JDK types and enums, except when the service reads a
+ * time. Thread-safe.
  */
 public final class RouteConversionService implements ConversionService {
 
@@ -44,9 +45,10 @@ public final class RouteConversionService implements ConversionService {
 	 * Creates the service. The suppliers are called as late as possible, since the beans
 	 * may depend on the sessions.
 	 * @param application the application's service
-	 * @param defaults the service of an application that has registered nothing
+	 * @param defaults a service with only Spring's default converters and formatters
 	 * @param converters creates a service that has only the converter beans
-	 * @param convertersAndFormatters creates one that also has the formatter beans
+	 * @param convertersAndFormatters creates a service that has the converter and
+	 * formatter beans
 	 * @param beanNames finds the name of a converter or formatter that is a bean
 	 */
 	public RouteConversionService(ConversionService application, ConversionService defaults,
@@ -91,12 +93,16 @@ public final class RouteConversionService implements ConversionService {
 				: "the converter " + converter.getClass().getName() + " of the bean 'conversionService'";
 	}
 
-	/** The service of an application that has registered nothing. */
+	/** Returns the service that has only Spring's default converters and formatters. */
 	ConversionService defaults() {
 		return this.defaults;
 	}
 
-	/** The service for a bare payload that no converter of the application reads. */
+	/**
+	 * Returns the service for a payload of unquoted text for which the application has no
+	 * converter: the application's service, unless that would use a formatter for a JDK
+	 * type or enum.
+	 */
 	ConversionService standardFor(TypeDescriptor target) {
 		return (formattedType(STRING, target) != null) ? this.defaults : this.application;
 	}
@@ -140,8 +146,8 @@ public final class RouteConversionService implements ConversionService {
 		if (!isTime(formatted)) {
 			return this.defaults.convert(value, source, target);
 		}
-		// The defaults read times with formatters too, and would swap the day and month
-		// of a topic that is written for the application's format.
+		// For times, try the application's formatter first. The default formatters could
+		// swap the day and month of a value that is written in the application's format.
 		try {
 			return this.application.convert(value, source, target);
 		}
@@ -155,8 +161,8 @@ public final class RouteConversionService implements ConversionService {
 	}
 
 	/**
-	 * The JDK type or enum that the application's service would get from a formatter: the
-	 * target or its element.
+	 * Returns the target type, or its element type, if that is a JDK type or enum which
+	 * the application's service would convert with a formatter. Otherwise {@code null}.
 	 */
 	private @Nullable Class<?> formattedType(TypeDescriptor source, TypeDescriptor target) {
 		return this.formattedTypes
@@ -174,12 +180,14 @@ public final class RouteConversionService implements ConversionService {
 		if (chosen == null || element == null || !isBuiltIn(chosen, target)) {
 			return null;
 		}
-		// A header with several values is a list of strings.
+		// The only collection that is converted is a header with several values, so its
+		// elements are strings.
 		return findFormattedType(source.isCollection() ? STRING : source, element);
 	}
 
 	/**
-	 * Spring's converters are beside its services, and its formatters in the defaults.
+	 * Whether a converter is Spring's own: it is in the package of one of Spring's
+	 * conversion services, or the default service chooses the same class.
 	 */
 	private boolean isBuiltIn(Object converter, TypeDescriptor target) {
 		Package home = converter.getClass().getPackage();

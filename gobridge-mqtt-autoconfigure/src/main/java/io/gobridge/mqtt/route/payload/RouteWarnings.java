@@ -11,12 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The values that one route has guessed. Logs each kind of guess once for each place, and
- * keeps it for the endpoint. Thread-safe.
+ * Collects a route's warnings about guessed values, which conversion has read although
+ * the publisher may have meant something else. Logs each kind of {@link Guess} once for
+ * each {@link Place}, and keeps the warning for the actuator endpoint. Thread-safe.
  */
 public final class RouteWarnings {
 
-	/** For each kind, so that a type with many fractions does not hide a wrong time. */
+	/**
+	 * The most warnings for each kind of guess. The limit is per kind, so that many
+	 * warnings about fractions do not hide a warning about a time.
+	 */
 	private static final int MAX_PLACES = 10;
 
 	private static final Logger logger = LoggerFactory.getLogger(RouteWarnings.class);
@@ -27,18 +31,23 @@ public final class RouteWarnings {
 
 	/**
 	 * Creates an empty list.
-	 * @param owner who reads the values, as the subject of a log line
+	 * @param owner names the route or other reader of the values in log messages
 	 */
 	public RouteWarnings(String owner) {
 		this.owner = owner;
 	}
 
-	/** Who reads the values, as the subject of a log line. */
+	/**
+	 * Returns the name that log messages use for the route or other reader of the values.
+	 */
 	public String owner() {
 		return this.owner;
 	}
 
-	/** Whether {@link #announce} would do anything. Spares a route the closer look. */
+	/**
+	 * Whether {@link #announce} would add a warning. If not, callers can skip their more
+	 * expensive checks.
+	 */
 	public boolean isNew(Guess guess, Place place) {
 		return isNew(all(), guess, place);
 	}
@@ -54,7 +63,8 @@ public final class RouteWarnings {
 	}
 
 	/**
-	 * Announces a guess, unless it is known. Neither text may hold anything of a message.
+	 * Logs and keeps a warning, unless it is known or the limit is reached. Neither text
+	 * may contain data of a message.
 	 * @param problem what was done, without a capital or a full stop
 	 * @param remedy sentences without the last full stop
 	 */
@@ -75,7 +85,7 @@ public final class RouteWarnings {
 		return Objects.requireNonNull(this.warnings.get());
 	}
 
-	/** A guess that was announced. */
+	/** A warning about a guessed value that has been logged. */
 	public record Warning(Guess guess, Place place, String problem, String remedy) {
 	}
 

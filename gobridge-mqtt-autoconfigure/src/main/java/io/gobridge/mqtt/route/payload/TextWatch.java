@@ -22,8 +22,9 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Announces what Spring's own converters have guessed from the text in one place: a topic
- * variable, a user property or a bare payload. Changes no value. Thread-safe.
+ * Warns if Spring's own converters have had to guess the meaning of a text, such as the
+ * zone of a time. An instance checks one topic variable, user property or plain-text
+ * payload, and changes no value. Thread-safe.
  */
 public final class TextWatch {
 
@@ -40,8 +41,8 @@ public final class TextWatch {
 	private final Place place;
 
 	/**
-	 * Creates the watch.
-	 * @param service converts the text
+	 * Creates a check for the text in one place of a message.
+	 * @param service the service that converts the text
 	 */
 	public TextWatch(ConversionService service, RouteWarnings warnings, Place place) {
 		this.service = service;
@@ -50,7 +51,8 @@ public final class TextWatch {
 	}
 
 	/**
-	 * Looks at a header, whose text and value may each be one or several.
+	 * Checks the conversion of a header. Both the header and the converted value may have
+	 * one element or several.
 	 * @param texts the header, or {@code null}
 	 */
 	public void checkEach(@Nullable Object texts, @Nullable Object value, TypeDescriptor target) {
@@ -78,7 +80,7 @@ public final class TextWatch {
 		}
 	}
 
-	/** Looks at the value that the service has made of a text. */
+	/** Checks the value to which a text was converted, and warns if it is a guess. */
 	public void check(String text, @Nullable Object value, TypeDescriptor target) {
 		if (value instanceof Number) {
 			checkNumber(text, value, target);
@@ -97,8 +99,8 @@ public final class TextWatch {
 	}
 
 	/**
-	 * Java takes the letter of "70F" for the suffix of a float, and Spring reads "21 5"
-	 * as 215.
+	 * Warns if a number was read by ignoring characters: Java takes the letter of "70F"
+	 * for the suffix of a float, and Spring reads "21 5" as 215.
 	 */
 	private void checkNumber(String text, Object value, TypeDescriptor target) {
 		if (isPlain(text)) {
@@ -124,7 +126,8 @@ public final class TextWatch {
 	}
 
 	private void checkZone(String text, Object value, TypeDescriptor target) {
-		// Without an annotation, these are read in the zone in which they are shown.
+		// Without @DateTimeFormat, java.sql.Date and Time need no warning: they are both
+		// parsed and displayed in the JVM's zone.
 		DateTimeFormat format = target.getAnnotation(DateTimeFormat.class);
 		if (format == null && (value instanceof java.sql.Date || value instanceof Time)) {
 			return;
@@ -148,7 +151,11 @@ public final class TextWatch {
 		}
 	}
 
-	/** What the application's own converter makes of a text is no guess. */
+	/**
+	 * Whether a warning is due: it has not been issued yet, and Spring's defaults give
+	 * the same value. A different value comes from the application's own converter, and
+	 * is not a guess.
+	 */
 	private boolean isNews(Guess guess, String text, Object value, TypeDescriptor target) {
 		if (!this.warnings.isNew(guess, this.place)) {
 			return false;

@@ -17,10 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimeGuesses {
 
-	/** The start of the year 10000. Any larger number is not meant as seconds. */
+	/**
+	 * The start of the year 10000, in epoch seconds. A larger number is not meant as
+	 * seconds.
+	 */
 	private static final long MAX_SECONDS = 253_402_300_800L;
 
-	/** Ten digits of seconds are the years 2001 to 2286; of milliseconds, early 1970. */
+	/**
+	 * The smallest number with ten digits. As epoch seconds, such numbers are the years
+	 * 2001 to 2286. Misread as milliseconds, they are early 1970.
+	 */
 	private static final long TEN_DIGITS = 1_000_000_000L;
 
 	private static final Pattern NUMBER = Pattern.compile("[+-]?\\d++(\\.\\d++)?([eE][+-]?\\d++)?");
@@ -41,7 +47,7 @@ public final class TimeGuesses {
 	}
 
 	/**
-	 * Announces an {@link #isImplausible implausible} time if it was read from a number
+	 * Warns about an {@link #isImplausible implausible} time if it was read from a number
 	 * in the wrong unit.
 	 */
 	public static void checkUnit(RouteWarnings warnings, Place place, Object time, String text) {
@@ -60,7 +66,8 @@ public final class TimeGuesses {
 	}
 
 	private static String unitRemedy(String text, double number, boolean readAsSeconds) {
-		// Only Jackson counts seconds, and it always does for a fraction.
+		// Only Jackson reads numbers as seconds. Its setting for milliseconds helps only
+		// with whole numbers, since it always reads a decimal as seconds.
 		boolean whole = text.chars().skip(1).allMatch(Character::isDigit);
 		String unit = likelyUnit(number);
 		if (readAsSeconds && whole && unit.equals("MILLIS")) {
@@ -124,7 +131,7 @@ public final class TimeGuesses {
 	}
 
 	/**
-	 * Announces a time without an offset.
+	 * Warns about a time without an offset.
 	 * @param zone how it was read, such as "as UTC"
 	 * @param otherwise what else the application can do
 	 */

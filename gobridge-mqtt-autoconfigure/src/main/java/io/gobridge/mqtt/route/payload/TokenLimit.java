@@ -11,31 +11,36 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
- * Bounds the objects that are built from one payload, by counting its tokens first.
- * Jackson's {@code maxTokenCount} wins where the application has set it. We cannot: it is
- * fixed with the factory of a mapper, and our bound grows with the payload. Only loaded
- * if Jackson is on the class path.
+ * Limits how many objects are built from one payload, by counting its tokens first. If
+ * the application has set Jackson's {@code maxTokenCount}, that limit applies instead. We
+ * cannot set it ourselves, because it is fixed in a mapper's factory, while our limit
+ * grows with the payload. Only loaded if Jackson is on the class path.
  */
 public final class TokenLimit {
 
-	/** A mebibyte of one-digit numbers in JSON. Larger payloads may be as dense. */
+	/**
+	 * The lowest token limit, which fits a mebibyte of one-digit numbers in JSON. Larger
+	 * payloads get the same ratio of one token per two bytes.
+	 */
 	private static final int LEAST = 1 << 19;
 
-	/** What a token takes in the heap, about. */
+	/** The approximate size of one token's object in the heap. */
 	private static final int BYTES_PER_TOKEN = 32;
 
 	private TokenLimit() {
 	}
 
 	/**
-	 * Checks a payload. One that is malformed is left to the reading that follows.
+	 * Checks the token count of a payload. A malformed payload passes, since the actual
+	 * decoding reports it.
 	 * @param parsers opens the payload
-	 * @param references whether it refers to earlier values, each of which may be built
-	 * again, so that their length counts too
+	 * @param references whether the payload has CBOR references to earlier values. Each
+	 * reference may build its value again, so the length of values counts too
 	 * @throws StreamConstraintsException if it has too many tokens
 	 */
 	public static void check(byte[] payload, Supplier<JsonParser> parsers, boolean references) {
-		// No byte is more than the start and the end of a container.
+		// One byte gives at most two tokens, the start and end of a container, so a small
+		// payload cannot exceed the limit.
 		if (!references && payload.length <= LEAST / 2) {
 			return;
 		}

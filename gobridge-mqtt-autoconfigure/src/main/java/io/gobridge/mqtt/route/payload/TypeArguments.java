@@ -20,12 +20,16 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Checks what erasure hides: that a {@code List<Reading>} holds readings. A converter
- * that is only told the class fills it with maps. Thread-safe.
+ * Checks that a converted value matches the type arguments of its target type, for
+ * example that a {@code List<Reading>} holds {@code Reading} objects. A converter that
+ * only knows the raw class fills the list with maps. Thread-safe.
  */
 final class TypeArguments {
 
-	/** A bound such as {@code T extends List<T>} never ends. */
+	/**
+	 * The deepest nesting that is checked, since a bound such as
+	 * {@code T extends List<T>} would recurse forever.
+	 */
 	private static final int MAX_DEPTH = 6;
 
 	private final Class<?> expected;
@@ -65,7 +69,10 @@ final class TypeArguments {
 		}
 	}
 
-	/** Each field once on a path, since a type may refer to itself. */
+	/**
+	 * Adds the check of a generic field, unless the field is already on the path, as in a
+	 * type that refers to itself.
+	 */
 	private void addField(Field field, ResolvableType owner, Set<Field> path) {
 		if (!path.contains(field) && field.trySetAccessible()) {
 			Set<Field> longer = new HashSet<>(path);
@@ -86,7 +93,8 @@ final class TypeArguments {
 	 * @return the two classes in words, or {@code null} if all fit
 	 */
 	@Nullable String findMisfit(@Nullable Object value) {
-		// Kotlin reads any Number as the one that it declares.
+		// Any Number fits a numeric type, since Kotlin code converts it to the declared
+		// type on access.
 		if (value == null || (value instanceof Number && Number.class.isAssignableFrom(this.expected))) {
 			return null;
 		}

@@ -30,18 +30,24 @@ public final class UnreadablePayloadException extends RuntimeException {
 		this.valueFree = valueFree;
 	}
 
-	/** Marks a payload that was understood, and stands for no value. */
+	/**
+	 * Marks this failure as an absent value: the payload was readable, but converts to
+	 * {@code null}.
+	 */
 	UnreadablePayloadException asNoValue() {
 		this.noValue = true;
 		return this;
 	}
 
-	/** Whether only a parameter that needs a value has to fail. */
+	/**
+	 * Whether the payload only converts to {@code null}, which an optional parameter can
+	 * accept.
+	 */
 	boolean isNoValue() {
 		return this.noValue;
 	}
 
-	/** Whether the message is known to hold nothing of the payload. */
+	/** Whether this exception's message is known to contain no data of the payload. */
 	public boolean isValueFree() {
 		return this.valueFree;
 	}

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Kotlin's return types. Only loaded if Kotlin is on the classpath.
+ * Unwraps the Kotlin types that a handler may return, such as {@code Result} and
+ * {@code Sequence}. Only loaded if Kotlin is on the classpath.
  */
 final class KotlinReturnValues {
 
@@ -24,7 +25,8 @@ final class KotlinReturnValues {
 
 	static {
 		try {
-			// The accessors of a value class have names that Java source cannot spell.
+			// Reflection is needed, because the name of this accessor is not a valid Java
+			// identifier.
 			UNBOX_RESULT = Result.class.getMethod("unbox-impl");
 		}
 		catch (NoSuchMethodException ex) {
@@ -55,7 +57,10 @@ final class KotlinReturnValues {
 		return (value instanceof Sequence<?> sequence) ? SequencesKt.toList(sequence) : value;
 	}
 
-	/** Only loaded if the coroutines library is on the classpath. */
+	/**
+	 * Adapts coroutine jobs to futures. Only loaded if the coroutines library is on the
+	 * classpath.
+	 */
 	static final class Jobs {
 
 		private Jobs() {
@@ -81,7 +86,7 @@ final class KotlinReturnValues {
 				}
 				return Unit.INSTANCE;
 			});
-			// As join() does, or a lazy job would never end.
+			// Start the job, as join() does. A lazy job would otherwise never end.
 			job.start();
 			return future;
 		}

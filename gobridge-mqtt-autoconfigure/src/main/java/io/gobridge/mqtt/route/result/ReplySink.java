@@ -28,7 +28,10 @@ public record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Ob
 		return this.requests.size() > 1 && count <= this.requests.size();
 	}
 
-	/** Returns the sink for one element of a container. */
+	/**
+	 * Returns the sink for one element of a returned collection. If there is one element
+	 * per request, the sink belongs to the request at the same index.
+	 */
 	ReplySink forElement(int index, int count) {
 		return (count == this.requests.size())
 				? new ReplySink(List.of(this.requests.get(index)), this.sizer, this.publisher)

@@ -38,8 +38,9 @@ import org.springframework.messaging.support.GenericMessage;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds unfinished and failed work in the return value of a handler, and waits for it.
- * Decides by the runtime type, so wrappers can be nested. Internal.
+ * Waits for the <em>work</em> in the return value of a handler: futures, reactive streams
+ * and other values that may be unfinished or have failed. Decides by the runtime type, so
+ * wrappers can be nested. Internal.
  */
 public final class ReturnValues {
 
@@ -50,8 +51,8 @@ public final class ReturnValues {
 	private static final boolean REACTOR_PRESENT = isPresent("reactor.core.publisher.Flux");
 
 	/**
-	 * Recognized even without an adapter, so that they fail instead of passing for
-	 * values.
+	 * Reactive types that are recognized even if Spring has no adapter for them, so that
+	 * returning one fails instead of being treated as a plain value.
 	 */
 	private static final List<Class<?>> REACTIVE_TYPES = Stream
 		.of("java.util.concurrent.Flow$Publisher", "org.reactivestreams.Publisher", "kotlinx.coroutines.flow.Flow")
@@ -69,7 +70,10 @@ public final class ReturnValues {
 
 	};
 
-	/** Containers can be cyclic. */
+	/**
+	 * How deep nested containers are searched for work. A cyclic container would
+	 * otherwise be searched forever.
+	 */
 	private static final int MAX_CONTAINER_DEPTH = 4;
 
 	private static final Duration FIRST_POLL = Duration.ofMillis(1);
@@ -93,8 +97,8 @@ public final class ReturnValues {
 	}
 
 	/**
-	 * With a sink, each element of a reactive stream is either in the result or
-	 * published.
+	 * Waits for all work that a value stands for. Elements of a reactive stream may be
+	 * published early through the sink, and are then left out of the result.
 	 */
 	public static CompletableFuture<@Nullable Object> resolve(@Nullable Object returned, @Nullable ReplySink sink) {
 		try {
@@ -165,8 +169,9 @@ public final class ReturnValues {
 			}
 		}
 		catch (RuntimeException ex) {
-			// A detached lazy collection, for example: that fails the reply, not the
-			// handler.
+			// A collection that cannot be iterated, such as a detached lazy JPA
+			// collection, is treated as a plain value. It then fails the reply, and not
+			// the handler.
 		}
 		return false;
 	}
@@ -267,13 +272,17 @@ public final class ReturnValues {
 		return CompletableFuture.failedFuture(UnreadableFailure.replace(failure));
 	}
 
-	/** The results of our own futures confirm work; they are never a reply. */
+	/**
+	 * Whether a value is the result of a publish or an acknowledgement. Such a value only
+	 * confirms work, and is never sent as a reply.
+	 */
 	public static boolean isReceipt(@Nullable Object value) {
 		return value instanceof PublishResult || value instanceof SettlementResult;
 	}
 
 	/**
-	 * For work without a callback. Blocking could occupy the thread that has to do it.
+	 * Polls work that has no completion callback, such as a plain {@link Future}.
+	 * Blocking instead could occupy the thread that has to do the work.
 	 */
 	private static CompletableFuture<@Nullable Object> poll(BooleanSupplier done,
 			CompletableFuture<@Nullable Object> result, int polls) {
@@ -302,7 +311,8 @@ public final class ReturnValues {
 	}
 
 	/**
-	 * Fails only when all parts have ended, so that a retry does not overlap with them.
+	 * Combines several results. If a part fails, the combined future still waits for all
+	 * parts, so that a retry does not overlap with them.
 	 */
 	static CompletableFuture<@Nullable Object> all(List<CompletableFuture<@Nullable Object>> parts) {
 		return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))

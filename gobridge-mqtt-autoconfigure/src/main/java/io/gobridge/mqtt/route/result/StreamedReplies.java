@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a handler whose replies have to be sent while it produces more. Internal.
  *
- * @param sender the router completes it with the function that sends a result of
- * {@code ReplyPublisher.replyAll}
- * @param rest completes with the last such result, if any, when the handler has succeeded
+ * @param sender completed by the router with a function that sends a group of replies, as
+ * returned by {@code ReplyPublisher.replyAll}
+ * @param rest completes with the last group of replies, if any, when the handler has
+ * succeeded
  */
 public record StreamedReplies(CompletableFuture<Function<@Nullable Object, CompletableFuture<Void>>> sender,
 		CompletableFuture<@Nullable Object> rest) {
