@@ -7,8 +7,9 @@ import java.util.Set;
 import io.gobridge.mqtt.session.Degradation.Reason;
 
 /**
- * Which problems only follow from others. An operator is shown the cause, since no other
- * remedy helps while it lasts. A problem that outlasts its cause is shown again.
+ * Hides the problems of a session that only follow from another problem. An operator is
+ * shown the cause, since no other remedy helps while it lasts. A problem that outlasts
+ * its cause is shown again.
  */
 public final class Consequences {
 
@@ -21,13 +22,15 @@ public final class Consequences {
 	private Consequences() {
 	}
 
-	/** Whether one of the problems would explain any of this kind. */
+	/**
+	 * Whether one of the given problems is a known cause of problems with this reason.
+	 */
 	public static boolean isExplained(Reason reason, List<Degradation> problems) {
 		Set<Reason> causes = CAUSES.getOrDefault(reason, Set.of());
 		return problems.stream().map(Degradation::reason).anyMatch(causes::contains);
 	}
 
-	/** Returns the problems that no other one explains, in their order. */
+	/** Returns the problems that no other problem explains, in their order. */
 	public static List<Degradation> removeFrom(List<Degradation> problems) {
 		return problems.stream()
 			.filter((problem) -> !isExplained(problem.reason(), problems) && !isPartOfAnother(problem, problems))
@@ -38,7 +41,8 @@ public final class Consequences {
 		return switch (problem.reason()) {
 			case HOLD_LIMIT -> has(problems, Reason.OUTAGE, problem.subject());
 			case INBOX_FILLING -> has(problems, Reason.INBOX_BLOCKED, "full");
-			// A failing disk fails each kind of work on it.
+			// A failing disk causes one problem for each kind of disk operation. Of the
+			// problems with the same remedy, show only the first.
 			case INBOX_BLOCKED -> problems.subList(0, problems.indexOf(problem))
 				.stream()
 				.anyMatch((other) -> other.reason() == problem.reason() && other.remedy().equals(problem.remedy()));

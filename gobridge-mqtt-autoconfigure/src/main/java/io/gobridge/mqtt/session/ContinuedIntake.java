@@ -3,33 +3,43 @@ package io.gobridge.mqtt.session;
 import io.gobridge.mqtt.RunsOn;
 
 /**
- * An {@link InboundFlow} that can receive into an inbox while its session stops. Its
- * handlers and its intake then end separately.
+ * An {@link InboundFlow} that can keep storing messages in its inbox while its session
+ * stops. The handlers then end separately from the intake, which is the receiving of
+ * messages.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 public interface ContinuedIntake {
 
-	/** Whether the session is configured for it. If not, nothing else is called. */
+	/**
+	 * Whether the session is configured to keep receiving while it stops. If not, no
+	 * other method of this interface is called.
+	 */
 	boolean keepsReceiving();
 
-	/** No further handler begins. Messages are still stored and acknowledged. */
+	/**
+	 * Lets the running handlers finish, and starts no new calls. Incoming messages are
+	 * still stored and acknowledged.
+	 */
 	void finishHandlers();
 
 	/** Whether no handler runs, and none has a message left to settle. */
 	boolean areHandlersIdle();
 
-	/** Interrupts the handlers that still run. What they settle is still recorded. */
+	/**
+	 * Interrupts the handlers that still run. If they finish a message anyway, that is
+	 * still recorded.
+	 */
 	void interruptHandlers();
 
 	/**
-	 * Leaves further QoS 1 and QoS 2 messages to the broker. QoS 0 is stored until the
-	 * connection ends, since nobody would send it again.
+	 * Stops accepting QoS 1 and QoS 2 messages, so the broker keeps them. QoS 0 messages
+	 * are stored until the connection ends, since the broker would not send them again.
 	 */
 	void closeIntake();
 
 	/**
-	 * Whether the QoS 1 and QoS 2 messages that were taken are stored and acknowledged,
-	 * as far as the inbox can store it.
+	 * Whether all accepted QoS 1 and QoS 2 messages are stored and acknowledged, except
+	 * messages that the inbox cannot store.
 	 */
 	boolean isIntakeIdle();
 

@@ -39,7 +39,7 @@ public interface Credentials {
 	record Login(@Nullable String username, @Nullable String password) {
 
 		/**
-		 * Shows nothing.
+		 * Hides the user name and password, to keep them out of logs.
 		 */
 		@Override
 		public String toString() {

@@ -10,7 +10,7 @@ package io.gobridge.mqtt.session;
 public interface CredentialsBridge extends MqttCredentialsProvider, Credentials {
 
 	/**
-	 * Returns {@link #credentials()} in their earlier form.
+	 * Returns {@link #credentials()} as the deprecated {@code Login} type.
 	 * @deprecated use {@link #credentials()}
 	 */
 	@Deprecated

@@ -19,12 +19,19 @@ import org.slf4j.LoggerFactory;
 
 import org.springframework.util.StringUtils;
 
-/** Holds and logs the problems of several {@link Degradations owners}. Thread-safe. */
+/**
+ * Holds and logs the current problems of a session. Several components report to one
+ * list, each through its own {@link Degradations}, which is the <em>owner</em> of its
+ * problems. Thread-safe.
+ */
 final class DegradationList {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttSession.class);
 
-	/** For each reason. More would help nobody; the session is degraded either way. */
+	/**
+	 * The most problems that are kept for each reason. More would not help an operator,
+	 * and the session is degraded either way.
+	 */
 	private static final int CAPACITY = 100;
 
 	private static final int MAX_CAUSE_TEXT = 1000;
@@ -32,7 +39,7 @@ final class DegradationList {
 	private static final LongConsumer UNCOUNTED = (rest) -> {
 	};
 
-	/** Shared by the lists of a session. */
+	/** Whether the session is stopping. Shared by all lists of the session. */
 	final AtomicBoolean stopping;
 
 	/** All lists of the session, this one included. */
@@ -40,7 +47,10 @@ final class DegradationList {
 
 	volatile boolean degradedAtStop;
 
-	/** The first list of the family decides for all. */
+	/**
+	 * Whether texts name properties without the session's prefix. Only the value in the
+	 * first list of {@link #family} is used.
+	 */
 	volatile boolean bareKeys;
 
 	volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
@@ -50,13 +60,19 @@ final class DegradationList {
 
 	private final SessionClock clock;
 
-	/** Some problems come and go with every message; the events still tell of each. */
+	/**
+	 * Limits the log lines, since some problems begin and end with every message. The
+	 * listener is still told of each change.
+	 */
 	private final LogLimit limit;
 
-	/** Keeps events in the order in which things happened. */
+	/**
+	 * Guards changes of the list, so that the listener gets them in the order in which
+	 * they happened.
+	 */
 	private final ReentrantLock lock = new ReentrantLock();
 
-	/** By reason and subject. */
+	/** The source of each current problem, by its reason and subject. */
 	private final Map<List<Object>, Source> sources = new ConcurrentHashMap<>();
 
 	private volatile List<Degradation> current = List.of();
@@ -87,7 +103,8 @@ final class DegradationList {
 		try {
 			List<Degradation> next = new ArrayList<>(this.current);
 			Degradation known = find(reason, subject);
-			// Under the lock, so that either this sees a stop or the stop sees this.
+			// Check the owner under the lock. If it stops at the same time, either this
+			// report is ignored or endOwnerless() ends it.
 			if (!owner.isRunning() || (known == null
 					&& next.stream().filter((other) -> other.reason() == reason).count() == CAPACITY)) {
 				return;
@@ -136,7 +153,8 @@ final class DegradationList {
 	}
 
 	void end(Degradation.Reason reason, String subject) {
-		// Called for each success, when there is seldom anything to end.
+		// Check without the lock first: this method is called after every success, when
+		// there is seldom a problem to end.
 		if (find(reason, subject) == null) {
 			return;
 		}
@@ -156,8 +174,8 @@ final class DegradationList {
 		finally {
 			this.lock.unlock();
 		}
-		// Not the problem's text: whoever searches for that would take this for a
-		// relapse.
+		// Do not repeat the problem's text, or a search of the log for it would mistake
+		// this line for a new occurrence.
 		String name = subject.isEmpty() ? reason.name() : reason + " (" + LogText.escaped(subject) + ")";
 		if (this.stopping.get()) {
 			logger.debug("Session '{}' stops, and ends its report of {}", this.session, name);
@@ -185,7 +203,10 @@ final class DegradationList {
 		return this.current;
 	}
 
-	/** Who has last reported a problem, and what the exception behind it says. */
+	/**
+	 * The owner that has last reported a problem, and the text of the exception that
+	 * caused it.
+	 */
 	private record Source(Degradations owner, @Nullable String causeText) {
 	}
 

@@ -3,10 +3,16 @@ package io.gobridge.mqtt.session;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
-/** Passes everything on, for a subclass that watches a part of it. */
+/**
+ * A listener that forwards every call to another listener, so that a subclass only
+ * overrides the calls that it wants to observe.
+ */
 public abstract class ForwardingListener implements ConnectionListener {
 
-	/** Acknowledges nothing, so whatever the broker sends stays in the session. */
+	/**
+	 * A listener that ignores everything. It acknowledges nothing, so the broker keeps
+	 * the messages in the session.
+	 */
 	public static final ConnectionListener DEAF = new ConnectionListener() {
 
 		@Override
@@ -41,7 +47,7 @@ public abstract class ForwardingListener implements ConnectionListener {
 
 	private final ConnectionListener listener;
 
-	/** Forwards to this listener. */
+	/** Creates a listener that forwards to the given listener. */
 	protected ForwardingListener(ConnectionListener listener) {
 		this.listener = listener;
 	}

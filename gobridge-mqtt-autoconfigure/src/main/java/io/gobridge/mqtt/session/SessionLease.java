@@ -3,7 +3,8 @@ package io.gobridge.mqtt.session;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Port to the lease of a session that replicas use in turn. Safe for any thread.
+ * The lease that decides which of several replicas of the application, the leader, may
+ * use a session. Thread-safe.
  */
 public interface SessionLease {
 
@@ -11,15 +12,16 @@ public interface SessionLease {
 	boolean isHeld();
 
 	/**
-	 * Whether no other replica can have the lease. Otherwise a new connection might take
-	 * the session from the leader, so nothing is dialled.
+	 * Whether it is certain that no other replica has the lease. If not, the session must
+	 * not connect, since a new connection might take the session over from the real
+	 * leader.
 	 */
 	boolean isConfirmed();
 
 	/**
-	 * Frees the lease once the inbox has closed, unless another replica has it. Bounded
-	 * by the caller.
-	 * @return completes with whether a successor is to be expected
+	 * Frees the lease once the inbox has closed, unless another replica has it. The
+	 * caller has to apply a timeout.
+	 * @return completes with whether another replica is expected to take over
 	 */
 	CompletableFuture<Boolean> handOver();
 

@@ -1,6 +1,6 @@
 /**
- * The session with the broker: its API and settings, its connection epochs, and the ports
- * that the wire, the router and the publisher implement.
+ * The session with the broker: its API and settings, its successive connections (epochs),
+ * and the interfaces that the transport, the router and the publisher implement.
  */
 @NullMarked
 package io.gobridge.mqtt.session;

@@ -46,10 +46,16 @@ final class SessionLog {
 	/** The failure of the previous attempt, so that its remedy is logged only once. */
 	private @Nullable String previousError;
 
-	/** By address, since the last connection or start. */
+	/**
+	 * Limits the log lines about failed attempts, for each broker address. Cleared when
+	 * the session starts or connects.
+	 */
 	private final Map<String, LogLimit.Thinning> failures = new HashMap<>();
 
-	/** The kinds of failure that were logged since then. */
+	/**
+	 * The kinds of failure that have been logged since the session last started or
+	 * connected.
+	 */
 	private final Set<List<Object>> causes = new HashSet<>();
 
 	SessionLog(SessionSettings settings) {
@@ -117,7 +123,10 @@ final class SessionLog {
 				Remedies.ofLostSession(this.settings, expired), Runbook.SESSION_LOST);
 	}
 
-	/** Another client uses the same client id, or seems to. */
+	/**
+	 * Logs a lost connection when another client uses the same client identifier, or
+	 * seems to.
+	 */
 	void contested(String broker, String error, int times, Duration delay) {
 		logger.atLevel((times >= ReconnectPolicy.SUSPICIOUS) ? Level.ERROR : Level.WARN)
 			.log("Session '{}' lost its connection to {}: {}", this.name, broker,
