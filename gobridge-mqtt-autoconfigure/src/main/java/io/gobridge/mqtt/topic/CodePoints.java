@@ -1,6 +1,6 @@
 package io.gobridge.mqtt.topic;
 
-/** The characters of MQTT strings. Internal. */
+/** Checks the characters of MQTT strings. Internal. */
 public final class CodePoints {
 
 	private CodePoints() {
