@@ -33,33 +33,50 @@ final class AbandonedStatements {
 
 	private static final Logger logger = LoggerFactory.getLogger(AbandonedStatements.class);
 
-	/** A database that takes longer counts as silent, so its outage is not hidden. */
+	/**
+	 * How long to wait for the first list of running statements. A slower database is
+	 * ignored, so that the wait does not hide its outage.
+	 */
 	private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
 	private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-	/** MySQL gives the age of a statement in whole seconds. */
+	/**
+	 * The tolerance when ages are compared, since MySQL gives the age of a statement in
+	 * whole seconds.
+	 */
 	private static final long PRECISION_MILLIS = 1000;
 
-	/** Never a stepped one, since its times are compared with the database's. */
+	/**
+	 * Always the real clock and never a test's clock, since its times are compared with
+	 * the database's.
+	 */
 	private static final SessionClock CLOCK = SessionClock.SYSTEM;
 
 	private final long calledAt;
 
 	private final long failedAt = CLOCK.nanoTime();
 
-	/** Takes the monotonic time at which the call began. */
+	/**
+	 * Creates an instance for a handler's call that has just failed.
+	 * @param calledAt when the call began, in monotonic time
+	 */
 	AbandonedStatements(long calledAt) {
 		this.calledAt = calledAt;
 	}
 
-	/** Whether a driver has stopped waiting for an answer. */
+	/**
+	 * Whether a failure is a driver's socket timeout, after which the statement may still
+	 * be running in the database.
+	 */
 	static boolean mayRemainAfter(Throwable failure) {
 		return DatabaseFailures.has(failure, (cause) -> cause instanceof SQLException
 				&& DatabaseFailures.has(cause, SocketTimeoutException.class::isInstance));
 	}
 
-	/** Returns when they have ended, or when their database no longer answers. */
+	/**
+	 * Blocks until the call's statements have ended, or their database no longer answers.
+	 */
 	void await(String route, List<DataSource> pools) throws InterruptedException {
 		for (Map.Entry<DataSource, Map<Long, Long>> pool : findInAll(pools).entrySet()) {
 			Map<Long, Long> waiting = pool.getValue();
@@ -71,13 +88,17 @@ final class AbandonedStatements {
 			while (!waiting.isEmpty()) {
 				CLOCK.await(new CountDownLatch(1), INTERVAL);
 				Map<Long, Long> running = find(pool.getKey(), false);
-				// A younger statement is another one on the same connection.
+				// A statement has ended if its connection is idle, or now runs a younger
+				// statement.
 				waiting.entrySet().removeIf((first) -> running.getOrDefault(first.getKey(), -1L) < first.getValue());
 			}
 		}
 	}
 
-	/** Asks all pools at once, since a failure does not name its pool. */
+	/**
+	 * Finds the call's statements in all pools in parallel, since an exception does not
+	 * say which pool it came from.
+	 */
 	private Map<DataSource, Map<Long, Long>> findInAll(List<DataSource> pools) throws InterruptedException {
 		Map<DataSource, Map<Long, Long>> found = new ConcurrentHashMap<>();
 		CountDownLatch answers = new CountDownLatch(pools.size());

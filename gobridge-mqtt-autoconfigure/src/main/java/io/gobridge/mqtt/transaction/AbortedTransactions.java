@@ -24,7 +24,7 @@ public final class AbortedTransactions {
 	}
 
 	/**
-	 * Probes the transaction of a connection.
+	 * Throws if the transaction of a connection is aborted.
 	 * @param connection a connection to any database
 	 * @throws SQLException if the transaction is aborted
 	 */
@@ -37,9 +37,9 @@ public final class AbortedTransactions {
 	}
 
 	/**
-	 * Probes the transaction of a statement, with a request only if the driver does not
-	 * know it to be intact or over. A connection that has ended unnoticed fails the
-	 * commit.
+	 * Checks that the transaction of a statement is not aborted. Sends a query only if
+	 * the driver does not already know that the transaction is intact or over. A broken
+	 * connection may go unnoticed here, but then fails the commit.
 	 * @param statement an unused statement for PostgreSQL
 	 * @return {@code false} if the driver knows that no transaction is open, as after the
 	 * handler's own commit or rollback
@@ -56,7 +56,10 @@ public final class AbortedTransactions {
 		return true;
 	}
 
-	/** PostgreSQL ends each answer with the state of the transaction. */
+	/**
+	 * Returns the transaction state that the driver has cached, or {@code null} if asking
+	 * fails. Needs no query, since PostgreSQL ends each answer with that state.
+	 */
 	private static @Nullable String stateOf(Connection connection) {
 		try {
 			return String.valueOf(DriverMethod.POSTGRESQL_TRANSACTION_STATE.callOn(connection));
@@ -67,7 +70,10 @@ public final class AbortedTransactions {
 		}
 	}
 
-	/** Also true for a connection that its driver has closed, on any database. */
+	/**
+	 * Whether a thread-bound resource is a JDBC connection whose transaction is aborted.
+	 * On any database, a connection that its driver has closed counts too.
+	 */
 	static boolean isAborted(Object resource) {
 		try {
 			if (JDBC_PRESENT && resource instanceof ConnectionHolder holder) {
@@ -81,7 +87,7 @@ public final class AbortedTransactions {
 		}
 	}
 
-	/** What a native image needs. */
+	/** Registers the reflective calls of {@link DriverMethod} for a native image. */
 	static final class Hints implements RuntimeHintsRegistrar {
 
 		@Override

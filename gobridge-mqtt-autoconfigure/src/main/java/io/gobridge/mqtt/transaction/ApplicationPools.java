@@ -12,27 +12,32 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection pools that handlers may use, and what a handler's failure means for
- * them. Thread-safe. Internal.
+ * Looks after the application's connection pools when a handler fails: waits for
+ * statements that have timed out but still run, and evicts read-only connections.
+ * Thread-safe. Internal.
  */
 public final class ApplicationPools {
 
-	/** For handlers that use no pool. */
+	/** An instance without pools, for handlers that use none. */
 	public static final ApplicationPools NONE = new ApplicationPools(List::of);
 
 	private final Supplier<Collection<DataSource>> sources;
 
 	private final ReadOnlyConnections readOnly;
 
-	/** Asks for the data sources only after a failure. */
+	/**
+	 * Creates an instance that gets the data sources from the supplier only after a
+	 * failure.
+	 */
 	public ApplicationPools(Supplier<Collection<DataSource>> sources) {
 		this.sources = sources;
 		this.readOnly = new ReadOnlyConnections(sources, SessionClock.SYSTEM);
 	}
 
 	/**
-	 * Makes a call of a route's handler. If that fails, it ends only with the
-	 * {@link AbandonedStatements} that it has left behind, or with an interrupt.
+	 * Calls a route's handler. After a socket timeout, the exception is rethrown only
+	 * once the call's {@link AbandonedStatements} have ended, or the thread is
+	 * interrupted.
 	 */
 	public @Nullable CompletionStage<?> call(String route, Callable<@Nullable CompletionStage<?>> call)
 			throws Exception {
@@ -58,7 +63,10 @@ public final class ApplicationPools {
 		}
 	}
 
-	/** Takes any failure of a handler, also a late one. Does not block. */
+	/**
+	 * Evicts pooled connections if a handler has failed because the database is
+	 * read-only. Accepts any failure, also an asynchronous one, and does not block.
+	 */
 	public void failed(Throwable failure) {
 		this.readOnly.accept(failure);
 	}

@@ -17,8 +17,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * A transaction of the application, with the acknowledgements and durable publishes that
- * depend on its outcome. Confined to the thread of the transaction.
+ * A transaction of the application, with its <em>participants</em>: the acknowledgements
+ * and durable publishes that depend on its outcome. It is <em>tracked</em> if
+ * {@link TransactionTracker} listens to its transaction manager. Confined to the thread
+ * of the transaction.
  *
  * @see TransactionTracker
  */
@@ -68,7 +70,8 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	}
 
 	/**
-	 * Reports the outcome of the work done at this point of an open transaction.
+	 * Registers a callback for the outcome of the work that is done at this point of the
+	 * open transaction.
 	 * @param participant called once: on completion, or on a rollback to an earlier
 	 * savepoint
 	 */
@@ -85,12 +88,18 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 		enlist(participant);
 	}
 
-	/** Whether an SQL error swallowed for one message would undo the work for others. */
+	/**
+	 * Whether the transaction acknowledges several messages, so that an SQL error
+	 * swallowed for one message would undo the work for the others.
+	 */
 	boolean acknowledgesSeveral() {
 		return this.acknowledgments > 1;
 	}
 
-	/** The database will ignore the commit. */
+	/**
+	 * Records that the database has aborted the transaction, and so will ignore the
+	 * commit.
+	 */
 	void aborted() {
 		this.doubtful = true;
 	}
@@ -121,7 +130,10 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 		this.prepared = true;
 	}
 
-	/** First, so that the application's callbacks find the phase up to date. */
+	/**
+	 * Runs this synchronization first, so that its state is up to date when the
+	 * application's callbacks run.
+	 */
 	@Override
 	public int getOrder() {
 		return HIGHEST_PRECEDENCE;
@@ -168,7 +180,8 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 				this.checks.values().forEach(Runnable::run);
 			}
 			catch (RuntimeException ex) {
-				// Caused by a before-commit callback, too late to prevent the commit.
+				// A later before-commit callback has made a check fail. It is too late to
+				// prevent the commit, so the outcome is unknown.
 				this.doubtful = true;
 			}
 		}
@@ -194,7 +207,8 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 		}
 		Outcome result = switch (status) {
 			case STATUS_COMMITTED -> this.doubtful ? Outcome.UNKNOWN : Outcome.COMMITTED;
-			// A commit whose answer was lost can be reported as a rollback.
+			// If the commit was attempted, it may have succeeded: a commit whose answer
+			// was lost can be reported as a rollback.
 			case STATUS_ROLLED_BACK -> this.prepared ? Outcome.UNKNOWN : Outcome.ROLLED_BACK;
 			default -> Outcome.UNKNOWN;
 		};
@@ -218,16 +232,16 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	/** The outcome of a participant's work. */
 	public enum Outcome {
 
-		/** It was committed. */
+		/** The work was committed. */
 		COMMITTED,
 
 		/** An untracked transaction had committed before the participant joined. */
 		COMMITTED_EARLIER,
 
-		/** It was rolled back. */
+		/** The work was rolled back. */
 		ROLLED_BACK,
 
-		/** It may or may not have been committed. */
+		/** The work may or may not have been committed. */
 		UNKNOWN
 
 	}

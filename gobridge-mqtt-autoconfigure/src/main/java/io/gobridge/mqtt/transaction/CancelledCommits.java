@@ -20,7 +20,10 @@ public final class CancelledCommits {
 	private CancelledCommits() {
 	}
 
-	/** Whether a chain of warnings reports such a commit. */
+	/**
+	 * Whether a chain of warnings reports a commit whose wait for the standby was
+	 * cancelled.
+	 */
 	public static boolean isReportedBy(@Nullable SQLWarning warnings) {
 		for (SQLWarning warning = warnings; warning != null; warning = warning.getNextWarning()) {
 			if (WARNING.test(warning)) {
@@ -30,7 +33,10 @@ public final class CancelledCommits {
 		return false;
 	}
 
-	/** Whether the last commit was one. Clears its warning, which a pool may not do. */
+	/**
+	 * Whether the wait for the standby was cancelled in the connection's last commit.
+	 * Clears the warning, since a pool may leave it for the connection's next user.
+	 */
 	public static boolean takeReport(Connection connection) throws SQLException {
 		boolean reported = isReportedBy(connection.getWarnings());
 		if (reported) {
@@ -39,7 +45,10 @@ public final class CancelledCommits {
 		return reported;
 	}
 
-	/** The same for any resource that a transaction manager has bound to the thread. */
+	/**
+	 * Applies {@link #takeReport} to a resource that a transaction manager has bound to
+	 * the thread, if that is a JDBC connection.
+	 */
 	static boolean takeReportOfResource(Object resource) {
 		try {
 			return AbortedTransactions.JDBC_PRESENT && resource instanceof ConnectionHolder holder

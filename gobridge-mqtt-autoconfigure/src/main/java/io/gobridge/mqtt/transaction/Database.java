@@ -12,28 +12,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database that a connection reaches, and how its transactions, tables and SQL differ
- * from those of the others. Its error codes are in {@link SqlError} and
+ * A database product, such as PostgreSQL, and how its transactions, tables and SQL differ
+ * from those of other products. Its error codes are in {@link SqlError} and
  * {@link OutageTable}.
  * <p>
- * The known databases are private, so a caller can only ask for a fact or a statement. No
- * method sends a request. What depends on the driver, not the server, does not belong
- * here.
+ * The known instances are private, so that callers ask for a trait or a statement instead
+ * of testing for a product. No method sends a query. Differences between drivers do not
+ * belong here.
  *
  * @param name the product name, if the driver reports one. MySQL's driver calls MariaDB
- * "MySQL", which then gets MySQL's facts and scripts
+ * "MySQL", which then gets MySQL's traits and scripts
  * @param transactions how its transactions behave
  * @param tables how its tables are changed and filled
- * @param sql its SQL for what has no standard
+ * @param sql its SQL for tasks that have no standard syntax
  */
 public record Database(@Nullable String name, Transactions transactions, Tables tables, Sql sql) {
 
-	/** PostgreSQL's, which its driver can send along with a savepoint. */
+	/**
+	 * PostgreSQL's SQL for the idle timeout. Public because the pgjdbc driver can send it
+	 * in one round trip with a savepoint.
+	 */
 	public static final IdleTimeout PGJDBC_IDLE_TIMEOUT = new IdleTimeout(
 			"SET LOCAL idle_in_transaction_session_timeout = %1$s", null,
 			"(SELECT set_config('idle_in_transaction_session_timeout', '%1$s', true)) IS NOT NULL");
 
-	/** In the order in which messages list them. */
+	/** The supported databases, in the order in which error messages list them. */
 	private static final List<Database> KNOWN = List.of(postgreSql(), innoDb("MySQL", 800), innoDb("MariaDB", 1006),
 			plain("H2", true));
 
@@ -45,16 +48,17 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 						BulkWrite.ARRAYS, "SELECT CURRENT_USER, current_setting('search_path')"),
 				new Sql((count) -> "ARRAY_TO_STRING((STRING_TO_ARRAY(TOPIC, '/'))[1:" + count + "], '/')", "TOPIC",
 						"SET LOCAL enable_sort = off", "", Database::renewalBySubquery, null,
-						// Not by application_name, which PgBouncer sometimes drops.
+						// Running statements are filtered by user and not by
+						// application_name, which PgBouncer sometimes drops.
 						"SELECT pid, CAST(EXTRACT(EPOCH FROM clock_timestamp() - query_start) * 1000 AS BIGINT) "
 								+ "FROM pg_stat_activity WHERE state = 'active' AND pid <> pg_backend_pid() "
 								+ "AND datname = current_database() AND usename = SESSION_USER"));
 	}
 
 	/**
-	 * MySQL and MariaDB.
+	 * Describes MySQL or MariaDB.
 	 * @param skipsLockedFrom the first version with SKIP LOCKED, as 100 * major + minor.
-	 * Older ones wait instead, for the rows in the order of their keys
+	 * Older versions wait for locked rows instead, in the order of their keys
 	 */
 	private static Database innoDb(String name, int skipsLockedFrom) {
 		IdleTimeout idleTimeout = new IdleTimeout("SET @%3$s = @@SESSION.wait_timeout, SESSION wait_timeout = %2$s",
@@ -65,8 +69,8 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 		LeaseRenewal renewal = (server, table, query, most) -> {
 			int version = server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion();
 			String skip = (version >= skipsLockedFrom) ? " SKIP LOCKED" : "";
-			// The limit keeps the subquery from being merged, and the hints keep the
-			// update from locking other rows.
+			// LIMIT keeps the optimizer from merging the subquery into the UPDATE, and
+			// the hints keep the UPDATE from locking other rows.
 			return "UPDATE (" + query + " LIMIT " + most + " FOR UPDATE" + skip + ") PASSED STRAIGHT_JOIN " + table
 					+ " FORCE INDEX (PRIMARY) ON INBOX_ID = UNLOCKED SET BEAT = BEAT + 1";
 		};
@@ -75,8 +79,8 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 						/* isolatedBySql= */ false, idleTimeout, counts),
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_COLUMN,
 						BulkWrite.INSERT_IGNORE, null),
-				// Grouping by the topic would ignore trailing spaces, and the end of a
-				// long one.
+				// Topics are grouped by their hash. Grouping by the text would ignore
+				// trailing spaces, and the end of a long topic.
 				new Sql((count) -> "SUBSTRING_INDEX(TOPIC, '/', " + count + ")", "UNHEX(SHA2(TOPIC, 256))", null,
 						" FORCE INDEX (PRIMARY)", renewal,
 						"SELECT TIME * 1000 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'",
@@ -85,7 +89,10 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 								+ "AND USER = SUBSTRING_INDEX(USER(), '@', 1)"));
 	}
 
-	/** H2, and every unknown database. They differ only in their migrations. */
+	/**
+	 * Describes H2 or an unknown database. The two differ only in the traits that concern
+	 * schema migrations.
+	 */
 	private static Database plain(@Nullable String name, boolean h2) {
 		return new Database(name,
 				new Transactions(/* abortOnError= */ false, /* commitImplicitly= */ true,
@@ -129,7 +136,10 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 		return this;
 	}
 
-	/** The name of the directory of its scripts: its own name in lower case. */
+	/**
+	 * Returns the directory name of the database's SQL scripts, which is the product name
+	 * in lower case.
+	 */
 	public String platform() {
 		return Objects.requireNonNull(this.name).toLowerCase(Locale.ROOT);
 	}
@@ -139,19 +149,25 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 *
 	 * @param abortOnError whether a failed statement makes all later ones fail, and turns
 	 * the commit into a rollback. A probe then shows whether a transaction is intact
-	 * @param commitImplicitly whether ordinary statements, such as DDL, commit one
-	 * @param isolatedBySql whether each must ask for its isolation, with {@code SET
-	 * TRANSACTION} or {@code BEGIN ISOLATION LEVEL}. JDBC would set it for the session,
-	 * which PgBouncer hands to others
-	 * @param idleTimeout {@code null} if the database cannot end an idle one
-	 * @param countsQuery lists the session's counts by name: {@link #ROLLBACKS}, and
-	 * those of the statements that commit. With {@code null}, nothing looks for a
-	 * rollback that a handler has caught
+	 * @param commitImplicitly whether ordinary statements, such as DDL, commit an open
+	 * transaction
+	 * @param isolatedBySql whether each transaction must set its isolation level with
+	 * {@code SET TRANSACTION} or {@code BEGIN ISOLATION LEVEL}. JDBC would set it for the
+	 * database session, which PgBouncer hands to other clients
+	 * @param idleTimeout the SQL that limits how long a transaction may be idle, or
+	 * {@code null} if the database has no such limit
+	 * @param countsQuery lists the database session's counters by name:
+	 * {@link #ROLLBACKS}, and the counters of statements that commit. They reveal a
+	 * rollback whose exception a handler has caught. With {@code null}, that check is
+	 * skipped
 	 */
 	public record Transactions(boolean abortOnError, boolean commitImplicitly, boolean isolatedBySql,
 			@Nullable IdleTimeout idleTimeout, @Nullable String countsQuery) {
 
-		/** The name of the count of rollbacks, including those of single statements. */
+		/**
+		 * The name of the counter of rollbacks, which includes rollbacks of single
+		 * statements.
+		 */
 		public static final String ROLLBACKS = "Handler_rollback";
 
 	}
@@ -162,9 +178,10 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * the name of a variable for the earlier value.
 	 *
 	 * @param statement sets the timeout
-	 * @param restoration undoes that, or {@code null} if it ends with the transaction
-	 * @param condition sets it as a condition that is always true. Only needed with
-	 * {@link BulkWrite#ARRAYS}
+	 * @param restoration restores the earlier value, or {@code null} if the timeout ends
+	 * with the transaction
+	 * @param condition a WHERE condition that is always true, and sets the timeout as a
+	 * side effect. Only needed with {@link BulkWrite#ARRAYS}
 	 */
 	public record IdleTimeout(String statement, @Nullable String restoration, @Nullable String condition) {
 	}
@@ -177,26 +194,27 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * @param keepQueryTimeout whether the timeout of a migration would stay on its pooled
 	 * connection
 	 * @param encoding what limits the characters of a text column
-	 * @param bulkWrite how a statement takes many rows
-	 * @param placeQuery returns two columns that say whose new tables are and where they
-	 * go, or {@code null} if JDBC's schema says that
+	 * @param bulkWrite the way to insert many rows
+	 * @param placeQuery a query for the current user and the search path, which decide
+	 * who owns new tables and where they are created, or {@code null} if JDBC's schema is
+	 * enough
 	 */
 	public record Tables(boolean alteredByCopy, boolean keepQueryTimeout, Encoding encoding, BulkWrite bulkWrite,
 			@Nullable String placeQuery) {
 	}
 
 	/**
-	 * The SQL of a database for what has no standard.
+	 * The SQL of a database for tasks that have no standard syntax.
 	 *
-	 * @param firstLevels an expression for that many levels of the column TOPIC, or for
-	 * all if it has fewer
+	 * @param firstLevels builds an expression for the first n topic levels of the column
+	 * TOPIC, or all levels if there are fewer
 	 * @param topicKey what to group by for one group per TOPIC, or {@code null} if the
 	 * database would keep all groups in the application's heap
 	 * @param avoidSorting makes the rest of a transaction read in the order of an index
 	 * even with old statistics, or {@code null} if that is not needed
-	 * @param primaryKeyHint follows a table's name in UPDATE and in {@code DELETE t FROM
-	 * t}, or is empty. Without it, InnoDB scans and locks a whole table to change a large
-	 * share of it
+	 * @param primaryKeyHint the hint to use the primary key, or empty. It follows a
+	 * table's name in UPDATE and in {@code DELETE t FROM t}. Without it, InnoDB scans and
+	 * locks a whole table to change a large share of it
 	 * @param leaseRenewal renews the leases of replicas
 	 * @param semiSyncWaits lists the ages, in milliseconds, of the commits that wait for
 	 * a semi-synchronous standby, or {@code null} if there is no such replication
@@ -208,43 +226,50 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 			@Nullable String runningStatements) {
 	}
 
-	/** What limits the characters of a text column. */
+	/** Which setting limits the characters that a text column can store. */
 	public enum Encoding {
 
-		/** The database's encoding, which is asked for as on PostgreSQL. */
+		/** The encoding of the whole database, which is queried with PostgreSQL's SQL. */
 		OF_DATABASE,
 
-		/** The column's and the connection's, which are tried as on MySQL. */
+		/**
+		 * The character sets of the column and the connection, which are tested with
+		 * MySQL's SQL.
+		 */
 		OF_COLUMN,
 
-		/** Nothing. */
+		/** No setting limits them: every Unicode character can be stored. */
 		UNICODE
 
 	}
 
-	/** How a statement takes many rows. */
+	/** The way to insert many rows. */
 	public enum BulkWrite {
 
-		/** With PostgreSQL's arrays, series and ON CONFLICT. */
+		/** One statement, with PostgreSQL's arrays, series and ON CONFLICT. */
 		ARRAYS,
 
-		/** With MySQL's INSERT IGNORE of several rows. */
+		/** MySQL's INSERT IGNORE, with several rows in each statement. */
 		INSERT_IGNORE,
 
-		/** It does not: each row has a standard INSERT, which may fail as a duplicate. */
+		/** A standard INSERT for each row, which may fail with a duplicate key. */
 		ROW_BY_ROW
 
 	}
 
-	/** Makes the statement that counts up the BEAT of leases, and skips locked ones. */
+	/**
+	 * Builds the UPDATE that renews the leases of a replica by incrementing their
+	 * heartbeat column, BEAT. It skips locked rows where the database can.
+	 */
 	public interface LeaseRenewal {
 
 		/**
-		 * Returns the statement.
-		 * @param server has the version
+		 * Builds the UPDATE for the leases that a query selects.
+		 * @param server the metadata with the server's version
 		 * @param table the table of the leases
-		 * @param query selects their INBOX_ID as UNLOCKED
-		 * @param most how many it can select
+		 * @param query selects the INBOX_ID of the leases to renew, under the alias
+		 * UNLOCKED
+		 * @param most the most rows that the query can select
 		 */
 		String statement(DatabaseMetaData server, String table, String query, int most) throws SQLException;
 

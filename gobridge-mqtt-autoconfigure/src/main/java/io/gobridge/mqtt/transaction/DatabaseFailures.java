@@ -17,7 +17,9 @@ import io.gobridge.mqtt.transaction.OutageTable.Sign;
  */
 public final class DatabaseFailures {
 
-	/** Causes may be circular. */
+	/**
+	 * How many exceptions of a cause chain are followed, since the chain may be circular.
+	 */
 	private static final int MAX_CAUSES = 50;
 
 	private static final Set<String> UNAVAILABLE_TYPES = Set.of(
@@ -33,10 +35,16 @@ public final class DatabaseFailures {
 			"org.springframework.validation.method.MethodValidationException")
 		.or(OutageTable.state("2[23].*"));
 
-	/** The drivers of MySQL and MariaDB may refuse a large statement themselves. */
+	/**
+	 * The exceptions with which the drivers of MySQL and MariaDB refuse an oversized
+	 * statement before they send it.
+	 */
 	private static final Set<String> PACKET_TYPES = Set.of("PacketTooBigException", "MaxAllowedPacketException");
 
-	/** A stale version, or a rollback after an error that the handler has caught. */
+	/**
+	 * Exceptions that another transaction may have caused, such as a failed optimistic
+	 * lock, or a rollback after an error that the handler has caught.
+	 */
 	private static final Predicate<Throwable> POSSIBLE_CONFLICT_TYPES = OutageTable.type("",
 			"org.springframework.dao.ConcurrencyFailureException", "jakarta.persistence.OptimisticLockException",
 			"org.hibernate.StaleStateException", "java.sql.SQLTransactionRollbackException",
@@ -113,7 +121,7 @@ public final class DatabaseFailures {
 	/**
 	 * Whether a class is one of Spring's exceptions for an unavailable database.
 	 * @param type the class of an exception
-	 * @return whether it is
+	 * @return {@code true} for exactly these classes, and not for their subclasses
 	 */
 	public static boolean isUnavailableType(Class<?> type) {
 		return UNAVAILABLE_TYPES.contains(type.getName());
@@ -135,7 +143,7 @@ public final class DatabaseFailures {
 	 * not fit its column (SQL state classes 23 and 22). A missing partition and a used-up
 	 * sequence have such states too, but can hit any data.
 	 * @param failure any exception
-	 * @return whether the data is at fault, and no dependency
+	 * @return whether the data is at fault, and not a dependency
 	 */
 	public static boolean isConstraintViolation(Throwable failure) {
 		return has(failure, CONSTRAINT) && !has(failure, SqlError.NO_PARTITION::is)
@@ -154,20 +162,22 @@ public final class DatabaseFailures {
 
 	/**
 	 * Whether another transaction may be the cause. Unlike {@link #isLockConflict}, this
-	 * includes failures that can also recur forever, such as a stale version.
+	 * includes failures that can also recur forever, such as a failed optimistic lock.
 	 * @param failure any exception
-	 * @return whether it is no proof of a bad message
+	 * @return whether the failure may be a conflict, and so does not prove that the
+	 * message is bad
 	 */
 	public static boolean mayBeConflict(Throwable failure) {
 		return isLockConflict(failure) || has(failure, POSSIBLE_CONFLICT_TYPES);
 	}
 
 	/**
-	 * Whether a failure is a lock conflict that Spring files as non-transient, as it does
-	 * with every error that it does not know.
+	 * Whether a failure is a lock conflict that Spring classifies as non-transient, as it
+	 * does with every error that it does not know.
 	 * @param type a class that the failure, or one of its causes, belongs to
 	 * @param failure any exception
-	 * @return whether that class is wrong about it
+	 * @return whether the class is {@code NonTransientDataAccessException} although a
+	 * retry may succeed
 	 */
 	public static boolean isMisfiledConflict(Class<?> type, Throwable failure) {
 		return type.getName().equals("org.springframework.dao.NonTransientDataAccessException")
@@ -177,7 +187,7 @@ public final class DatabaseFailures {
 	/**
 	 * Whether the database has rolled back, as after a deadlock.
 	 * @param failure any exception
-	 * @return whether it has
+	 * @return whether the failure reports a rollback of the whole transaction
 	 */
 	public static boolean isRollback(Throwable failure) {
 		return causes(failure).stream().filter(SQLException.class::isInstance).anyMatch(SqlError.ROLLED_BACK::is);
@@ -186,15 +196,16 @@ public final class DatabaseFailures {
 	/**
 	 * Tests a failure and its causes.
 	 * @param failure any exception
-	 * @param test for a single exception, such as that of an {@link SqlError}
-	 * @return whether one of them passes it
+	 * @param test tests a single exception, as {@link SqlError#is} does
+	 * @return whether the failure or any cause passes the test
 	 */
 	public static boolean has(Throwable failure, Predicate<Throwable> test) {
 		return causes(failure).stream().anyMatch(test);
 	}
 
 	/**
-	 * Lists a failure and all that led to it, including what a failed rollback replaced.
+	 * Lists a failure and its causes, including chained SQL exceptions and the
+	 * application's exception that a failed rollback has replaced.
 	 * @param failure any exception
 	 * @return the exceptions, outermost first
 	 */

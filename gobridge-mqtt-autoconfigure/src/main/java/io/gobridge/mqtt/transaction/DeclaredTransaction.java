@@ -42,7 +42,8 @@ public final class DeclaredTransaction {
 	 * @param bean the bean, or its proxy
 	 * @param method the method
 	 * @param type the class of the bean without proxies
-	 * @return {@code false} if it has none, or also one that writes
+	 * @return {@code false} if the method has no transaction, or also has a read-write
+	 * transaction
 	 */
 	public static boolean isReadOnly(Object bean, Method method, Class<?> type) {
 		return TransactionSupport.PRESENT && of(bean, method, type) == null
@@ -59,9 +60,10 @@ public final class DeclaredTransaction {
 	}
 
 	/**
-	 * Whether an exception commits because it is checked and no rule mentions it.
+	 * Whether the transaction commits despite an exception, because the exception is
+	 * checked and no rollback rule mentions it.
 	 * @param exception the class of the exception
-	 * @return whether it commits by default
+	 * @return whether the transaction commits by default
 	 */
 	public boolean commitsByDefault(Class<?> exception) {
 		for (Class<?> type = exception; type != null; type = type.getSuperclass()) {
@@ -73,7 +75,10 @@ public final class DeclaredTransaction {
 		return !this.rollbackOn.test(new Exception());
 	}
 
-	/** Isolates the types of {@code spring-tx}. */
+	/**
+	 * The code that uses {@code spring-tx}, in a separate class because that dependency
+	 * is optional.
+	 */
 	private static final class Interceptors {
 
 		static @Nullable DeclaredTransaction find(Object bean, Method method, Class<?> type) {

@@ -11,7 +11,7 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.RuntimeHints;
 
 /**
- * Methods of database drivers that the standards lack. They are called by reflection,
+ * Methods of database drivers that JDBC and R2DBC lack. They are called by reflection,
  * since no driver is a dependency.
  */
 enum DriverMethod {
@@ -20,7 +20,10 @@ enum DriverMethod {
 
 	POSTGRESQL_EXECUTOR("org.postgresql.core.BaseConnection", "getQueryExecutor"),
 
-	/** Unlike {@code cancelQuery}, it works after the connection is closed. */
+	/**
+	 * Cancels the running statement. Unlike the connection's {@code cancelQuery}, this
+	 * works after the connection is closed.
+	 */
 	POSTGRESQL_CANCEL("org.postgresql.core.QueryExecutor", "sendQueryCancel"),
 
 	POSTGRESQL_ERROR("org.postgresql.util.PSQLException", "getServerErrorMessage"),

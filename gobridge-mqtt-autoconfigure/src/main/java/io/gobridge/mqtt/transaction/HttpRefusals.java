@@ -7,8 +7,8 @@ import org.springframework.web.client.RestClientResponseException;
 import org.springframework.web.reactive.function.client.WebClientResponseException;
 
 /**
- * The answers by which an HTTP service says that it cannot serve anybody for now, as
- * Spring's clients throw them. Those clients are optional.
+ * Recognizes the exceptions of Spring's HTTP clients which mean that a service is
+ * temporarily unavailable or overloaded. The clients are optional dependencies.
  */
 public final class HttpRefusals {
 
@@ -23,7 +23,8 @@ public final class HttpRefusals {
 	}
 
 	/**
-	 * Looks up an exception, without its causes.
+	 * Whether an exception reports an unavailable or overloaded service. Its causes are
+	 * not examined.
 	 * @param failure any exception
 	 * @return whether it stands for the status 429, 502, 503 or 504
 	 */

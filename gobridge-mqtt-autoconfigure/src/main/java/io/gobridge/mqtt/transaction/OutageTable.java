@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * What single exceptions say about a dependency, by class name and SQL state, so that no
- * client has to be on the class path. A class stands for its subclasses, and the first
- * row that matches wins. Messages decide only where a client offers nothing else.
+ * A table that classifies a single exception by whether it shows an outage of a
+ * dependency, such as a database. It matches class names and SQL states, so that no
+ * client library has to be on the class path. A class name also matches subclasses, and
+ * the first matching row wins. Exception messages are matched only where a client offers
+ * nothing else.
  */
 public final class OutageTable {
 
@@ -28,7 +30,8 @@ public final class OutageTable {
 			+ "|NOAUTH|WRONGPASS|ERR max number of clients) ";
 
 	private static final List<Row> ROWS = List.of(
-			// Any database. 08P01 is a protocol violation, which a statement can cause.
+			// Any database. 08P01 is excluded: it is a protocol violation, which a single
+			// statement can cause.
 			row(Sign.NO_DATABASE, state("08(?!P01).*|28.*")), row(Sign.READ_ONLY, state("25006")),
 			row(Sign.NO_DATABASE,
 					state("").and(type("java.sql.", "SQLRecoverableException", "SQLTransientConnectionException",
@@ -40,35 +43,38 @@ public final class OutageTable {
 			// many connections, host blocked, offline.
 			row(Sign.NO_DATABASE, state("70100").and(code(1927))),
 			row(Sign.NO_DATABASE, state("HY000|42000").and(code(1040, 1129, 1203, 1226, 3032))),
-			// Host refused, no thread, password expired, account locked, unavailable,
-			// killed.
+			// MySQL and MariaDB: host refused, no thread, password expired, account
+			// locked, unavailable, killed.
 			row(Sign.NO_DATABASE, state("HY000").and(code(1130, 1135, 1820, 1862, 3118, 3955, 3168, 3169))),
-			// From 4000 on, the two give the same codes to different errors.
+			// From 4000 on, MySQL and MariaDB use the same codes for different errors, so
+			// the message must match too.
 			row(Sign.NO_DATABASE,
 					state("HY000").and(code(4031, 4150, 4151))
 						.and(message("disconnected by the server|User is blocked|account is locked"))),
-			// Disk full, table full, read-only. Other options have the code 1290 too.
+			// MySQL and MariaDB: disk full, table full, read-only. The code 1290 also
+			// stands for other server options, so its message must match too.
 			row(Sign.NO_WRITES, state("HY000").and(code(1021, 1114))),
 			row(Sign.READ_ONLY_SERVER, state("HY000").and(code(1836, 1874, 3989))),
 			row(Sign.READ_ONLY_SERVER, state("HY000").and(code(1290)).and(message("read-only"))),
-			// Connector/J refuses the statement itself, as an illegal argument.
+			// On a read-only connection, Connector/J refuses a write itself, with its
+			// state for an illegal argument.
 			row(Sign.READ_ONLY, state("S1009").and(message("read-only"))),
 			// SQL Server: SQLServerError.TransientError of mssql-jdbc.
 			row(Sign.NO_DATABASE,
 					sqlServer(64, 233, 4060, 4221, 10053, 10054, 10928, 10929, 40020, 40143, 40166, 40197, 40501, 40540,
 							40613, 42108, 42109, 49918, 49919, 49920)),
-			// Not started or too busy, from ExceptionFactory of r2dbc-mssql.
+			// SQL Server: not started or too busy, from ExceptionFactory of r2dbc-mssql.
 			row(Sign.NO_DATABASE, sqlServer(921, 941, 10930, 40642, 40675, 40825, 45168)),
-			// Suspect, failover of an availability group, shutdown, login refused; no
-			// space, read-only, log full, quota reached.
+			// SQL Server: database marked suspect, failover of an availability group,
+			// shutdown, login refused; no space, read-only, log full, quota reached.
 			row(Sign.NO_DATABASE, sqlServer(926, 976, 978, 982, 983, 988, 6005, 18456, 18486, 18488)),
 			row(Sign.NO_WRITES, sqlServer(1101, 1105, 9002, 40544)), row(Sign.READ_ONLY_SERVER, sqlServer(3906)),
 			// Oracle: errorMap.xml of ojdbc gives these states to limits of sessions,
 			// unreadable files and errors of the network.
 			row(Sign.NO_DATABASE,
 					state("6[014]000|99999").and(type("java.sql.", "SQLRecoverableException")).and(message("^ORA-"))),
-			// Too many sessions, login failed, starting or shutting down, refused by the
-			// listener; archiver stuck, tablespace full, read-only.
+			// Oracle: too many sessions, login failed, starting or shutting down, refused
+			// by the listener; archiver stuck, tablespace full, read-only.
 			row(Sign.NO_DATABASE,
 					state(".*").and(message("^ORA-(00018|00020|01017|0103[34]|01089|01090|1251[469]|12520|12528):"))),
 			row(Sign.NO_WRITES, state(".*").and(message("^ORA-(00257|0165[34]|01688|01691):"))),
@@ -76,7 +82,8 @@ public final class OutageTable {
 			// H2 (ErrorCode): opened by another process, connection broken, database
 			// closed, shutdown, exclusive mode; read-only.
 			row(Sign.NO_DATABASE, state("90020|90067|90098|90121|90135")), row(Sign.READ_ONLY_SERVER, state("90097")),
-			// Pools. Hikari gives its timeout the state of the last attempt to connect.
+			// Connection pools. Any state matches, because HikariCP gives its timeout the
+			// state of the last attempt to connect.
 			row(Sign.NO_DATABASE,
 					state(".*").and(message("Connection is not available, request timed out"
 							+ "|^Cannot get a connection, pool error|^Connection acquisition timed out"))),
@@ -87,8 +94,10 @@ public final class OutageTable {
 							"com.alibaba.druid.pool.GetConnectionTimeoutException",
 							"com.mchange.v2.resourcepool.CannotAcquireResourceException",
 							"com.mchange.v2.resourcepool.TimeoutException")),
-			// Spring. The first is a mistake of the application, and extends the third.
-			// The second is an unknown tenant, which says nothing about any database.
+			// Spring. NestedTransactionNotSupportedException is a mistake of the
+			// application, although it extends CannotCreateTransactionException. "Cannot
+			// determine target" is an unknown tenant of a routing data source, and not an
+			// outage.
 			row(Sign.NONE, type("org.springframework.transaction.", "NestedTransactionNotSupportedException")),
 			row(Sign.BAD_REQUEST,
 					type("java.lang.", "IllegalStateException")
@@ -112,7 +121,8 @@ public final class OutageTable {
 						.and(message(REDIS_REFUSALS + "|^Could not get a resource"))),
 			row(Sign.NO_SERVICE, type("org.redisson.client.", "RedisConnectionException", "RedisTimeoutException")),
 			row(Sign.NO_SERVICE, type("org.redisson.client.", "RedisException").and(message(REDIS_REFUSALS))),
-			// Kafka. A send to a topic or partition that does not exist times out too.
+			// Kafka. A send to a topic or partition that does not exist also times out,
+			// but is not an outage.
 			row(Sign.BAD_REQUEST, type(KAFKA, "UnknownTopicOrPartitionException")),
 			row(Sign.BAD_REQUEST, type(KAFKA, "TimeoutException").and(message("^Partition \\d+ of topic"))),
 			row(Sign.NO_SERVICE, type(KAFKA, "TimeoutException", "NetworkException", "DisconnectException",
@@ -138,9 +148,11 @@ public final class OutageTable {
 							"servererrors.UnavailableException", "servererrors.OverloadedException")),
 			row(Sign.NO_SERVICE,
 					type("io.grpc.", "StatusRuntimeException", "StatusException").and(message("^UNAVAILABLE"))),
-			// An open circuit breaker, which our own probes may have opened.
+			// An open circuit breaker, which the route's own retries during an outage may
+			// have opened.
 			row(Sign.NO_SERVICE, type("io.github.resilience4j.circuitbreaker.", "CallNotPermittedException")),
-			// Back-pressure, which a backlog brings about by itself.
+			// Back-pressure, which a route can cause just by working off its backlog. The
+			// message is not at fault.
 			row(Sign.NO_SERVICE, type("java.util.concurrent.", "RejectedExecutionException")),
 			row(Sign.NO_SERVICE,
 					type("io.github.resilience4j.", "bulkhead.BulkheadFullException",
@@ -161,9 +173,9 @@ public final class OutageTable {
 	}
 
 	/**
-	 * Looks up an exception, without its causes.
+	 * Classifies an exception, without examining its causes.
 	 * @param failure any exception
-	 * @return what it says
+	 * @return the sign of the first matching row, or {@link Sign#NONE}
 	 */
 	public static Sign signOf(Throwable failure) {
 		return ROWS.stream().filter((row) -> row.test().test(failure)).map(Row::sign).findFirst().orElse(Sign.NONE);
@@ -188,7 +200,8 @@ public final class OutageTable {
 	}
 
 	private static @Nullable Object askR2dbc(Throwable failure, String getter) {
-		// Declared by the SPI, since the classes of drivers are not public.
+		// Look up the getter on R2dbcException, since the exception classes of drivers
+		// are not public.
 		return types(failure).filter((type) -> type.getName().equals(R2DBC_EXCEPTION))
 			.findFirst()
 			.map((type) -> ReflectionUtils.findMethod(type, getter))
@@ -210,14 +223,20 @@ public final class OutageTable {
 		return (failure) -> types(failure).map(Class::getName).anyMatch(qualified::contains);
 	}
 
-	/** Matches exceptions of JDBC and R2DBC. A missing state is the empty one. */
+	/**
+	 * Matches exceptions of JDBC and R2DBC by their SQL state. A missing state counts as
+	 * the empty string.
+	 */
 	static Predicate<Throwable> state(String regex) {
 		Pattern pattern = Pattern.compile(regex);
 		return type("", SQLException.class.getName(), R2DBC_EXCEPTION)
 			.and((failure) -> pattern.matcher(Objects.requireNonNullElse(sqlState(failure), "")).matches());
 	}
 
-	/** Microsoft's drivers make the state from an S and the server's own state. */
+	/**
+	 * Matches errors of SQL Server by their code. They are recognized by their SQL state,
+	 * which is an S followed by the server's own state number.
+	 */
 	private static Predicate<Throwable> sqlServer(Integer... codes) {
 		return state("S\\d+").and(code(codes));
 	}
@@ -237,10 +256,16 @@ public final class OutageTable {
 		/** A database connection was lost or refused, or the pool had none in time. */
 		NO_DATABASE,
 
-		/** Spring could not open a connection. Counts if it has a cause. */
+		/**
+		 * Spring could not open a connection. This counts as an outage if the exception
+		 * has a cause.
+		 */
 		NOT_OPENED,
 
-		/** Spring blames the resource. Counts unless an SQL state says otherwise. */
+		/**
+		 * Spring reports a failed resource. This counts as an outage unless the SQL state
+		 * of a cause shows another error.
+		 */
 		RESOURCE_FAILURE,
 
 		/** The database is full. */
@@ -249,25 +274,38 @@ public final class OutageTable {
 		/** The database is read-only. */
 		READ_ONLY_SERVER,
 
-		/** The same, unless the application has asked for a read-only transaction. */
+		/**
+		 * A write was refused as read-only. This means a read-only database, unless the
+		 * application has asked for a read-only transaction.
+		 */
 		READ_ONLY,
 
 		/**
-		 * A service at a configured address refuses everyone. An unknown host counts,
-		 * since a stopped container loses its name.
+		 * A service at a configured address, such as Redis or Kafka, is unavailable. This
+		 * holds even if the cause is an unknown host, since a stopped container loses its
+		 * DNS name.
 		 */
 		NO_SERVICE,
 
-		/** The request is at fault, although its client also blames the dependency. */
+		/**
+		 * The request is at fault, although other exceptions in the cause chain suggest
+		 * an outage.
+		 */
 		BAD_REQUEST,
 
-		/** No connection to an address that the message may have named. */
+		/**
+		 * A socket could not connect. This counts as an outage unless the host is
+		 * unknown, since a mistyped host name may have come from the MQTT message.
+		 */
 		UNREACHABLE,
 
-		/** What looks {@link #UNREACHABLE} has no address, as after a typing error. */
+		/**
+		 * A host name could not be resolved, as after a typing error. An
+		 * {@link #UNREACHABLE} in the same cause chain then does not count as an outage.
+		 */
 		UNKNOWN_HOST,
 
-		/** Nothing. */
+		/** The exception says nothing about a dependency. */
 		NONE
 
 	}

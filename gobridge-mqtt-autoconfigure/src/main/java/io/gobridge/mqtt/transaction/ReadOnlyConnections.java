@@ -23,17 +23,24 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Has pools replace their connections after a write was refused as read-only. Around a
- * failover, new connections may lead to a standby. They pass every validation, so a pool
- * would keep them long after its address leads to the primary. Thread-safe.
+ * Makes connection pools replace their connections after a write was refused as
+ * read-only. Around a failover, new connections may lead to a standby. They pass every
+ * validation, so a pool would keep them long after its address leads to the primary.
+ * Thread-safe.
  */
 public final class ReadOnlyConnections implements Consumer<Throwable> {
 
-	/** What to do about the pools that this cannot reach. */
+	/**
+	 * The advice for operators whose pool is not HikariCP, the only pool that this class
+	 * can evict from.
+	 */
 	public static final String REMEDY = "Connections that were opened to a read-only server stay so. Those of HikariCP "
 			+ "are replaced; with another pool, evict its idle connections, or limit their lifetime.";
 
-	/** All refusals within it share one eviction, which spares the server. */
+	/**
+	 * The delay before an eviction. All refused writes within it share one eviction,
+	 * which spares the server repeated reconnects.
+	 */
 	private static final Duration DELAY = Duration.ofSeconds(1);
 
 	private static final Logger logger = LoggerFactory.getLogger(ReadOnlyConnections.class);
@@ -49,8 +56,9 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 	private final AtomicBoolean due = new AtomicBoolean();
 
 	/**
-	 * Creates it without a thread.
-	 * @param sources all that may have caused a failure, since none names its pool
+	 * Creates an instance, which starts a thread only for an eviction.
+	 * @param sources all data sources that may have caused a failure, since an exception
+	 * does not name its pool
 	 */
 	public ReadOnlyConnections(Supplier<Collection<DataSource>> sources, SessionClock clock) {
 		this.sources = sources;
@@ -61,7 +69,10 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 		return ClassUtils.isPresent(type, ReadOnlyConnections.class.getClassLoader());
 	}
 
-	/** Takes any failure, and does not block. */
+	/**
+	 * Schedules an eviction if the failure is a write that was refused as read-only. Does
+	 * not block.
+	 */
 	@Override
 	public void accept(Throwable failure) {
 		if (HIKARI && DatabaseFailures.isReadOnly(failure) && this.due.compareAndSet(false, true)) {
@@ -85,10 +96,16 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 		return SPRING_JDBC ? Spring.targets(source) : Stream.of(source);
 	}
 
-	/** Isolates the types of {@code spring-jdbc}. */
+	/**
+	 * The code that uses {@code spring-jdbc}, in a separate class because that dependency
+	 * is optional.
+	 */
 	private static final class Spring {
 
-		/** Unwrapping would find only the target of the current thread. */
+		/**
+		 * Returns all pools behind a data source. JDBC's {@code unwrap} would find only
+		 * the routing target of the current thread.
+		 */
 		static Stream<DataSource> targets(DataSource source) {
 			if (source instanceof AbstractRoutingDataSource routing) {
 				return Stream
@@ -102,7 +119,10 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 
 	}
 
-	/** Isolates the types of HikariCP. */
+	/**
+	 * The code that uses HikariCP, in a separate class because that dependency is
+	 * optional.
+	 */
 	private static final class Hikari {
 
 		/** Closes the idle connections now, and the others once they are returned. */

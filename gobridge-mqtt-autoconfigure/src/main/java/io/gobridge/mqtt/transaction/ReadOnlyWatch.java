@@ -13,9 +13,10 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Tells a write in the application's own read-only transaction from one to a read-only
- * server. Both have the SQL state 25006, so this watches the transactions of a handler's
- * thread, and adds a note to the exception that one of them has caused.
+ * Tells a write in the application's own read-only transaction from a write to a
+ * read-only server, which is an outage. Both have the SQL state 25006. So this class
+ * watches the transactions of a handler's thread, and if a read-only transaction has
+ * caused the failure, adds a note to it as a suppressed exception.
  */
 public final class ReadOnlyWatch {
 
@@ -24,10 +25,16 @@ public final class ReadOnlyWatch {
 	/** Whether a read-only transaction was rolled back. */
 	private boolean rolledBack;
 
-	/** Whether a statement may have failed in it. */
+	/**
+	 * Whether a statement may have failed in a read-only transaction that was rolled
+	 * back.
+	 */
 	private boolean aborted;
 
-	/** Whether the transaction that is being rolled back still took statements. */
+	/**
+	 * Whether the transaction that is being rolled back had not been aborted by the
+	 * database.
+	 */
 	private boolean intact;
 
 	private ReadOnlyWatch() {
@@ -59,8 +66,9 @@ public final class ReadOnlyWatch {
 	}
 
 	/**
-	 * Follows the work of a handler that is declared read-only. A reactive transaction
-	 * ends on another thread, so only the declaration tells of it.
+	 * Adds the note to the failure of an asynchronous handler whose transaction is
+	 * declared read-only. A reactive transaction ends on another thread, where it cannot
+	 * be watched, so the declaration is the only evidence.
 	 * @param work completes when the transaction has ended
 	 * @return completes in the same way, once a failure has its note
 	 */
@@ -90,7 +98,10 @@ public final class ReadOnlyWatch {
 		return Arrays.stream(failure.getSuppressed()).anyMatch(Note.class::isInstance);
 	}
 
-	/** Isolates the types of {@code spring-tx}. */
+	/**
+	 * Records the rollbacks of read-only transactions. A separate class, because
+	 * {@code spring-tx} is optional.
+	 */
 	static final class Listener implements TransactionExecutionListener {
 
 		@Override
@@ -104,7 +115,10 @@ public final class ReadOnlyWatch {
 			}
 		}
 
-		/** A commit that fails is rolled back without {@link #beforeRollback}. */
+		/**
+		 * Records the rollback. After a failed commit, Spring does not call
+		 * {@link #beforeRollback}, so that transaction counts as aborted.
+		 */
 		@Override
 		public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
 			ReadOnlyWatch watch = CURRENT.get();

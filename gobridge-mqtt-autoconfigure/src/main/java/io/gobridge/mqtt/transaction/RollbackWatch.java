@@ -7,7 +7,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the tracked transactions that end on a thread while a batch handler runs.
+ * Records the transactions that end on a thread while a batch handler runs, to find out
+ * whether a rollback has undone the work for messages that the handler reports as
+ * handled. Transactions are told apart by their <em>call site</em>, the stack from which
+ * they were begun.
  */
 public final class RollbackWatch {
 
@@ -15,13 +18,19 @@ public final class RollbackWatch {
 
 	private final Map<Long, Integer> commits = new HashMap<>();
 
-	/** How often the transaction that was last rolled back had committed before. */
+	/**
+	 * How many transactions from the call site of the last rollback had committed before
+	 * that rollback.
+	 */
 	private int commitsBeforeRollback = Integer.MAX_VALUE;
 
-	/** The call site of the last transaction whose commit was ignored or cut off. */
+	/**
+	 * The call site of the last transaction whose commit the database has ignored, or
+	 * whose connection was lost during the commit.
+	 */
 	private @Nullable Long aborted;
 
-	/** Whether any work may have been undone, a savepoint's included. */
+	/** Whether any work may have been undone, including by a rollback to a savepoint. */
 	private boolean inDoubt;
 
 	private final boolean byCallSite;
@@ -45,14 +54,18 @@ public final class RollbackWatch {
 		CURRENT.set(null);
 	}
 
-	/** The handler has returned work whose transactions may run on other threads. */
+	/**
+	 * Records that the handler has returned asynchronous work, whose transactions may run
+	 * on other threads.
+	 */
 	public void continuesElsewhere() {
 		this.inDoubt = true;
 	}
 
 	/**
 	 * Whether a rollback may have undone the work for messages that the handler reports
-	 * as handled. By call site, it has not if each of them had a transaction of its own.
+	 * as handled. With {@code byCallSite}, the work counts as safe if the rollback's call
+	 * site had committed once for each of these messages.
 	 * @param handled the number of those messages
 	 * @return whether they must be handled again
 	 */
@@ -79,8 +92,9 @@ public final class RollbackWatch {
 	}
 
 	/**
-	 * Identifies a beginning transaction by its stack. A name would not tell a loop over
-	 * the messages from two calls with the whole batch.
+	 * Returns a hash of the stack from which a transaction is being begun. The
+	 * transaction's name would not tell a loop over the messages from two separate calls
+	 * with the whole batch.
 	 */
 	static long callSite() {
 		RollbackWatch watch = current();

@@ -14,7 +14,10 @@ final class ServerRoutine {
 	private ServerRoutine() {
 	}
 
-	/** Matches exceptions and warnings of JDBC and R2DBC, without their causes. */
+	/**
+	 * Matches the exceptions and warnings of JDBC and R2DBC that the named routine has
+	 * raised. Their causes are not examined.
+	 */
 	static Predicate<Throwable> is(String name) {
 		return (report) -> {
 			try {

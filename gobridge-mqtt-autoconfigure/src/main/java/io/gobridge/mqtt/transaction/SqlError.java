@@ -15,10 +15,16 @@ import static io.gobridge.mqtt.transaction.OutageTable.state;
  */
 public enum SqlError {
 
-	/** The state is PostgreSQL's and H2's, and the code MySQL's and MariaDB's. */
+	/**
+	 * A duplicate key. PostgreSQL and H2 use the SQL state, and MySQL and MariaDB the
+	 * error code.
+	 */
 	DUPLICATE_KEY(state("23505").or(code(1062))),
 
-	/** MySQL reports it with the general state HY000. */
+	/**
+	 * A violated CHECK constraint in MySQL. Matched by its code, since MySQL reports it
+	 * with the general state HY000.
+	 */
 	CHECK_VIOLATED(code(3819)),
 
 	/**
@@ -28,16 +34,18 @@ public enum SqlError {
 	NO_PARTITION(state("23514").and(ServerRoutine.is("ExecFindPartition")).or(state("HY000").and(code(1526)))),
 
 	/**
-	 * A sequence or an auto-increment column is used up: the standard's state, and
-	 * MariaDB's code. MySQL repeats the largest INT, signed or not, as a duplicate key.
+	 * A sequence or an auto-increment column is used up. Matches the standard SQL state
+	 * and MariaDB's code. MySQL instead reports a duplicate key for the largest signed or
+	 * unsigned INT.
 	 */
 	SEQUENCE_USED_UP(
 			state("2200H").or(state("22003").and(code(167))).or(code(1062).and(message("'(2147483647|4294967295)'")))),
 
 	/**
-	 * The standard's state; PostgreSQL's deadlock and lock timeout; H2's timeout and
-	 * update. MariaDB's changed record; a lock timeout; MySQL's user locks, NOWAIT and
-	 * group replication.
+	 * A deadlock, serialization failure or lock timeout. The states are the standard
+	 * serialization failure, PostgreSQL's deadlock and lock timeout, and H2's lock
+	 * timeout and concurrent update. The codes are MariaDB's "record has changed", a lock
+	 * timeout, and MySQL's conflicts of user locks, NOWAIT and group replication.
 	 */
 	LOCK_CONFLICT(state("40001|40P01|55P03|HYT00|90131").or(state("HY000").and(code(1020, 1205, 3058, 3572)))
 		.or(state("40000").and(code(3101)))),
@@ -52,26 +60,33 @@ public enum SqlError {
 	TRANSACTION_ABORTED(state("25P02")),
 
 	/**
-	 * A write in a read-only transaction, which aborts it. Only PostgreSQL does that, and
-	 * only it has no codes.
+	 * A write in a read-only transaction on PostgreSQL, the only database that then
+	 * aborts the transaction. PostgreSQL is recognized by its lack of error codes.
 	 */
 	READ_ONLY_THAT_ABORTS(state("25006").and(code(0))),
 
-	/** On MySQL and MariaDB. */
+	/** A savepoint does not exist, as MySQL and MariaDB report it. */
 	NO_SUCH_SAVEPOINT(code(1305)),
 
 	/** A statement exceeds MySQL's or MariaDB's {@code max_allowed_packet}. */
 	PACKET_TOO_LARGE(code(1153)),
 
-	/** For the server or the user. The state is PostgreSQL's, and the codes MySQL's. */
+	/**
+	 * The connection limit of the server or the user is reached. The state is
+	 * PostgreSQL's, and the codes are MySQL's.
+	 */
 	TOO_MANY_CONNECTIONS(state("53300").or(code(1040, 1203, 1226))),
 
-	/** InnoDB cannot log a write under READ COMMITTED as a statement. */
+	/**
+	 * InnoDB refuses a write under READ COMMITTED, because the binary log has the format
+	 * STATEMENT.
+	 */
 	BINARY_LOG_NEEDS_ROWS(state("HY000").and(code(1665))),
 
 	/**
-	 * The standard's class for a missing table or privilege, and H2's state for the
-	 * latter. 42P05 is a prepared statement behind PgBouncer.
+	 * A missing table or privilege: the standard state class 42, and H2's state for a
+	 * missing privilege. 42P05 is excluded, since it is a duplicate prepared statement,
+	 * as can occur behind PgBouncer.
 	 */
 	MISSING_OR_FORBIDDEN(state("42(?!P05$).*|90096"));
 
@@ -81,7 +96,9 @@ public enum SqlError {
 		this.test = test;
 	}
 
-	/** Whether an exception of JDBC or R2DBC is this error, without its causes. */
+	/**
+	 * Whether an exception of JDBC or R2DBC is this error. Its causes are not examined.
+	 */
 	public boolean is(@Nullable Throwable failure) {
 		return failure != null && this.test.test(failure);
 	}

@@ -25,7 +25,10 @@ public final class StatementCancel {
 		this.target = target;
 	}
 
-	/** Returns {@code null} for another driver, or if a pool hides the driver. */
+	/**
+	 * Prepares the cancel request for a connection. Returns {@code null} unless the
+	 * driver is PostgreSQL's or MariaDB's, or if a pool hides the driver.
+	 */
 	public static @Nullable StatementCancel of(Connection connection) {
 		try {
 			Object executor = DriverMethod.POSTGRESQL_EXECUTOR.callOn(connection);
@@ -41,8 +44,9 @@ public final class StatementCancel {
 	}
 
 	/**
-	 * Whether it may be sent after the connection has broken. PostgreSQL checks a secret
-	 * key, while a MariaDB that has restarted gives the same number to another client.
+	 * Whether the request is safe to send after the connection has broken. PostgreSQL
+	 * checks a secret key, whereas a restarted MariaDB may have given the connection's id
+	 * to another client.
 	 */
 	public boolean outlivesConnection() {
 		return this.method == DriverMethod.POSTGRESQL_CANCEL;

@@ -13,15 +13,17 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
- * What a proxy declares about the transaction of a method. Needs {@code spring-tx}.
+ * The transaction that a bean's proxy applies to a method, as with
+ * {@code @Transactional}. Needs {@code spring-tx}.
  *
- * @param interceptor applies it
- * @param attribute the declaration
+ * @param interceptor the interceptor that applies the transaction
+ * @param attribute the declared settings of the transaction
  */
 public record TransactionAdvice(TransactionInterceptor interceptor, TransactionAttribute attribute) {
 
 	/**
-	 * Asks the interceptors of a bean.
+	 * Finds the transaction advice for a method among the interceptors of a bean's
+	 * proxies.
 	 * @param bean the bean, or its proxy
 	 * @param method the method
 	 * @param type the class of the bean without proxies

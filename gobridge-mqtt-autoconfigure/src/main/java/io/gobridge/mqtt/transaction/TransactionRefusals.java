@@ -2,18 +2,23 @@ package io.gobridge.mqtt.transaction;
 
 import java.util.function.Predicate;
 
-/** Failures of work that is refused because a transaction is running. */
+/**
+ * Recognizes failures of operations that are not allowed inside a running transaction.
+ */
 public final class TransactionRefusals {
 
-	/** For a route that de-duplicates, which cannot do without its transaction. */
+	/**
+	 * The advice to log for a route that de-duplicates, whose handler cannot be called
+	 * without a transaction.
+	 */
 	public static final String REMEDY = "deduplicateBy runs the handler in a transaction, which refuses something that "
 			+ "it does: a nested transaction under JPA, as jOOQ's transaction(...) begins one, the propagation NEVER, "
 			+ "a commit or a change of the isolation. Run the statements directly, since that transaction makes them "
 			+ "atomic, or remove deduplicateBy.";
 
 	/**
-	 * The states are the standard's "invalid transaction termination" and "active
-	 * SQL-transaction".
+	 * Matches a single exception. The SQL states are the standard's "invalid transaction
+	 * termination" and "active SQL-transaction".
 	 */
 	private static final Predicate<Throwable> REFUSAL = OutageTable.state("2D000|25001")
 		.or(OutageTable.type("org.springframework.transaction.", "IllegalTransactionStateException",
@@ -23,7 +28,7 @@ public final class TransactionRefusals {
 	}
 
 	/**
-	 * Looks at a failure and its causes.
+	 * Whether a failure, or one of its causes, is due to a running transaction.
 	 * @param failure any exception
 	 * @return whether the same work may succeed outside a transaction
 	 */

@@ -104,7 +104,8 @@ public final class TransactionTracker implements TransactionExecutionListener {
 
 	private static @Nullable Frame innermost() {
 		Frame frame = INNERMOST.get();
-		// Managers skip their listeners on some failure paths.
+		// Drop completed transactions here, because transaction managers do not call
+		// their listeners on some failure paths.
 		while (frame != null && frame.execution.isCompleted()) {
 			frame = frame.outer;
 			INNERMOST.set(frame);
@@ -190,7 +191,8 @@ public final class TransactionTracker implements TransactionExecutionListener {
 				watch.committed(frame.callSite);
 			}
 			else if (watch != null && frame.committing && frame.isAborted()) {
-				// The commit has lost its connection, and the handler may catch that.
+				// The connection was lost during the commit. Record that as aborted,
+				// since the handler may catch the exception and return normally.
 				watch.aborted(frame.callSite);
 			}
 			else if (watch != null) {
@@ -236,7 +238,11 @@ public final class TransactionTracker implements TransactionExecutionListener {
 			return this.resources.values().stream().anyMatch(AbortedTransactions::isAborted);
 		}
 
-		/** Another manager suspends the synchronizations, but not the resources. */
+		/**
+		 * Whether the transaction is still active on the thread. Its resources decide, if
+		 * it has any: a transaction of another manager suspends the synchronizations, but
+		 * leaves the resources bound.
+		 */
 		boolean isBound() {
 			return this.resources.isEmpty() ? !this.transaction.isSuspended()
 					: TransactionSynchronizationManager.getResourceMap()

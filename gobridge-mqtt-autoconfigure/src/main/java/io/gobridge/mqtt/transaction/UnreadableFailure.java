@@ -8,14 +8,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for an exception of the application whose {@code getMessage()} throws, or
- * that contains one. The failure rules, the log, the dead letter and the stages of a
- * future all read that text, and would leave the message unsettled.
+ * Replaces an exception of the application whose {@code getMessage()} throws, or that
+ * contains such an exception. Failure handling, logging, dead letters and
+ * {@code CompletableFuture} all read that text. If they threw, the MQTT message would be
+ * neither acknowledged nor retried.
  */
 @SuppressWarnings("serial")
 public final class UnreadableFailure extends RuntimeException {
 
-	/** Causes may form a cycle. */
+	/** How many causes are replaced at most, since causes may form a cycle. */
 	private static final int MAX_DEPTH = 16;
 
 	private UnreadableFailure(Throwable original, @Nullable Throwable cause) {
@@ -24,7 +25,10 @@ public final class UnreadableFailure extends RuntimeException {
 		setStackTrace(original.getStackTrace());
 	}
 
-	/** Returns the failure itself if all of it can be read. */
+	/**
+	 * Returns a readable replacement, or the failure itself if it and all its nested
+	 * exceptions can be read.
+	 */
 	public static Throwable replace(Throwable failure) {
 		return replace(failure, MAX_DEPTH);
 	}
