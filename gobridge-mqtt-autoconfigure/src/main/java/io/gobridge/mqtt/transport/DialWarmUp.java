@@ -12,8 +12,9 @@ import org.eclipse.paho.mqttv5.client.internal.TCPNetworkModule;
 import org.eclipse.paho.mqttv5.common.MqttException;
 
 /**
- * Initializes what the first connection needs, without dialling: Paho searches the whole
- * class path for its services and message catalogs.
+ * Initializes Paho and the socket classes in advance, without connecting. The first
+ * connection would otherwise be slow, since Paho searches the whole class path for its
+ * services and message catalogs.
  */
 public final class DialWarmUp {
 

@@ -23,8 +23,8 @@ import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the socket of one attempt as far as the broker's port: directly, or through a
- * proxy. Runs on the thread that connects.
+ * Opens the socket to the broker for one connection attempt, directly or through a proxy.
+ * TLS and WebSocket are added later. Runs on the thread that connects.
  */
 final class SocketOpener {
 
@@ -63,8 +63,9 @@ final class SocketOpener {
 	}
 
 	/**
-	 * A socket with a proxy of its own can reach a name that is unknown here. For that,
-	 * even a TLS factory is asked for the socket.
+	 * Connects by the unresolved host name after the local lookup has failed, since a
+	 * socket with its own proxy may still reach the host. The custom socket factory is
+	 * used even if it is a TLS factory, as it may supply that proxy.
 	 */
 	private Socket byName(UnknownHostException unknown) throws IOException {
 		Socket socket;
@@ -72,7 +73,8 @@ final class SocketOpener {
 			socket = guarded(Objects.requireNonNullElseGet(this.custom, SocketFactory::getDefault).createSocket());
 		}
 		catch (SocketException ex) {
-			// The factory makes no unconnected sockets.
+			// The factory does not support unconnected sockets, so report the unknown
+			// host.
 			unknown.addSuppressed(ex);
 			throw unknown;
 		}
@@ -92,7 +94,8 @@ final class SocketOpener {
 		SocketFactory factory = plainFactory();
 		this.connection.dialsProxy(proxy);
 		try {
-			// A default socket would reach the proxy through the JVM's SOCKS proxy.
+			// NO_PROXY, because a default socket would reach our proxy through the JVM's
+			// SOCKS proxy.
 			Socket socket = connect((factory != null) ? factory::createSocket : () -> new Socket(Proxy.NO_PROXY),
 					proxy.host(), proxy.port());
 			tunnel.open(socket.getInputStream(), socket.getOutputStream());
@@ -104,7 +107,10 @@ final class SocketOpener {
 		}
 	}
 
-	/** Behind a proxy on another machine, even a loopback address crosses the network. */
+	/**
+	 * Refuses to send MQTT credentials unencrypted to a proxy on another machine. They
+	 * would cross the network even if the broker has a loopback address.
+	 */
 	private void checkSafeForCredentials(ProxyServer proxy) {
 		boolean credentials = this.options.getUserName() != null || this.options.getPassword() != null;
 		if (credentials && !this.address.tls() && !this.connection.request().allowPlaintextCredentials()
@@ -116,7 +122,10 @@ final class SocketOpener {
 		}
 	}
 
-	/** A TLS factory is used later, to put TLS on the open socket. */
+	/**
+	 * Returns the custom factory for the plain socket, or {@code null} for the default. A
+	 * custom TLS factory is not used here, but later, to put TLS on the open socket.
+	 */
 	private @Nullable SocketFactory plainFactory() {
 		return (this.address.tls() && this.custom instanceof SSLSocketFactory) ? null : this.custom;
 	}
@@ -126,13 +135,19 @@ final class SocketOpener {
 			.connect(() -> guarded(sockets.createSocket()), host, port, this.options.getConnectionTimeout());
 	}
 
-	/** Cutting the connection closes the socket, even while it is still connecting. */
+	/**
+	 * Registers the socket to be closed when the connection is ended, even while the
+	 * socket is still connecting.
+	 */
 	private Socket guarded(Socket socket) throws IOException {
 		this.connection.end().guard((socket instanceof SSLSocket) ? () -> abort(socket) : socket);
 		return socket;
 	}
 
-	/** With a linger time, closing a TLS socket would wait for a stalled writer. */
+	/**
+	 * Closes a TLS socket with a linger time of zero. A normal close would wait for a
+	 * thread that is stalled in a write.
+	 */
 	private static void abort(Socket socket) throws IOException {
 		try (socket) {
 			socket.setSoLinger(true, 0);

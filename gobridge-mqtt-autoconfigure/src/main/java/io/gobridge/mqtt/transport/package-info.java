@@ -1,5 +1,5 @@
 /**
- * The connection to the broker, behind the ports of {@code session}. Eclipse Paho
+ * The connection to the broker, behind the interfaces of {@code session}. Eclipse Paho
  * supplies option types, the MQTT 5 CONNECT, and the threads that connect and read.
  */
 @NullMarked

@@ -19,7 +19,7 @@ final class HttpHeader {
 
 	/**
 	 * Reads up to the empty line.
-	 * @param step names the exchange in a failure
+	 * @param step the name of the handshake, for error messages
 	 */
 	static String read(InputStream input, String step) throws IOException {
 		ByteArrayOutputStream header = new ByteArrayOutputStream();

@@ -52,7 +52,8 @@ record HttpTunnel(ProxyServer proxy, BrokerAddress broker, @Nullable String user
 	}
 
 	private int readStatus(InputStream input) throws IOException {
-		// Checked first: another protocol would never send the end of a header.
+		// Check the version before reading the header: a server with another protocol
+		// would never send the empty line that ends it.
 		String version = new String(input.readNBytes(VERSION.length()), StandardCharsets.ISO_8859_1);
 		if (version.isEmpty()) {
 			throw new EOFException();

@@ -7,8 +7,8 @@ import java.util.Objects;
 import io.gobridge.mqtt.runtime.ClassNames;
 
 /**
- * The attempt failed at the proxy. The message names the proxy and quotes none of its
- * text, which could repeat the credentials.
+ * A connection attempt has failed at the proxy. The message names the proxy but does not
+ * quote its answer, which could repeat the credentials.
  */
 public final class ProxyException extends IOException {
 
@@ -22,8 +22,9 @@ public final class ProxyException extends IOException {
 	}
 
 	/**
-	 * Names the proxy in a failure of the socket. That failure is not kept as the cause,
-	 * which would be taken for one of the broker.
+	 * Creates the exception for a failure of the socket to the proxy. That failure is
+	 * only added as suppressed: as the cause, it would be mistaken for a failure to reach
+	 * the broker.
 	 */
 	public static ProxyException unreachable(ProxyServer proxy, IOException failure) {
 		ProxyException named = new ProxyException(Kind.UNREACHABLE, proxy,
@@ -33,14 +34,14 @@ public final class ProxyException extends IOException {
 		return named;
 	}
 
-	/** Whether somebody has to change the configuration. */
+	/** Whether retrying cannot help until a configuration is changed. */
 	public boolean isPermanent() {
 		return this.kind != Kind.UNREACHABLE && this.kind != Kind.BROKER_UNREACHABLE;
 	}
 
 	/**
-	 * Returns what to do.
-	 * @param prefix what the keys of the session begin with
+	 * Returns the advice for the operator.
+	 * @param prefix the prefix of the session's configuration properties
 	 * @return a part of a sentence
 	 */
 	public String remedy(String prefix) {

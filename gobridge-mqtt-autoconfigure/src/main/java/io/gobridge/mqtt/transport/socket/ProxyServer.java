@@ -22,14 +22,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProxyServer(boolean socks, String host, int port) {
 
-	/** Not {@link URI}, which does not accept a host with an underscore. */
+	/**
+	 * The syntax of a proxy's URL. {@link URI} is not used, because it does not accept a
+	 * host with an underscore.
+	 */
 	private static final Pattern URL = Pattern
 		.compile("(?i)(http|socks5h?)://(?:\\[([0-9a-f:.]+)]|([\\w.-]+))(?::(\\d{1,5}))?/?");
 
 	private static final String FORM = "Write it like http://host:3128 or socks5://host:1080, or set it to 'system' "
 			+ "for the JVM's settings.";
 
-	/** No error quotes the address: what cannot be parsed may hold a password. */
+	/**
+	 * Parses a proxy's URL. Errors never quote the URL, since it may contain a password.
+	 */
 	static ProxyServer parse(String url) {
 		if (url.indexOf('@') >= 0) {
 			throw new InvalidSettingException("proxy.url", "has credentials, and addresses are shown in logs",
@@ -53,8 +58,9 @@ public record ProxyServer(boolean socks, String host, int port) {
 	}
 
 	/**
-	 * Asks the JVM. It has no setting for MQTT, so either HTTP proxy serves, first the
-	 * one that matches the broker's scheme. SOCKS is asked for as for any socket, so that
+	 * Asks the JVM's {@link ProxySelector} for a proxy. The JVM has no setting for MQTT,
+	 * so its proxies for HTTPS and HTTP are both accepted, HTTPS first if the broker uses
+	 * TLS. A SOCKS proxy is looked up with the scheme {@code socket}, so that
 	 * {@code socksNonProxyHosts} applies.
 	 * @return the proxy, or {@code null} if the broker is reached directly
 	 */

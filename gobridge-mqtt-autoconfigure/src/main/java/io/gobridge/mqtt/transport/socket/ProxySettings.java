@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ProxySettings(@Nullable ProxyServer server, @Nullable String username, String password) {
 
-	/** SOCKS5 has one byte for each length (RFC 1929). */
+	/**
+	 * The longest user name or password, since SOCKS5 has one byte for each length (RFC
+	 * 1929).
+	 */
 	private static final int MAX_SOCKS_BYTES = 255;
 
 	public ProxySettings {
