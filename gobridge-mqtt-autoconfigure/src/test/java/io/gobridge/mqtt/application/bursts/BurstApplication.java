@@ -28,8 +28,9 @@ import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.mockStatic;
 
 /**
- * The process of a {@link BurstSite}: one route that inserts a row for each message. It
- * answers each command on its standard input with the state of its session.
+ * The application that {@link BurstSite} runs in child processes: one route that inserts
+ * a row for each message. It answers each command on its standard input with the state of
+ * its session.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
 		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
@@ -66,12 +67,13 @@ class BurstApplication {
 			}
 			answers.println(session.state());
 		}
-		// The test has ended without stopping this process.
+		// Standard input is closed, so the test has ended without stopping this process.
 		Runtime.getRuntime().halt(1);
 	}
 
 	private static MqttSession startOn(Path faulty, String store) {
-		// A property can only name a path of the default file system.
+		// Path.of is mocked to put the store on the faulty disk, since a property can
+		// only name a path of the default file system.
 		try (MockedStatic<Path> paths = mockStatic(Path.class, CALLS_REAL_METHODS)) {
 			paths.when(() -> Path.of(store)).thenReturn(faulty);
 			return start();

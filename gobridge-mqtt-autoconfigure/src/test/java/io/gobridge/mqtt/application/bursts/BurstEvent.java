@@ -6,7 +6,9 @@ import java.util.function.IntUnaryOperator;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.store.ChildProcess;
 
-/** A burst, with the fault that strikes during it. */
+/**
+ * The scenarios of the burst tests: many messages at once, in some cases with a fault.
+ */
 enum BurstEvent {
 
 	LARGE_PAYLOADS((site) -> undisturbed(site, 1_000, 200_000, (id) -> 1)),
@@ -75,7 +77,8 @@ enum BurstEvent {
 	}
 
 	/**
-	 * The fault strikes at a fixed point, since the loss depends on what comes after it.
+	 * Injects the fault after exactly half of the burst. The point is fixed, since the
+	 * number of lost messages depends on how many follow the fault.
 	 */
 	private static void duringBurst(BurstSite site, Runnable fault) {
 		site.burst(5_000).join();

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Bursts that meet faults, with the default Receive Maximum and with 192. */
+/**
+ * Tests bursts of messages that meet faults, and compares the default Receive Maximum
+ * (the wide window) with 192 (the narrow window).
+ */
 @Tag("slow")
 @Timeout(600)
 @EnabledIfMosquitto
@@ -27,7 +30,10 @@ class BurstFaultTests {
 	@TempDir
 	Path folder;
 
-	/** The queue is raised, since no window helps while the session is disconnected. */
+	/**
+	 * The broker's queue limit is raised, since no Receive Maximum prevents losses while
+	 * the session is disconnected.
+	 */
 	@ParameterizedTest
 	@EnumSource(names = { "QOS_0_BEHIND_LARGE_PAYLOADS", "QOS_2", "FULL_DISK_WITH_LARGE_PAYLOADS",
 			"HANGING_DISK_WITH_LARGE_PAYLOADS", "KILL", "DEPLOYMENT", "CUT_CONNECTION" })
@@ -39,7 +45,7 @@ class BurstFaultTests {
 		}
 	}
 
-	/** Needs an idle machine, since the losses of both windows depend on timing. */
+	/** Needs an idle machine, since the number of lost messages depends on timing. */
 	@ParameterizedTest
 	@EnumSource
 	@EnabledIfSystemProperty(named = "burst.compare", matches = "true")
@@ -47,8 +53,9 @@ class BurstFaultTests {
 		Tally narrow = run(event, MosquittoBroker.run(), true);
 		Tally wide = run(event, MosquittoBroker.run(), false);
 		System.out.printf("Compared %s: with 192 %s, by default %s%n", event, narrow, wide);
-		// The stated exception: Mosquitto drops QoS 0 messages while 1,000 packets wait
-		// for the socket, and a wide window lets more packets wait.
+		// In one documented case, the default may lose more: Mosquitto drops QoS 0
+		// messages while 1,000 packets wait for the socket, and a larger Receive Maximum
+		// lets more packets wait.
 		int allowed = (event == BurstEvent.QOS_0_BEHIND_LARGE_PAYLOADS) ? 1_000 : narrow.lost();
 		assertThat(wide.lost()).isLessThanOrEqualTo(allowed);
 	}

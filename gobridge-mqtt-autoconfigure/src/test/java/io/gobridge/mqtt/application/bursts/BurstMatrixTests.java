@@ -18,7 +18,7 @@ import org.junit.jupiter.params.Parameter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** A burst on each broker. */
+/** Tests on each kind of broker that a burst loses and duplicates no message. */
 @BrokerMatrix(value = BrokerKind.HIVEMQ,
 		full = { BrokerKind.ARTEMIS, BrokerKind.MOSQUITTO_311, BrokerKind.RABBITMQ, BrokerKind.RABBITMQ_4,
 				BrokerKind.ACTIVEMQ, BrokerKind.MOQUETTE, BrokerKind.NATS })
@@ -43,17 +43,20 @@ class BurstMatrixTests {
 				site.set("gobridge.mqtt.session.receive-maximum=" + window);
 			}
 			site.start("ACTIVE");
-			// Moquette leaves the publishers of 3,000 messages without confirmations.
+			// Moquette gets a smaller burst, since it does not acknowledge 3,000 messages
+			// to their publishers.
 			site.burst((this.kind == BrokerKind.MOQUETTE) ? 300 : 3_000).join();
 			assertThat(site.tally()).isEqualTo(Tally.EXACT);
 		}
 	}
 
 	/**
-	 * The queue is raised for HiveMQ CE and for MQTT 3.1.1, which grant no wide window.
+	 * Starts the broker. HiveMQ CE and Mosquitto with MQTT 3.1.1 get a raised queue
+	 * limit, since they do not use the session's large Receive Maximum.
 	 */
 	private TestBroker startBroker() {
-		// The Mosquitto of the matrix would save its whole queue after each message.
+		// The Mosquitto that BrokerKind starts would save its whole queue after each
+		// message.
 		return (this.kind == BrokerKind.MOSQUITTO_311)
 				? MosquittoBroker.builder().config("max_queued_messages 1000000").start() : this.kind.start();
 	}

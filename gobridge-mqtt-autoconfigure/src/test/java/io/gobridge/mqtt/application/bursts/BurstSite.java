@@ -23,8 +23,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A broker with 100 devices, a table in PostgreSQL, and the processes of a
- * {@link BurstApplication}, each with a heap of 128 MB.
+ * The fixture of the burst tests: a broker with 100 devices, a table in PostgreSQL, and
+ * the processes of a {@link BurstApplication}, each with a heap of 128 MB. A marker is an
+ * extra message with a negative id, whose row is not counted.
  */
 final class BurstSite implements AutoCloseable {
 
@@ -51,7 +52,7 @@ final class BurstSite implements AutoCloseable {
 
 	private int marker;
 
-	/** Closes the broker when it is closed itself. */
+	/** Takes ownership of the broker, which {@link #close()} closes. */
 	BurstSite(TestBroker broker, Path parent, String preset) throws IOException {
 		Path folder = Files.createTempDirectory(parent, "site");
 		this.broker = broker;
@@ -73,7 +74,10 @@ final class BurstSite implements AutoCloseable {
 		this.options.add("-D" + property);
 	}
 
-	/** Has the processes that start from now on connect through a tap. */
+	/**
+	 * Makes processes that start from now on reach the broker through the returned TCP
+	 * proxy.
+	 */
 	TcpTap tap() {
 		set("gobridge.mqtt.url=" + this.tap.url());
 		return this.tap;
@@ -103,7 +107,10 @@ final class BurstSite implements AutoCloseable {
 		return burst(messages, 128, (id) -> 1, false);
 	}
 
-	/** Each device has a topic, and so has each retained message. */
+	/**
+	 * Sends the messages from all devices at once. Each device has its own topic, and
+	 * retained messages get one topic each.
+	 */
 	CompletableFuture<Void> burst(int messages, int bytes, IntUnaryOperator qosById, boolean retained) {
 		int first = this.sent;
 		this.sent += messages;
@@ -119,15 +126,19 @@ final class BurstSite implements AutoCloseable {
 		await(() -> count("*", "id >= 0") > 0);
 	}
 
-	/** Begins with a marker, which shows the session any messages that were skipped. */
+	/**
+	 * Waits until there are as many rows as messages. A marker is sent first, since the
+	 * session only notices that Mosquitto has skipped messages when a later message
+	 * arrives.
+	 */
 	void awaitAllRows() {
 		awaitMarker();
 		await(() -> count("*", "id >= 0") >= this.sent);
 	}
 
 	/**
-	 * Counts the rows once none has arrived between two markers. One marker would not do,
-	 * since it can overtake queued messages.
+	 * Counts lost and duplicated messages, once no row has arrived between two markers.
+	 * One marker would not do, since it can overtake queued messages.
 	 */
 	Tally tally() {
 		int before;
@@ -142,7 +153,10 @@ final class BurstSite implements AutoCloseable {
 		return new Tally(this.sent - distinct, rows - distinct);
 	}
 
-	/** Repeats the marker, since a full queue drops it. */
+	/**
+	 * Sends a marker until its row appears, since the broker drops the marker while its
+	 * queue is full.
+	 */
 	private void awaitMarker() {
 		String id = Integer.toString(--this.marker);
 		try (Fleet sender = Fleet.connect(this.broker.port(), 1)) {

@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An application with only a preset, on a Mosquitto with its default settings. */
+/**
+ * Tests that an application that sets only a preset loses no message of a burst, on a
+ * Mosquitto with its default settings.
+ */
 @Tag("slow")
 @Timeout(300)
 @EnabledIfMosquitto

@@ -22,8 +22,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A default Mosquitto with 100 devices, PostgreSQL, and the processes of a
- * {@link ManySessionsApplication}, each with a heap of 512 MB.
+ * The fixture of {@link ManySessionsTests}: a default Mosquitto with 100 devices,
+ * PostgreSQL, and the processes of a {@link ManySessionsApplication}, each with a heap of
+ * 512 MB.
  */
 final class ManySessions implements AutoCloseable {
 
@@ -31,7 +32,7 @@ final class ManySessions implements AutoCloseable {
 
 	final StreamingPostgreSql database = new StreamingPostgreSql();
 
-	/** Between the processes and the database. */
+	/** The TCP proxy between the application's processes and the database. */
 	final TcpTap link = TcpTap.unrecorded(this.database.primaryPort());
 
 	final TestBroker broker = MosquittoBroker.run();
@@ -57,7 +58,10 @@ final class ManySessions implements AutoCloseable {
 		return new JdbcTemplate(this.database.primary().dataSource());
 	}
 
-	/** Adds rows, which are numbered from 0. */
+	/**
+	 * Adds rows to the table {@code site}, whose ids count from 0. The application runs a
+	 * session for each row.
+	 */
 	void add(int sites, String url, String protocol) {
 		sql().update(
 				"insert into site select (select count(*) from site) + n - 1, ?, ? from generate_series(1, ?) as n",
@@ -84,7 +88,10 @@ final class ManySessions implements AutoCloseable {
 		}, (count) -> count == sessions);
 	}
 
-	/** Sends messages to the first sites in turn, and waits for the broker. */
+	/**
+	 * Spreads the messages evenly over the first {@code sites} sites, and waits for the
+	 * broker's acknowledgements.
+	 */
 	void burst(int messages, int bytes, int sites) {
 		int first = this.sent;
 		this.sent += messages;
@@ -96,7 +103,11 @@ final class ManySessions implements AutoCloseable {
 		}).join();
 	}
 
-	/** Sends markers meanwhile, which show the first session any skipped messages. */
+	/**
+	 * Waits until every message has a row. Meanwhile it sends extra messages to the first
+	 * session, which only notices that Mosquitto has skipped messages when a later
+	 * message arrives.
+	 */
 	void awaitAllRows() {
 		try (Fleet sender = Fleet.connect(this.broker.port(), 1)) {
 			await().until(() -> {

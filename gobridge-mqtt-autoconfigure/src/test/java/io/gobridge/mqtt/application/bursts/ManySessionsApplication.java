@@ -25,8 +25,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The process of {@link ManySessions}: a session for each row of a table, whose route
- * inserts each message. It answers the name of a state with the number of sessions in it.
+ * The application that {@link ManySessions} runs in child processes. It has a session for
+ * each row of a table, with a route that inserts each message. Given the name of a state
+ * on standard input, it prints the number of sessions in that state.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
 		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
@@ -61,7 +62,7 @@ class ManySessionsApplication {
 			}
 			answers.println(engines.all().stream().filter((engine) -> is(engine, command)).count());
 		});
-		// The test has ended without stopping this process.
+		// Standard input is closed, so the test has ended without stopping this process.
 		Runtime.getRuntime().halt(1);
 	}
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** 200 provided sessions in a heap of 512 MB. They would starve tests beside them. */
+/**
+ * Runs 200 sessions from a topology provider in a heap of 512 MB. Enabled only on
+ * request, since the load would starve tests that run in parallel.
+ */
 @Tag("slow")
 @Timeout(600)
 @EnabledIfSystemProperty(named = "sessions.many", matches = "true")
@@ -45,7 +48,8 @@ class ManySessionsTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "resilient", "replicated" })
 	void oneSessionLosesNothingInABurstOf30000Messages(String preset) {
-		// With MQTT 3.1.1, a connection remembers more of its messages.
+		// The other sessions use MQTT 3.1.1, the harder case for the heap: each
+		// connection then remembers more of its messages.
 		lead(preset, "3.1.1");
 		this.sites.burst(SESSIONS, 128, SESSIONS);
 
@@ -58,9 +62,11 @@ class ManySessionsTests {
 	@Test
 	void noSessionLosesAnythingInAFailoverThatTakesTheBurstOfOne() throws IOException {
 		lead("replicated", "5");
-		// It must leave the leases to the leader until that has recovered them all.
+		// Starts a standby, which must not take any lease while the leader recovers from
+		// the failover.
 		follow(SESSIONS);
-		// Older messages of all sessions fill the 16 MB of the failover buffers.
+		// Earlier messages of all sessions fill the 16 MB in which the leader keeps
+		// copies for a failover.
 		this.sites.burst(10 * SESSIONS, 10_000, SESSIONS);
 		this.sites.awaitAllRows();
 		this.sites.database.lag();
@@ -112,7 +118,8 @@ class ManySessionsTests {
 			this.sites.burst(2_000, 128, working);
 			this.sites.awaitSessions(third, "subscribed", working);
 			this.sites.awaitAllRows();
-			// The application's pool has ten, and a replica with three sessions six.
+			// Ten connections for the application's pool, and six outside it: no more
+			// than a replica with only three sessions holds.
 			ManySessions.await()
 				.until(() -> this.sites.count("count(*) from pg_stat_activity where application_name = 'sites'") <= 16);
 
