@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The protocol names of the TLS handshake, as a TLS listener sees them.
+ * Tests which ALPN protocol names the client offers in the TLS handshake.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
@@ -63,7 +63,7 @@ class AlpnTests {
 	}
 
 	@Test
-	void theyAreOfferedThroughAProxy() throws IOException {
+	void theConfiguredNamesAreOfferedThroughAProxy() throws IOException {
 		try (SSLServerSocket listener = listen(); ScriptedProxy proxy = ScriptedProxy.run()) {
 			application(listener, "ssl.alpn=" + AWS, "proxy.url=" + proxy.url("http"))
 				.run((context) -> assertNegotiates(listener, AWS));
@@ -72,7 +72,7 @@ class AlpnTests {
 	}
 
 	@Test
-	void aRefusedNameLeadsToTheKey(CapturedOutput output) throws IOException {
+	void aRefusedNameIsLoggedWithThePropertyToCheck(CapturedOutput output) throws IOException {
 		try (SSLServerSocket listener = listen()) {
 			application(listener, "ssl.alpn=mqtt").run((context) -> {
 				try (SSLSocket socket = (SSLSocket) listener.accept()) {

@@ -61,8 +61,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A durable session with several addresses: two taps in front of one Mosquitto with its
- * default settings.
+ * Tests a durable session with several broker addresses. Two TCP proxies in front of one
+ * default Mosquitto play the nodes of a cluster.
  */
 @Timeout(300)
 @EnabledIfMosquitto
@@ -114,7 +114,8 @@ class ClusterTests {
 			awaitState(context, SessionState.ACTIVE);
 			int batch = 250;
 			for (int sent = 0; sent < 10_000; sent += batch) {
-				// Mosquitto drops what exceeds its queue of 1,000 messages.
+				// Lets the handler catch up, since Mosquitto drops messages beyond its
+				// queue of 1,000.
 				int handled = sent - 2 * batch;
 				await().until(() -> this.application.received.size() >= handled);
 				List<? extends CompletableFuture<?>> answers = IntStream.range(sent, sent + batch)

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Messages in both directions through a real proxy that is killed twice.
+ * Sends messages in both directions through a real proxy that is killed twice.
  */
 @EnabledIfMosquitto
 @Timeout(300)
@@ -39,7 +39,10 @@ class ProxyRestartTests {
 
 	private static final int MESSAGES = 10_000;
 
-	/** Two steps fit into Mosquitto's default queue of 1,000. */
+	/**
+	 * How many messages are published at a time. Two steps fit into Mosquitto's default
+	 * queue of 1,000.
+	 */
 	private static final int STEP = 400;
 
 	private static final Set<Integer> KILLS = Set.of(8 * STEP, 16 * STEP);
@@ -84,7 +87,10 @@ class ProxyRestartTests {
 		}
 	}
 
-	/** Publishes one step. A given proxy is down for its second half. */
+	/**
+	 * Publishes {@code STEP} messages. If a proxy is given, it is killed halfway and
+	 * restarted at the end.
+	 */
 	private static void publish(PlainClient peer, int first, Tinyproxy killed) {
 		for (int number = first; number < first + STEP; number++) {
 			if (killed != null && number == first + STEP / 2) {

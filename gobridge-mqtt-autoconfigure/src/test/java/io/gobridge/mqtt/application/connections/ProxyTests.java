@@ -106,7 +106,7 @@ class ProxyTests {
 
 	@ParameterizedTest
 	@CsvSource({ "http, [::1], [::1]", "socks5, [::1], [0:0:0:0:0:0:0:1]", "socks5, 127.0.0.1, 127.0.0.1" })
-	void aLiteralAddressIsSentAsOne(String protocol, String host, String requested) throws IOException {
+	void anIpAddressIsSentToTheProxyAsAnAddress(String protocol, String host, String requested) throws IOException {
 		try (ScriptedProxy proxy = ScriptedProxy.run()) {
 			assertConnects(application("mqtt", "url=mqtt://" + host + ":" + broker.port(),
 					"proxy.url=" + proxy.url(protocol)));
@@ -305,7 +305,10 @@ class ProxyTests {
 		});
 	}
 
-	/** The messages of the failed start and of all its causes. */
+	/**
+	 * Expects the start to fail, and returns the messages of the exception and all its
+	 * causes.
+	 */
 	private static String failure(ApplicationContextRunner application) {
 		StringBuilder messages = new StringBuilder();
 		application.run((context) -> {
@@ -343,7 +346,10 @@ class ProxyTests {
 		return factory;
 	}
 
-	/** Tunnels in its unconnected sockets, and puts TLS on top of them. */
+	/**
+	 * Returns a TLS socket factory whose unconnected sockets are plain SOCKS sockets
+	 * through the proxy. TLS is layered on top of them afterwards.
+	 */
 	private static SocketFactory tlsSockets(ScriptedProxy proxy) throws IOException {
 		SSLSocketFactory trusting = SslBundle
 			.of(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificate("file:" + certificates.authority())))
