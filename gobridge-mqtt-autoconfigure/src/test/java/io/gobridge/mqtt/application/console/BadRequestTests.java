@@ -28,7 +28,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * A bad request to an operation on backlogs or dead letters gets 400 with the field's
- * name, and changes nothing. The endpoints have other paths than their ids.
+ * name, and changes nothing. The endpoints are mapped to custom paths.
  */
 @Timeout(300)
 @Tag("slow")
@@ -88,8 +88,8 @@ class BadRequestTests {
 					assertThat(store.count()).isOne();
 					assertThat(this.redrivenSizes).isEmpty();
 
-					// Six times the payload's size, far beyond the limit of WebFlux's
-					// codecs.
+					// The JSON escapes make the body six times as large as the payload,
+					// far beyond the limit of WebFlux's codecs.
 					assertThat(post(redrive, "{'payload':'" + "\\u0001".repeat(MAX_PAYLOAD_SIZE) + "'}").status())
 						.isEqualTo(200);
 					assertThat(post(redriveOfNewLetter(store), "{'payload':'','targetRoute':null}").status())
@@ -123,7 +123,7 @@ class BadRequestTests {
 
 	private void badBacklogChanges() {
 		for (String value : NO_STRINGS) {
-			// An id is made of digits, so a whole number is one.
+			// The number 1 is a valid message id, so -1 is sent instead.
 			assertRefused(ROUTE + "skip", "'message':" + ("1".equals(value) ? "-1" : value));
 			assertRefused(ROUTE + "move", "'targetRoute':" + value);
 			assertRefused(ROUTE + "discard", "'topicFilter':" + value);
@@ -158,13 +158,18 @@ class BadRequestTests {
 		assertRefused(redrive, "'payload':'" + "a".repeat(20 * MAX_PAYLOAD_SIZE) + "'");
 	}
 
-	/** The last parameter is the bad one. */
+	/**
+	 * Asserts that the GET is refused with a message that names the query's last
+	 * parameter.
+	 */
 	private void assertRefusedRead(String path, String query) {
 		assertNames(query.substring(query.lastIndexOf('&') + 1).split("=")[0], get(path + "?" + query),
 				path + "?" + query);
 	}
 
-	/** The first field is the bad one. */
+	/**
+	 * Asserts that the POST is refused with a message that names the body's first field.
+	 */
 	private void assertRefused(String path, String fields) {
 		assertNames(fields.split("'")[1], post(path, "{" + fields + "}"),
 				path + " " + fields.substring(0, Math.min(fields.length(), 60)));

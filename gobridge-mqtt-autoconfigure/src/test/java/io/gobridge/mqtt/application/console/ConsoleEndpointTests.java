@@ -20,7 +20,8 @@ import org.springframework.util.StringUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The console's files and context, wherever the endpoints are mapped.
+ * Tests that the web console's files and its {@code context} resource are served,
+ * wherever the endpoints are mapped.
  */
 @Timeout(300)
 @Tag("slow")

@@ -88,7 +88,8 @@ class ConsoleSecurityTests {
 				assertThat(unprotected.trailingSlashLeadsToPage()).isTrue();
 				assertThat(unprotected.page().headers().firstValue("Content-Security-Policy")).isPresent();
 				letsTheBrowserKeepTheFiles(new PageClient(page, CHAIN, "session", "Authorization", OPERATOR));
-				// "off" matches with to("mqttconsole"), the others with toAnyEndpoint().
+				// The chain "off" secures to("mqttconsole"), and the other chains
+				// toAnyEndpoint().
 				for (String chain : List.of("off", "session")) {
 					protectsEveryFile(new PageClient(page, CHAIN, chain), unprotected.links());
 				}
@@ -97,7 +98,7 @@ class ConsoleSecurityTests {
 
 	private static void writesWithTheToken(PageClient client, String chain) throws Exception {
 		JsonNode csrf = client.context().path("csrf");
-		// The page polls between loading and writing.
+		// Like the real page, polls before it writes. The CSRF token must survive that.
 		assertThat(client.get("mqtt", "application/json").statusCode()).isEqualTo(200);
 		for (int i = 0; i < 2; i++) {
 			assertThat(client.post(PAUSE, csrf.path("header").asString(), csrf.path("token").asString())).as(chain)
@@ -111,7 +112,10 @@ class ConsoleSecurityTests {
 		assertThat(client.post(PAUSE)).as(chain).isIn(401, 403);
 	}
 
-	/** Another client's token stands for one from the session of another replica. */
+	/**
+	 * Asserts that the server recognizes the client's own CSRF token, but not another
+	 * client's. The foreign token simulates a token that another replica has issued.
+	 */
 	private static void knowsOnlyItsOwnToken(URI page, String chain, String fate) throws Exception {
 		PageClient client = new PageClient(page, CHAIN, chain, "Authorization", OPERATOR);
 		JsonNode foreign = new PageClient(page, CHAIN, chain, "Authorization", OPERATOR).context().path("csrf");
@@ -119,7 +123,10 @@ class ConsoleSecurityTests {
 		assertThat(client.fateOf(foreign)).as(chain).isEqualTo("UNKNOWN");
 	}
 
-	/** Without a session every request is a login, which replaces the token. */
+	/**
+	 * Fetches a new CSRF token for each write. Without an HTTP session, every request is
+	 * a login, which replaces the token.
+	 */
 	private static void writesWithAFreshToken(PageClient client) throws Exception {
 		for (int i = 0; i < 2; i++) {
 			JsonNode csrf = client.context().path("csrf");
@@ -128,7 +135,10 @@ class ConsoleSecurityTests {
 		}
 	}
 
-	/** By default, Spring Security forbids caching with three headers. */
+	/**
+	 * Asserts that the files which the page links may be cached, although Spring Security
+	 * by default forbids caching with three headers.
+	 */
 	private static void letsTheBrowserKeepTheFiles(PageClient client) throws Exception {
 		assertThat(client.page().headers().allValues("Cache-Control")).containsExactly("no-store");
 		for (String link : client.links()) {
@@ -209,7 +219,8 @@ class ConsoleSecurityTests {
 		}
 
 		/**
-		 * WebFlux has no {@code spa()}; this masks the token and takes the raw one too.
+		 * Imitates {@code spa()}, which WebFlux lacks: the chain hands out a masked CSRF
+		 * token, and accepts the raw token.
 		 */
 		@Bean
 		SecurityWebFilterChain spa(ServerHttpSecurity http) {

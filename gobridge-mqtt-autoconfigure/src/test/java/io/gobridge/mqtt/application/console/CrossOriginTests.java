@@ -20,7 +20,10 @@ import org.springframework.context.ApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Writes with the headers that browsers, proxies and scripts send. */
+/**
+ * Tests that the endpoints refuse writes from pages of other origins, using the headers
+ * that browsers, proxies and scripts send.
+ */
 @Timeout(300)
 @Tag("slow")
 @Tag("promise")
@@ -52,7 +55,8 @@ class CrossOriginTests {
 
 			assertPauses("Accept", "*/*");
 			assertPauses("Origin", WebStack.url(this.context, "").toString());
-			// Behind proxies, one of which answers preflights itself.
+			// Requests as they arrive through reverse proxies. The third proxy answers
+			// CORS preflights itself.
 			assertPauses("Origin", "https://ops.example", "Sec-Fetch-Site", "same-origin");
 			assertPauses("Origin", "http://ops.example", "X-Forwarded-Host", "ops.example");
 			assertPauses("Origin", OTHER, "Sec-Fetch-Site", "cross-site", "Content-Type", "application/json");
@@ -121,7 +125,8 @@ class CrossOriginTests {
 	}
 
 	private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
-		// A connection for each: a server closes one whose request it has not read.
+		// A new client for each request, since the server closes a connection after a
+		// request that it has not read in full.
 		return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
 	}
 

@@ -41,7 +41,9 @@ import org.springframework.security.web.server.SecurityWebFilterChain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Who has deleted or redriven dead letters, behind Spring Security. */
+/**
+ * Tests that the log names the Spring Security user who deletes or redrives dead letters.
+ */
 @Timeout(300)
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
@@ -81,7 +83,9 @@ class OperationLogTests {
 			});
 	}
 
-	/** Returns the ids of the dead letters, in the order of their topics. */
+	/**
+	 * Creates a dead letter for each given topic, and returns their ids, sorted by topic.
+	 */
 	private List<String> fail(ApplicationContext context, String... topics) {
 		context.getBean(MqttRouteRegistry.class)
 			.register(MqttRouteDefinition.builder("readings").topic("#").handler((delivery) -> {

@@ -18,8 +18,9 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Requests what the console's page does, as a browser would: with cookies, and with URLs
- * relative to the page. A proxy in between removes the prefix {@code /proxied}.
+ * Sends the requests of the web console's page as a browser would: with cookies, and with
+ * URLs relative to the page. It also simulates a reverse proxy that removes the prefix
+ * {@code /proxied}.
  */
 final class PageClient {
 
@@ -46,7 +47,7 @@ final class PageClient {
 		return get(this.page.getPath(), ACCEPTS_PAGE);
 	}
 
-	/** Follows the redirect, and returns whether it leads to the page. */
+	/** Returns whether the page's URL with a trailing slash redirects to the page. */
 	boolean trailingSlashLeadsToPage() throws IOException, InterruptedException {
 		URI withSlash = URI.create(this.page + "/");
 		HttpResponse<String> redirect = get(withSlash.getPath(), ACCEPTS_PAGE);
@@ -54,7 +55,7 @@ final class PageClient {
 				&& withSlash.resolve(redirect.headers().firstValue("Location").orElseThrow()).equals(this.page);
 	}
 
-	/** The files that the page names. */
+	/** Returns the URLs of the scripts, style sheets and images that the page links. */
 	List<String> links() throws IOException, InterruptedException {
 		return Pattern.compile("(?:src|href)=\"([^\"#]+\\.(?:js|css|svg))\"")
 			.matcher(page().body())
@@ -72,7 +73,10 @@ final class PageClient {
 		return JsonMapper.shared().readTree(context.body());
 	}
 
-	/** What the context says about the token of an earlier one. */
+	/**
+	 * Sends an earlier CSRF token to the console's {@code context} resource, and returns
+	 * the server's verdict on the token, such as {@code CURRENT} or {@code UNKNOWN}.
+	 */
 	String fateOf(JsonNode csrf) throws IOException, InterruptedException {
 		HttpResponse<String> context = send(request(this.page.getPath() + "/context")
 			.header(csrf.path("header").asString(), csrf.path("token").asString()));
@@ -97,7 +101,8 @@ final class PageClient {
 	}
 
 	private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-		// A connection for each: a server closes one whose request it has not read.
+		// A new client for each request, since the server closes a connection after a
+		// request that it has not read in full.
 		return HttpClient.newBuilder()
 			.version(HttpClient.Version.HTTP_1_1)
 			.cookieHandler(this.cookies)

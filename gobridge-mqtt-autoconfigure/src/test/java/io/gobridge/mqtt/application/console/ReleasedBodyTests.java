@@ -20,7 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The endpoints take the JSON that the application's mapper reads, as in every release.
+ * Tests that the endpoints accept the same JSON syntax and encodings as the application's
+ * Jackson mapper, as earlier releases did.
  */
 @Timeout(300)
 @Tag("slow")
@@ -37,7 +38,7 @@ class ReleasedBodyTests {
 					"spring.jackson.json.read.allow-single-quotes=true")
 			.run((context) -> {
 				assertDeletes(context, "{'action': 'delete', 'route': 'ä'}", "UTF-8");
-				// What Windows PowerShell writes to a file.
+				// UTF-16 with a byte order mark, as Windows PowerShell writes to a file.
 				assertDeletes(context, "\uFEFF{\"action\": \"delete\", \"route\": \"ä\"}", "UTF-16LE");
 				assertRefused(context, "{'action': 'delete', 'route': ['a']}", "Field 'route'");
 				assertRefused(context, "{'action': 'delete', 'route': 'a', 'route': null, 'session': 's'}", "JSON");

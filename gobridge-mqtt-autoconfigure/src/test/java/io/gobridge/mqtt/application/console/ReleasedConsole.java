@@ -21,7 +21,10 @@ import org.springframework.context.ApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Sends the requests that a release's {@code console.txt} lists, as its page does. */
+/**
+ * Sends the requests of an earlier release's web console, as recorded in that release's
+ * {@code console.txt}.
+ */
 final class ReleasedConsole {
 
 	private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -42,7 +45,10 @@ final class ReleasedConsole {
 		this.unsent = new HashSet<>(this.requests.keySet());
 	}
 
-	/** The values replace the request's placeholders, in their order. */
+	/**
+	 * Sends the named request, checks the status and returns the body. The values replace
+	 * the request's placeholders, in order.
+	 */
 	JsonNode send(String name, int status, String... values) throws Exception {
 		return JsonMapper.shared().readTree(body(name, status, values));
 	}
@@ -64,14 +70,15 @@ final class ReleasedConsole {
 		HttpRequest.Builder request = HttpRequest.newBuilder(WebStack.url(this.context, "/actuator/" + parts[1]))
 			.method(parts[0], (parts.length > 2) ? BodyPublishers.ofString(parts[2]) : BodyPublishers.noBody());
 		if (name.startsWith("export")) {
-			// The browser follows a link.
+			// An export is a link, so the browser sends its Accept header for pages.
 			request.header("Accept", "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
 		}
 		else {
 			request.headers("Accept", "application/json", "X-Requested-With", "XMLHttpRequest");
 		}
 		if (!"GET".equals(parts[0])) {
-			// As through a proxy that rewrites the host, without TLS.
+			// Origin differs from Host, as behind a plain HTTP proxy that rewrites the
+			// host.
 			request.header("Origin", "http://ops.example");
 		}
 		if (parts.length > 2) {

@@ -30,15 +30,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Each request of a released console keeps its effect. A page that is open during a
- * deployment sends them, and so do scripts that were copied from it.
+ * Tests that the requests of earlier releases' web consoles keep their effect. A page
+ * that stays open during a deployment still sends these requests, and so do scripts that
+ * were copied from it.
  */
 @Timeout(300)
 @Tag("slow")
 @Tag("promise")
 class ReleasedConsoleTests {
 
-	/** Enough for a route to infer an outage. */
+	/** Enough failing devices for a route to assume that a dependency is down. */
 	private static final int DEVICES = 10;
 
 	private final List<String> handled = new CopyOnWriteArrayList<>();
@@ -221,12 +222,15 @@ class ReleasedConsoleTests {
 		assertThat(part.at("/filter/topicFilter").asString()).isEqualTo("meters/b/#");
 		this.console.send("redrive selection", 202);
 		assertHandled("meters:redriven");
-		// It is refused until the redrive has ended.
+		// The deletion is refused until the redrive has ended.
 		eventually(() -> this.console.send("delete selection", 202));
 		awaitLetters(1);
 	}
 
-	/** With the four earlier messages on three topics, both lists have a second page. */
+	/**
+	 * Pages through the route's recent messages and topics. With the four earlier
+	 * messages on three topics, both lists have a second page.
+	 */
 	private void inspectTraffic() throws Exception {
 		for (int device = 1; device <= 20; device++) {
 			deliver(((device < 20) ? "meters/d/" : "meters/b/") + device, "reading " + device);

@@ -38,7 +38,10 @@ public enum WebStack {
 		return runner(store).withPropertyValues("management.server.port=0", "management.server.address=127.0.0.1");
 	}
 
-	/** A path on the management port, or on the only one. */
+	/**
+	 * Returns the URL of a path on the management port, or on the server port if there is
+	 * no management port.
+	 */
 	public static URI url(ApplicationContext context, String path) {
 		String port = context.getEnvironment()
 			.resolveRequiredPlaceholders("${local.management.port:${local.server.port}}");
