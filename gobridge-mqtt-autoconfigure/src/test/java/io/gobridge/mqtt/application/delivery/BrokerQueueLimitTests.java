@@ -30,8 +30,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The first limit in the README: a broker confirms messages beyond its queue limit, and
- * drops them unnoticed. {@code InboxEventsTests} sends the same traffic to an inbox.
+ * Shows a limit that the README states: a broker acknowledges messages beyond its queue
+ * limit to their publisher, and silently drops them. {@code InboxEventsTests} sends the
+ * same traffic to a session with an inbox.
  */
 @Tag("slow")
 class BrokerQueueLimitTests {
@@ -92,7 +93,7 @@ class BrokerQueueLimitTests {
 			MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
 			routes.pause("readings").join();
 			publish(broker);
-			// The remedy for urgent messages: a session of their own is not held up.
+			// Alarms have their own session, so the paused route does not hold them up.
 			try (PlainClient publisher = PlainClient.connect(broker.port())) {
 				publisher.publish("alarms", 1, "fire");
 			}
@@ -136,7 +137,10 @@ class BrokerQueueLimitTests {
 		}
 	}
 
-	/** The marker follows once the queue has room for it. */
+	/**
+	 * Waits until the broker's queue has been handled. The final message "end" is only
+	 * sent once that queue has room for it.
+	 */
 	private static void drain(TestBroker broker, ApplicationContext context, int atLeast) {
 		Handlers handlers = context.getBean(Handlers.class);
 		await().until(() -> handlers.readings.size() >= atLeast);

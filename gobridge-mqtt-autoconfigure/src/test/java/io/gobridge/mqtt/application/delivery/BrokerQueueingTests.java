@@ -45,8 +45,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The warning of a session without an inbox, on brokers with their default limits. Each
- * case lasts more than five seconds, so all run at once, in sessions of their own.
+ * Tests that a session without an inbox warns when messages queue up at the broker. The
+ * brokers have their default limits. Each case lasts more than five seconds, so all run
+ * at once, in sessions of their own.
  */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
@@ -70,7 +71,8 @@ class BrokerQueueingTests {
 					properties.addAll(List.of(keys + ".url=" + (broker.equals("hive") ? hiveMq : mosquitto).url(),
 							keys + ".client-id=" + name,
 							keys + ".session.protocol=" + (broker.equals("three") ? "3.1.1" : "5"),
-							// The test does not wait for the backlog.
+							// Keeps the shutdown from waiting long for unhandled
+							// messages.
 							keys + ".shutdown.drain-timeout=1s"));
 				}
 			}

@@ -25,7 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Messages that must not stall a session on a Mosquitto with default settings.
+ * Tests that oversized or failing messages do not stall a session, on a Mosquitto with
+ * default settings.
  */
 @EnabledIfMosquitto
 @Tag("slow")
@@ -88,7 +89,8 @@ class InboundStallTests {
 			for (int i = 1; i <= 1500; i++) {
 				this.client.publish("in/small", 1, "x");
 				if (i % 500 == 0) {
-					// Stays below the broker's queue limit however slow the disk is.
+					// Waits for the handler, so that a slow disk cannot make the broker's
+					// queue overflow.
 					int sent = i;
 					await().until(() -> this.handled.get() == sent);
 				}

@@ -11,7 +11,10 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TcpTap.Direction;
 
-/** Tells from the packets of MQTT 3.1.1 at QoS 1 who is to blame for missing messages. */
+/**
+ * Tells from recorded packets whether the client or the broker is to blame for missing
+ * messages. Understands only MQTT 3.1.1 at QoS 1.
+ */
 final class WireWitness {
 
 	private WireWitness() {
@@ -24,13 +27,15 @@ final class WireWitness {
 	static boolean clearsClient(TcpTap tap, String topic, Collection<Integer> handled) {
 		int last = tap.connectionCount() - 1;
 		List<ReceivedPacket> sent = tap.packets(Direction.TO_BROKER);
-		// The topic with its length, and the packet identifier.
+		// In a PUBLISH, the payload follows the topic's length, the topic and the packet
+		// identifier.
 		int payloadAt = 2 + topic.length() + 2;
 		Set<Integer> delivered = only(PacketType.PUBLISH, tap.packets(Direction.TO_CLIENT)).stream()
 			.map((packet) -> Integer.valueOf(
 					new String(packet.body(), payloadAt, packet.body().length - payloadAt, StandardCharsets.UTF_8)))
 			.collect(Collectors.toSet());
-		// The flags follow the protocol's name and level.
+		// Checks Clean Session in the connect flags, which follow the protocol's name and
+		// level.
 		boolean keptSession = only(PacketType.CONNECT, sent).stream().allMatch((packet) -> (packet.body()[7] & 2) == 0);
 		return tap.openConnections() == 1 && keptSession && only(PacketType.UNSUBSCRIBE, sent).isEmpty()
 				&& !only(PacketType.SUBSCRIBE, tap.packets(last, Direction.TO_BROKER)).isEmpty()
