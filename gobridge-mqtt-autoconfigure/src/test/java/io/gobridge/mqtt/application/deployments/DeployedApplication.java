@@ -28,8 +28,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The process of {@link DeploymentTests}: one route with a plain insert. It answers each
- * command on its standard input with the state of its session.
+ * The child process of {@link DeploymentTests}: one route with a plain insert. It answers
+ * each command on its standard input with the state of its session.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
 		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
@@ -48,7 +48,7 @@ class DeployedApplication {
 			readings.obey(command, session);
 			answers.println(session.state());
 		}
-		// The test has ended without stopping it.
+		// Standard input is closed, so the test has ended without stopping this process.
 		Runtime.getRuntime().halt(1);
 	}
 
@@ -72,7 +72,8 @@ class DeployedApplication {
 
 		void obey(String command, ManagedSession session) throws InterruptedException {
 			switch (command) {
-				// So that the stop finds a backlog, and a handler that ends by itself.
+				// Blocks the handler until the session stops, so that the stop finds a
+				// backlog, and a handler that ends without an interrupt.
 				case "lag" -> this.mayInsert = () -> !session.isRunning();
 				case "hold" -> this.turn.acquire();
 				case "await-held" -> await(this.turn::hasQueuedThreads);

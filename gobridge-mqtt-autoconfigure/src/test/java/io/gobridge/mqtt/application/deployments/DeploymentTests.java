@@ -33,14 +33,15 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Real processes with only the preset are deployed beside each other, on a stock
- * Mosquitto and PostgreSQL. The table, which has no key, ends with one row for each
- * message, in order.
+ * Tests overlapping deployments of real processes that set only {@code preset=resilient},
+ * on a stock Mosquitto and PostgreSQL. The table has no unique key, and must end with one
+ * row for each message, in order.
  * <p>
- * With {@code -Ddeploy.rate} the publisher never waits, so that a gap overflows the
- * broker's queue. Without it, it stays within that queue on a machine of any speed.
- * {@code -Ddeploy.times} sets the number of deployments, and {@code -Ddeploy.first} the
- * classes of a release for the first process.
+ * With {@code -Ddeploy.rate} the publisher never waits, so a long pause in receiving
+ * overflows the broker's queue. By default, the publisher stays within that queue on a
+ * machine of any speed. {@code -Ddeploy.times} sets the number of deployments.
+ * {@code -Ddeploy.first} names the classes of an earlier release, which the first process
+ * then runs.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -73,7 +74,10 @@ class DeploymentTests {
 
 	private final AtomicInteger sent = new AtomicInteger();
 
-	/** Where the publisher waits for the test, unless it is unbounded. */
+	/**
+	 * The number of messages at which the publisher pauses, unless {@code UNBOUNDED} is
+	 * set.
+	 */
 	private volatile int limit;
 
 	private volatile boolean publishing = true;
@@ -101,12 +105,12 @@ class DeploymentTests {
 	}
 
 	@Test
-	void oneInstance() {
+	void deployingOneInstanceStoresEachMessageOnceAndInOrder() {
 		deployRepeatedly(Trouble.values().length);
 	}
 
 	@Test
-	void oneMemberOfASharedSubscription() {
+	void deployingAMemberOfASharedSubscriptionStoresEachMessageOnceAndInOrder() {
 		this.group = "meters";
 		awaitState(start("other"), "ACTIVE");
 		deployRepeatedly(1);
@@ -126,7 +130,8 @@ class DeploymentTests {
 		this.publishing = false;
 		load.join();
 		long seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
-		// Whatever is missing or doubled would have come before these.
+		// Sends further messages until each member has stored one. Any late or duplicate
+		// message would have arrived by then.
 		int published = this.sent.get();
 		await().until(() -> {
 			send(this.sent.incrementAndGet()).join();
@@ -159,7 +164,8 @@ class DeploymentTests {
 				ask(old, "await-held");
 			}
 			case DATABASE_DOWN -> {
-				// Between two inserts: a commit whose answer is lost has to be repeated.
+				// Stops the database between two inserts. An insert whose answer got lost
+				// would be repeated, and duplicate its row.
 				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> ask(life, "hold"));
 				this.database.stop();
 				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> ask(life, "release"));
@@ -227,7 +233,10 @@ class DeploymentTests {
 		await().until(() -> this.sent.get() >= target);
 	}
 
-	/** Waiting for each acknowledgement would not reach the rate. */
+	/**
+	 * Publishes at {@code RATE}. Acknowledgements are awaited only at the end, since
+	 * waiting for each would be too slow.
+	 */
 	private void publish() {
 		List<CompletableFuture<?>> acknowledgements = new ArrayList<>();
 		long interval = Duration.ofSeconds(1).dividedBy(RATE).toNanos();

@@ -36,7 +36,10 @@ import org.springframework.context.ApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An instance is drained before it is scaled in, on a stock Mosquitto. */
+/**
+ * Tests draining an instance before it is scaled in: the instance unsubscribes, and
+ * handles its remaining messages. Runs on a stock Mosquitto.
+ */
 @EnabledIfMosquitto
 @Timeout(180)
 @Tag("slow")
@@ -60,7 +63,8 @@ class DrainTests {
 	void aMemberHandlesItsShareAndGetsNoMore() {
 		try (TestClient other = TestClient.connect(this.broker.port())) {
 			other.subscribe("$share/meters/readings/+", 1);
-			// The inbox is too small for its share, so that a part waits at the broker.
+			// The inbox is too small for this member's messages, so that some wait at the
+			// broker.
 			application("group=meters", "gobridge.mqtt.inbox.max-size=1MB").run((context) -> {
 				awaitActive(context);
 				context.getBean(MqttRouteRegistry.class).pause("readings").get();

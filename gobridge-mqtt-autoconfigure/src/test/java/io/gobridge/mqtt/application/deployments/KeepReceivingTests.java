@@ -48,7 +48,10 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An application with {@code shutdown.keep-receiving} closes, on a stock Mosquitto. */
+/**
+ * Tests {@code shutdown.keep-receiving} on a stock Mosquitto: a closing application keeps
+ * storing messages in its inbox, for the next instance to handle.
+ */
 @EnabledIfMosquitto
 @Timeout(180)
 @Tag("slow")
@@ -56,7 +59,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 class KeepReceivingTests {
 
-	/** That of Spring Boot's graceful shutdown. */
+	/** The lifecycle phase in which Spring Boot shuts the web server down gracefully. */
 	private static final int WEB_SERVER_PHASE = SmartLifecycle.DEFAULT_PHASE - 1024;
 
 	private final MosquittoBroker broker = MosquittoBroker.run();
@@ -126,7 +129,8 @@ class KeepReceivingTests {
 		AtomicBoolean publishing = new AtomicBoolean(true);
 		CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
 			while (publishing.get()) {
-				// Within the broker's queue of 1,000, however long a start takes.
+				// Throttles the publisher, so that a slow restart cannot overflow the
+				// broker's queue of 1,000.
 				await().until(() -> this.sent.get() - this.readings.handled.size() < 800 || !publishing.get());
 				publish(50, qos);
 			}
@@ -183,7 +187,10 @@ class KeepReceivingTests {
 		}
 	}
 
-	/** A successor that connected sooner would get these messages again. */
+	/**
+	 * If the next instance connected before the broker has read the acknowledgements, it
+	 * would get those messages again.
+	 */
 	@Test
 	void givesASlowBrokerFiveSecondsToReadTheAcknowledgements() {
 		try (TcpTap tap = TcpTap.to(this.broker.port())) {
@@ -222,10 +229,12 @@ class KeepReceivingTests {
 		AnnotationConfigApplicationContext old = start("gobridge.mqtt.sessions.other.client-id=other",
 				"gobridge.mqtt.sessions.other.url=" + this.broker.url(),
 				"gobridge.mqtt.sessions.other.subscriptions[0].filter=other/#",
-				// Only the test ends the handler, however long the rounds take.
+				// A long timeout, so that the stop does not interrupt the blocked handler
+				// during the loop below.
 				"gobridge.mqtt.shutdown.drain-timeout=3m");
 		holdHandler();
-		// As when the phase of the handlers has timed out.
+		// Stops the sessions while a handler still runs, as happens when Spring's
+		// shutdown phase for the handlers times out.
 		CompletableFuture<Void> stopped = this.engines.stop();
 		Router other = this.engines.get("other").router();
 		for (int round = 1; round <= 20; round++) {
@@ -301,7 +310,10 @@ class KeepReceivingTests {
 		assertThatAllAreHandledOnce(1);
 	}
 
-	/** A copy would come before the last message. */
+	/**
+	 * Publishes a final message and waits for it, since any duplicate would arrive before
+	 * that message.
+	 */
 	private void assertThatAllAreHandledOnce(int qos) {
 		publish(1, qos);
 		await().until(() -> this.readings.handled.contains(this.sent.get()));
@@ -351,7 +363,8 @@ class KeepReceivingTests {
 				if (!this.finishesWhenInterrupted) {
 					throw ex;
 				}
-				// Work that outlasts a stop which does not wait for it.
+				// Works on for 200 ms, so that the test fails if the stop does not wait
+				// for an interrupted handler.
 				LockSupport.parkNanos(200_000_000);
 			}
 			this.handled.add(Integer.valueOf(number));
@@ -359,7 +372,10 @@ class KeepReceivingTests {
 
 	}
 
-	/** Holds up the shutdown in one phase while it is shut. */
+	/**
+	 * A bean that blocks the context's shutdown in one lifecycle phase, from
+	 * {@code shut()} until {@code open()}.
+	 */
 	static class PhaseGate implements SmartLifecycle {
 
 		private final int phase;

@@ -23,7 +23,10 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The training run of class data sharing, whose files would become part of an image. */
+/**
+ * Tests that a training run for class data sharing (CDS) creates no files, since they
+ * would become part of the container image.
+ */
 @Tag("slow")
 class TrainingRunTests {
 
