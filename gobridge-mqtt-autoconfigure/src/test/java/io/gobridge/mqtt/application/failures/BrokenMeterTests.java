@@ -48,7 +48,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** With only the preset, a broken meter does not hold up the others. */
+/**
+ * Tests that a device whose messages always fail does not hold up other devices, with
+ * only {@code preset=resilient} set.
+ */
 @Tag("slow")
 @Tag("promise")
 @Timeout(600)
@@ -60,7 +63,7 @@ class BrokenMeterTests {
 	/** How many readings the broken meter sends in a row. */
 	private static final int FLOOD = Integer.getInteger("isolation.flood", 2000);
 
-	/** Fewer than the broker queues. */
+	/** How many messages are sent at once: fewer than the broker's queue limit. */
 	private static final int BURST = 500;
 
 	@AutoClose
@@ -82,7 +85,8 @@ class BrokenMeterTests {
 				.withBean(Readings.class)
 				.run((context) -> {
 					SessionAwait.awaitActive(context.getBean(MqttSession.class));
-					// The first good reading has to come before the retries are used up.
+					// The pause makes sure that the first good reading is there before
+					// the first bad reading has used up its retries.
 					MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
 					routes.pause("readings").join();
 					publishBoth(meters, 0);
@@ -94,7 +98,8 @@ class BrokenMeterTests {
 								.isEqualTo(IntStream.range(0, READINGS).boxed().toList()));
 					await().until(() -> route(context).path("deadLettered").asInt() == READINGS);
 					assertThat(context.getBean(MqttSession.class).state()).isEqualTo(SessionState.ACTIVE);
-					// Only the first has had retries.
+					// One call for each reading, plus three retries of the first bad
+					// reading only.
 					assertThat(context.getBean(Readings.class).calls).isEqualTo(2 * READINGS + 3);
 				});
 		}
@@ -155,7 +160,10 @@ class BrokenMeterTests {
 
 	}
 
-	/** The child process. */
+	/**
+	 * The application that floods itself with bad readings, in a child process with a
+	 * small heap.
+	 */
 	static class Flood {
 
 		private volatile int good;
@@ -181,7 +189,10 @@ class BrokenMeterTests {
 			this.good++;
 		}
 
-		/** Each good reading has to get through before more is sent. */
+		/**
+		 * Sends the bad readings in bursts. After each burst, a good reading has to reach
+		 * the handler.
+		 */
 		private void send(int port) {
 			String reading = "secret".repeat(300);
 			try (PlainClient meters = PlainClient.connect(port)) {

@@ -12,8 +12,9 @@ import io.gobridge.mqtt.application.failures.MeterFleet.Readings;
 import io.gobridge.mqtt.route.MqttRoute;
 
 /**
- * Stores the readings of a {@link MeterFleet} on four threads with a queue of 100, which
- * is less than the route's window.
+ * A route that stores the readings of a {@link MeterFleet} on an executor with four
+ * threads and a queue of 100. The route takes more messages than that from the inbox at a
+ * time, so a backlog makes the executor reject tasks.
  */
 final class ExecutorRoute implements AutoCloseable {
 

@@ -27,9 +27,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The events that isolation is for, with the preset, Mosquitto and PostgreSQL. They take
- * real time, so they run side by side. Delays are only logged, since the machine may be
- * busy: {@code FailureEventTests} bounds them on a stepped clock.
+ * Tests that a route tells bad devices from outages, with {@code preset=resilient},
+ * Mosquitto and PostgreSQL. The scenarios, called events, take real time, so they run in
+ * parallel. Delays are only logged, since the machine may be busy:
+ * {@code FailureEventTests} bounds them on a simulated clock.
  */
 @Tag("slow")
 @Tag("promise")
@@ -46,7 +47,10 @@ class FailureEventsOnMosquittoTests {
 		this.events = new FleetEvents(stores, Duration.ofMinutes(10));
 	}
 
-	/** The longest events come first, and run while the other applications start. */
+	/**
+	 * Starts each scenario in its own application. The longest come first, and run while
+	 * the other applications start.
+	 */
 	@TestFactory
 	List<DynamicTest> events() throws MqttException {
 		start("missing column, 2 meters send heartbeats", 50, (fleet) -> missingColumn(fleet, 2));
@@ -82,7 +86,8 @@ class FailureEventsOnMosquittoTests {
 		fleet.publishTwentyASecond(3);
 		fleet.awaitSettled();
 		fleet.removeColumn();
-		// The messages of nine seconds must suffice, however long a busy machine takes.
+		// Nine seconds of traffic must suffice to detect the outage, however long a busy
+		// machine takes to handle it.
 		fleet.publishTwentyASecond(9);
 		fleet.awaitStatus("DEGRADED");
 		Instant tenthSecond = Instant.now();
@@ -111,7 +116,8 @@ class FailureEventsOnMosquittoTests {
 		fleet.publishTwentyASecond(60);
 		fleet.awaitOnlyBadGivenUp();
 		assertThat(fleet.letters()).allMatch((letter) -> letter.metadata().attempts() == 4);
-		// Pauses that add up would put this much between the first and the last letter.
+		// The retry delays of the bad messages must overlap. If they added up, the dead
+		// letters would be RETRIES apart.
 		List<Instant> times = fleet.letters().stream().map((letter) -> letter.metadata().failedAt()).toList();
 		assertThat(Duration.between(times.get(0), times.get(times.size() - 1)))
 			.isLessThan(MeterFleet.RETRIES.multipliedBy(times.size() - 1));
@@ -125,8 +131,8 @@ class FailureEventsOnMosquittoTests {
 		fleet.publishTwentyASecond(42);
 		Instant end = fleet.restoreColumn();
 		fleet.awaitSettled();
-		// The back-off of one message may have begun before the outage, and the pauses of
-		// the first eight overlap.
+		// The outage may cost one dead letter per RETRIES, plus one message whose retries
+		// began earlier, plus the first eight messages, whose retry delays overlap.
 		int limit = (int) Duration.between(start, end).dividedBy(MeterFleet.RETRIES) + 1 + 8;
 		assertThat(fleet.letters().stream().map((letter) -> letter.metadata().failedAt()))
 			.filteredOn((time) -> time.isAfter(start) && time.isBefore(end))
@@ -169,7 +175,7 @@ class FailureEventsOnMosquittoTests {
 
 	private void tenantOutage(MeterFleet fleet) throws MqttException {
 		try (PostgreSql database = PostgreSql.start(); HikariDataSource pool = MeterFleet.pool(database)) {
-			// As the documentation advises for a database per tenant.
+			// A short timeout, as the documentation advises for a database per tenant.
 			pool.setConnectionTimeout(1000);
 			JdbcTemplate sql = new JdbcTemplate(pool);
 			MeterFleet.createTables(sql);
@@ -191,7 +197,10 @@ class FailureEventsOnMosquittoTests {
 		}
 	}
 
-	/** A good meter that was held would have been overtaken. */
+	/**
+	 * Waits for the rows and checks their order. If the route had held back a good meter,
+	 * other meters would have overtaken it.
+	 */
 	private static void awaitRowsInOrderOfPublishing(MeterFleet fleet, List<Integer> expected) {
 		MeterFleet.patiently("the good readings").until(() -> fleet.rows().size() >= expected.size());
 		assertThat(fleet.rows()).isEqualTo(expected);

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs events side by side, each with a fleet of its own, and logs their figures.
- * {@code -Dfleet.events} selects those whose names contain a match of a regular
- * expression.
+ * Runs test scenarios, called events, in parallel, each with its own {@link MeterFleet},
+ * and logs their statistics. {@code -Dfleet.events} selects the events whose names
+ * contain a match of a regular expression.
  */
 final class FleetEvents implements AutoCloseable {
 
@@ -72,7 +72,9 @@ final class FleetEvents implements AutoCloseable {
 		}));
 	}
 
-	/** A test for each event that was started, which waits for its end. */
+	/**
+	 * Returns a dynamic test for each started event, which waits for that event's result.
+	 */
 	List<DynamicTest> tests() {
 		return this.tests;
 	}

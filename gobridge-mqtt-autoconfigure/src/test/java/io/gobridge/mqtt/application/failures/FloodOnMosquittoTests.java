@@ -55,9 +55,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Devices flood a route with bad messages beside healthy ones, through a stock Mosquitto
- * and across a deployment. The store and the inbox are small, so that seconds would fill
- * them. {@code -Dflood.full=true} floods for two minutes, without ever waiting.
+ * Devices flood a route with bad messages while healthy devices keep sending, through a
+ * stock Mosquitto and across a deployment. The dead-letter store and the inbox are so
+ * small that the flood could fill them in seconds. {@code -Dflood.full=true} floods for
+ * two minutes, without waiting for the application.
  */
 @Tag("slow")
 @EnabledIfMosquitto
@@ -147,7 +148,7 @@ class FloodOnMosquittoTests {
 	}
 
 	@Test
-	void withoutTheKeyAFullStoreNamesTheTopicAndTheKeyEvenAfterARestart() {
+	void aFullStoreNamesTheFloodingTopicAndTheLimitToSetEvenAfterARestart() {
 		String small = "gobridge.mqtt.dead-letter.max-records=50";
 		Instance first = start(Preset.RESILIENT, small).active();
 		IntStream.range(0, 70).forEach((i) -> this.devices.publish("meters/" + ((i < 45) ? "bad" : i), 1, "{"));
@@ -160,11 +161,12 @@ class FloodOnMosquittoTests {
 	}
 
 	@Test
-	void soDoesAFullDatabase() {
+	void aFullDatabaseNamesTheFloodingTopicAndTheLimitToSet() {
 		Instance instance = start(Preset.REPLICATED).active();
 		IntStream.range(0, 5).forEach((i) -> this.devices.publish("meters/bad", 1, "{"));
 		MeterFleet.patiently("the store").until(() -> instance.context.getBean(MqttDeadLetters.class).count() == 5);
-		// The error of a full tablespace, which a test cannot afford to fill.
+		// A trigger raises the error of a full tablespace, since a test cannot afford to
+		// fill the disk.
 		new JdbcTemplate(this.database).execute(
 				"""
 						create function no_space() returns trigger language plpgsql as
@@ -186,7 +188,10 @@ class FloodOnMosquittoTests {
 		MeterFleet.patiently("the flood").until(() -> this.bad >= end);
 	}
 
-	/** Each healthy device sends once a second. */
+	/**
+	 * Sends bad messages until the test ends the flood. Meanwhile, each healthy device
+	 * sends once a second.
+	 */
 	private void flood(int flooders) {
 		long due = System.nanoTime();
 		for (int step = 0; this.floods; step++) {
@@ -206,7 +211,10 @@ class FloodOnMosquittoTests {
 		});
 	}
 
-	/** A busy machine must not fill the broker's queue by itself. */
+	/**
+	 * Whether the application keeps up with the flood. Without this check, a slow test
+	 * machine alone could overflow the broker's queue.
+	 */
 	private boolean brokerHasRoom() {
 		long settled = this.instances.stream()
 			.map((instance) -> instance.route.snapshot())

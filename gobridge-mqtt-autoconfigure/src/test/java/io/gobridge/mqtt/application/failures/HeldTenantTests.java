@@ -47,10 +47,10 @@ class HeldTenantTests {
 
 	private static final int MESSAGES = Integer.getInteger("hold.messages", 2000);
 
-	/** Fewer than the broker queues. */
+	/** How many messages are sent at once: fewer than the broker's queue limit. */
 	private static final int BURST = 500;
 
-	/** The only device of the tenant that is served. */
+	/** The number of the only device whose tenant's database stays up. */
 	private static final int LIVE = 0;
 
 	private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -116,7 +116,10 @@ class HeldTenantTests {
 			});
 	}
 
-	/** After each burst, a reading of the other tenant has to get through. */
+	/**
+	 * Sends readings of the tenant with the outage, in bursts. After each burst, a
+	 * reading of the other tenant has to get through.
+	 */
 	private void send(PlainClient meters, int devices, int count) {
 		List<CompletableFuture<?>> burst = new ArrayList<>();
 		for (int i = 1; i <= count; i++) {
@@ -136,7 +139,7 @@ class HeldTenantTests {
 		return meters.publishAsync("meters/" + device, 1, device + " " + this.sent[device]++, false);
 	}
 
-	/** Stores all or nothing. */
+	/** Simulates a transaction that stores either all the readings or none. */
 	private void store(List<String> readings) throws SQLException {
 		this.calls.incrementAndGet();
 		this.mostRunning.accumulateAndGet(this.running.incrementAndGet(), Math::max);

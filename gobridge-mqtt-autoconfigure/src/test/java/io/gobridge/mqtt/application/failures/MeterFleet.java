@@ -64,18 +64,21 @@ import static org.awaitility.Awaitility.await;
  */
 final class MeterFleet implements AutoCloseable {
 
-	/** Fewer messages than the broker queues. */
+	/** How many messages may be sent at once: fewer than the broker's queue limit. */
 	static final int BURST = 500;
 
-	/** The pauses between the attempts of a message, in all. */
+	/**
+	 * The sum of the delays between the attempts of one message, with the default retry
+	 * settings.
+	 */
 	static final Duration RETRIES = Duration.ofMillis(3500);
 
 	private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-	/** What the meter of a number sends next. */
+	/** Maps a meter's number to the kind of reading that the meter sends next. */
 	IntFunction<Kind> kinds = (meter) -> Kind.GOOD;
 
-	/** The levels of a meter's topic below that of the fleet. */
+	/** Maps a meter's number to its topic, without the fleet's prefix. */
 	IntFunction<String> topics = Integer::toString;
 
 	private final String name;
@@ -108,7 +111,8 @@ final class MeterFleet implements AutoCloseable {
 		this.name = name;
 		this.meters = setup.meters();
 		boolean replicated = setup.preset() == Preset.REPLICATED;
-		// A replica also holds connections outside the pool, too many for one server.
+		// Replicas also hold connections outside the pool, too many for the shared
+		// server, so each gets its own.
 		this.database = replicated ? PostgreSql.start() : PostgreSql.shared();
 		this.pool = pool(this.database);
 		this.sql = new JdbcTemplate(this.pool);
@@ -133,7 +137,10 @@ final class MeterFleet implements AutoCloseable {
 		this.publisher.setTimeToWait(PATIENCE.toMillis());
 	}
 
-	/** Ten idle connections for each fleet would be more than PostgreSQL accepts. */
+	/**
+	 * Creates a pool with one idle connection. The default of ten for each fleet would be
+	 * more than PostgreSQL accepts.
+	 */
 	static HikariDataSource pool(PostgreSql database) {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setDataSource(database.dataSource());
@@ -162,7 +169,9 @@ final class MeterFleet implements AutoCloseable {
 				TimeUnit.MILLISECONDS);
 	}
 
-	/** The event begins now. The figures count from here. */
+	/**
+	 * Marks the start of the scenario. The times in {@link #figures()} count from here.
+	 */
 	Instant markStart() {
 		this.start = Instant.now();
 		return this.start;
@@ -186,7 +195,8 @@ final class MeterFleet implements AutoCloseable {
 	}
 
 	/**
-	 * Paho frees its window on another thread, which may lag behind on a busy machine.
+	 * Publishes a reading, or returns false if Paho has too many messages in flight. Paho
+	 * lowers that count on another thread, which may lag behind on a busy machine.
 	 */
 	private boolean tryToPublish(Reading reading) throws MqttException {
 		try {
@@ -205,7 +215,10 @@ final class MeterFleet implements AutoCloseable {
 		publish(20 * seconds, Duration.ofMillis(50));
 	}
 
-	/** The route meets all these messages at once. */
+	/**
+	 * Publishes while the route is paused, so that the route finds all the messages in
+	 * the inbox when it resumes.
+	 */
 	void publishBacklog(int bursts) throws MqttException {
 		MqttRouteRegistry routes = this.application.getBean(MqttRouteRegistry.class);
 		SessionEngines engines = this.application.getBean(SessionEngines.class);
@@ -218,7 +231,10 @@ final class MeterFleet implements AutoCloseable {
 		routes.resume("readings").join();
 	}
 
-	/** Begins an outage whose exception is in no table, and returns when that was. */
+	/**
+	 * Makes every insert fail, with an exception that is not on the list of known
+	 * outages. Returns the current time.
+	 */
 	Instant removeColumn() {
 		this.sql.execute("alter table reading drop column watts");
 		return markStart();
@@ -235,12 +251,15 @@ final class MeterFleet implements AutoCloseable {
 		this.readings.tenant = new Tenant(firstMeter, new JdbcTemplate(database));
 	}
 
-	/** The handler runs this before each insert, and fails if it throws. */
+	/**
+	 * Sets a step that the handler runs before each insert. The handler fails if the step
+	 * throws.
+	 */
 	void beforeInsert(Consumer<Reading> step) {
 		this.readings.beforeInsert = step;
 	}
 
-	/** Runs a statement that takes so long. */
+	/** Runs a statement that takes the given time. */
 	void work(Duration length) {
 		this.sql.execute("select pg_sleep(" + length.toMillis() + " / 1000.0)");
 	}
@@ -335,7 +354,10 @@ final class MeterFleet implements AutoCloseable {
 			.forEach((topic, ids) -> assertThat(ids).as("rows of topic %s", topic).isSorted());
 	}
 
-	/** For a handler that works on several messages of a topic at a time. */
+	/**
+	 * Like {@link #awaitSettled()}, but without checking the order, for a handler that
+	 * works on several messages of a topic at a time.
+	 */
 	void awaitSettledInAnyOrder() {
 		List<Integer> expected = sent((reading) -> reading.kind() != Kind.HEARTBEAT);
 		MqttDeadLetters letters = this.application.getBean(MqttDeadLetters.class);
@@ -352,7 +374,7 @@ final class MeterFleet implements AutoCloseable {
 		assertThat(givenUp()).as("dead letters").containsExactlyInAnyOrderElementsOf(sent(Reading::isBad));
 	}
 
-	/** Adds to the figures. */
+	/** Adds a remark to the summary that {@link #figures()} returns. */
 	void note(String format, Object... values) {
 		this.notes.add(", " + format.formatted(values));
 	}
@@ -382,7 +404,7 @@ final class MeterFleet implements AutoCloseable {
 	}
 
 	/**
-	 * A fleet and its application.
+	 * The settings of a fleet and its application.
 	 *
 	 * @param route the class of the bean with the route {@code readings}, whose
 	 * constructor may take the {@link Readings}
@@ -407,7 +429,7 @@ final class MeterFleet implements AutoCloseable {
 
 		GOOD,
 
-		/** The handler returns early. */
+		/** The handler returns without using the database. */
 		HEARTBEAT,
 
 		/** The insert violates a foreign key. */

@@ -48,7 +48,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Routes that wait for a real database, and for a real broker.
+ * Tests that routes wait out the outage of a real database or broker, and give up no
+ * message.
  */
 @EnabledIfMosquitto
 @Tag("slow")
@@ -60,7 +61,10 @@ class OutageOnMosquittoTests {
 	@TempDir
 	Path store;
 
-	/** Without retries, any failure that is not waited out becomes a dead letter. */
+	/**
+	 * Retries are off, so any failure that the route does not treat as an outage becomes
+	 * a dead letter at once.
+	 */
 	private ApplicationContextRunner application(String url) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
@@ -78,7 +82,7 @@ class OutageOnMosquittoTests {
 				PostgreSql database = PostgreSql.start();
 				HikariDataSource pool = new HikariDataSource()) {
 			pool.setDataSource(database.dataSource());
-			// Instead of 30 s.
+			// The default of 30 s would only make the test longer.
 			pool.setConnectionTimeout(250);
 			JdbcTemplate jdbc = new JdbcTemplate(pool);
 			jdbc.execute("create table reading (position serial, route text, value text)");
@@ -202,7 +206,8 @@ class OutageOnMosquittoTests {
 				TestClient peer = TestClient.connect(broker.port());
 				TcpTap tap = TcpTap.to(broker.port())) {
 			peer.subscribe("out/#", 1);
-			// Instead of 30 s, and of up to two minutes between attempts to connect.
+			// Short times speed the test up. By default, a publish times out after 30 s,
+			// and reconnects are up to two minutes apart.
 			application(tap.url())
 				.withPropertyValues("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.publish.timeout=2s",
 						"gobridge.mqtt.reconnect.initial-delay=100ms", "gobridge.mqtt.reconnect.max-delay=200ms",
@@ -223,7 +228,10 @@ class OutageOnMosquittoTests {
 		}
 	}
 
-	/** A publish that timed out may arrive twice. */
+	/**
+	 * Waits for all numbers on each topic. Duplicates are ignored, since a publish that
+	 * timed out may arrive twice.
+	 */
 	private static void awaitAll(TestClient peer, String... topics) {
 		await().untilAsserted(() -> assertThat(topics).allSatisfy(
 				(topic) -> assertThat(received(peer, topic).distinct()).as(topic).containsExactlyElementsOf(NUMBERS)));

@@ -53,7 +53,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** A pool has connections that were opened read-only, and stay so. */
+/**
+ * Tests that pooled connections are replaced if they were opened read-only, and stay so
+ * after the database accepts writes again.
+ */
 @Tag("slow")
 class ReadOnlyPoolTests {
 
@@ -137,10 +140,11 @@ class ReadOnlyPoolTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
-	void aHandlersOwnReadOnlyTransactionIsNoReason(DatabaseKind kind) {
+	void aWriteInAHandlersOwnReadOnlyTransactionIsNoOutage(DatabaseKind kind) {
 		JdbcTransactionManager manager = new JdbcTransactionManager(pool(kind));
 		takeWrites();
-		// MySQL's driver enforces it itself, and would refuse the statement for that.
+		// MySQL's driver enforces read-only transactions itself, and would refuse
+		// Spring's SET TRANSACTION READ ONLY.
 		manager.setEnforceReadOnly(!MariaDb.isMySql());
 		TransactionTracker.track(manager);
 		TransactionTemplate transaction = new TransactionTemplate(manager);
@@ -155,7 +159,7 @@ class ReadOnlyPoolTests {
 		assertThat(DatabaseFailures.isOutage(failure)).isFalse();
 	}
 
-	/** Applies to the connections that are opened from now on. */
+	/** Makes new connections writable. Open connections stay read-only. */
 	private void takeWrites() {
 		this.direct.update("update access set refuses = 'off'");
 	}

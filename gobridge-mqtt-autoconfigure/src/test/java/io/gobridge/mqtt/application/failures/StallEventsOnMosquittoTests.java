@@ -39,10 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The events in which a route might stall, or give up good messages, with both presets,
- * Mosquitto and PostgreSQL. They take real time, so they run side by side. Delays are
- * only logged, since the machine may be busy. With {@code -Dfleet.full=true} the events
+ * Scenarios in which a route might stall, or give up good messages, with both presets,
+ * Mosquitto and PostgreSQL. They take real time, so they run in parallel. Delays are only
+ * logged, since the machine may be busy. With {@code -Dfleet.full=true} the scenarios
  * have their full size, and take half an hour.
+ * <p>
+ * When most meters fail, a route assumes an outage and waits. From time to time it runs
+ * an <em>outage test</em>: it gives up a few messages of one meter, to see whether the
+ * next message succeeds.
  */
 @Tag("slow")
 @EnabledIfMosquitto
@@ -52,12 +56,12 @@ class StallEventsOnMosquittoTests {
 	private static final boolean FULL = Boolean.getBoolean("fleet.full");
 
 	/**
-	 * Between two tests of an inferred outage. The events that need several are too long
-	 * with the default of five minutes; the others keep it.
+	 * The time between two outage tests, in scenarios that need several. These would take
+	 * too long with the default of five minutes.
 	 */
 	private static final Duration INTERVAL = Duration.ofSeconds(size(30, 300));
 
-	/** How many messages a test may give up. */
+	/** How many messages one outage test may turn into dead letters. */
 	private static final int TEST_COST = 8;
 
 	private static final int ATTEMPTS = 4;
@@ -73,10 +77,14 @@ class StallEventsOnMosquittoTests {
 		this.events = new FleetEvents(stores, Duration.ofMinutes(size(10, 45)));
 	}
 
-	/** The longest events come first, and run while the other applications start. */
+	/**
+	 * Starts each scenario in its own application. The longest come first, and run while
+	 * the other applications start.
+	 */
 	@TestFactory
 	List<DynamicTest> events() throws MqttException {
-		// Fewer meters in the shorter time, so that each has more than a test gives up.
+		// The short run has fewer meters, so that each still sends more messages than an
+		// outage test gives up.
 		start("a bug for four intervals", withInterval(size(10, 50)), this::longBug);
 		start("a lucky success in an outage", withInterval(size(10, 50)), this::luckySuccess);
 		start("calls for 10 of 100 meters time out", Setup.of(100), this::someCallsTimeOut);
@@ -119,7 +127,11 @@ class StallEventsOnMosquittoTests {
 		assertStalledOnce(fleet);
 	}
 
-	/** Only the first message of a meter may have probed an outage. */
+	/**
+	 * Asserts that the route has assumed an outage only once. Only a meter's first
+	 * message may have had extra attempts, with which the route checks whether an outage
+	 * is over.
+	 */
 	private static void assertStalledOnce(MeterFleet fleet) {
 		fleet.note("DEGRADED %d times", fleet.degradations());
 		fleet.awaitOnlyBadGivenUp();
@@ -130,13 +142,15 @@ class StallEventsOnMosquittoTests {
 
 	private void badFirmware(MeterFleet fleet) throws MqttException {
 		Predicate<Reading> spared = (reading) -> reading.meter() % 5 == 4;
-		// Either way, each meter sends more bad readings than a test gives up.
+		// In both the short and the full run, each bad meter sends more bad readings than
+		// an outage test gives up.
 		int perSecond = size(20, 5);
 		fleet.kinds = (meter) -> (meter % 5 == 4) ? Kind.GOOD : Kind.IMPLAUSIBLE;
 		publish(fleet, perSecond, Duration.ofSeconds(size(30, 600)));
 		fleet.kinds = (meter) -> Kind.GOOD;
 		publish(fleet, perSecond, Duration.ofSeconds(size(5, 60)));
-		// The last reading is among these, so all have arrived.
+		// A spared meter has sent the last reading, so all readings have arrived once
+		// these rows are stored.
 		List<Integer> served = fleet.sent(spared);
 		MeterFleet.patiently("the spared meters").until(() -> fleet.rows().containsAll(served));
 		fleet.awaitStatus("DEGRADED");
@@ -162,7 +176,10 @@ class StallEventsOnMosquittoTests {
 		assertThat(fleet.givenUp()).hasSizeBetween(1, (int) tests * TEST_COST);
 	}
 
-	/** Returns how long it really lasted. */
+	/**
+	 * Makes every insert fail for at least the given time, and returns how long the
+	 * failure really lasted.
+	 */
 	private static Duration bug(MeterFleet fleet, Duration length) throws MqttException {
 		Instant start = beginOutage(fleet, fleet::removeColumn);
 		publish(fleet, 5, length);
@@ -177,7 +194,7 @@ class StallEventsOnMosquittoTests {
 		Map<Integer, Reading> firstFailed = new ConcurrentHashMap<>();
 		AtomicBoolean luck = new AtomicBoolean(true);
 		Instant start = beginOutage(fleet, () -> fleet.beforeInsert((reading) -> {
-			// Only a test lets a meter's second message reach the handler.
+			// Only an outage test lets a meter's second message reach the handler.
 			boolean behindTest = firstFailed.computeIfAbsent(reading.meter(), (meter) -> reading).id() != reading.id();
 			if (!behindTest || !luck.getAndSet(false)) {
 				throw new IllegalStateException("The tariff service does not answer");
@@ -206,8 +223,9 @@ class StallEventsOnMosquittoTests {
 		fleet.note("%d good readings waited at the end", fleet.sent(Reading::isGood).size() - fleet.rows().size());
 		fleet.awaitOnlyBadGivenUp();
 		assertThat(callsOfEach(fleet, Reading::isBad)).as("calls of a bad message").containsOnly((long) ATTEMPTS);
-		// Pauses that add up put four back-offs into every round, on any machine. A busy
-		// one may delay some rounds, so the shortest counts.
+		// The five bad meters' retry delays must overlap. If they added up, the dead
+		// letters of every round would span four times RETRIES. A busy machine may delay
+		// some rounds, so one short round suffices.
 		List<Instant> times = fleet.letters().stream().map((letter) -> letter.metadata().failedAt()).sorted().toList();
 		assertThat(IntStream.range(0, times.size() / 5)
 			.mapToObj((round) -> Duration.between(times.get(5 * round), times.get(5 * round + 4))))
@@ -225,12 +243,16 @@ class StallEventsOnMosquittoTests {
 		publish(fleet, 30, Duration.ofSeconds(10));
 		List<Integer> later = fleet.sent((reading) -> reading.id() >= firstLater && reading.meter() != 0);
 		fleet.awaitOnlyBadGivenUp();
-		// Behind a backlog of bad readings, they would come after all of the others.
+		// If the recovered meter's readings had waited behind a backlog of its bad
+		// readings, they would be stored after all readings of the other meters.
 		List<Integer> rows = fleet.rows();
 		assertThat(rows.subList(0, rows.indexOf(later.get(later.size() - 1)))).containsAll(recovered);
 	}
 
-	/** The delay is counted in the timeouts that a message has waited for. */
+	/**
+	 * Checks that meters whose calls time out delay healthy meters only briefly. The
+	 * delay is measured as the number of timeouts that a message has waited for.
+	 */
 	private void someCallsTimeOut(MeterFleet fleet) throws MqttException {
 		Predicate<Reading> slow = (reading) -> reading.meter() % 10 == 0;
 		Map<Integer, Long> firstTimeouts = new ConcurrentHashMap<>();
@@ -311,7 +333,10 @@ class StallEventsOnMosquittoTests {
 		assertThat(fleet.givenUp()).isEmpty();
 	}
 
-	/** Each meter succeeds once before. Returns a time before the first failure. */
+	/**
+	 * Lets each meter succeed once, and then injects the fault. Returns a time before the
+	 * first failure.
+	 */
 	private static Instant beginOutage(MeterFleet fleet, Runnable fault) throws MqttException {
 		fleet.publish(fleet.meters(), Duration.ZERO);
 		fleet.awaitSettled();
@@ -328,7 +353,7 @@ class StallEventsOnMosquittoTests {
 		fleet.publish(perSecond * (int) length.toSeconds(), Duration.ofSeconds(1).dividedBy(perSecond));
 	}
 
-	/** Publishes ten messages a second meanwhile. */
+	/** Publishes ten messages a second until the condition holds. */
 	private static void publishUntil(MeterFleet fleet, BooleanSupplier condition) throws MqttException {
 		for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
 			assertThat(seconds).as("seconds of waiting").isLessThan(180);

@@ -26,7 +26,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What the log says when a session stops while its database is down. */
+/**
+ * Tests that stopping a session while its database is down is not logged as the end of
+ * the outage.
+ */
 @Tag("slow")
 @Tag("promise")
 @Timeout(120)
@@ -49,7 +52,7 @@ class StopInOutageTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "preset=resilient", "inbox.enabled=true", "route.on-outage=wait" })
-	void onlyARecoveryIsLoggedAsOne(String setting, CapturedOutput log) {
+	void aStopDuringAnOutageIsNotLoggedAsARecovery(String setting, CapturedOutput log) {
 		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 			.withPropertyValues("gobridge.mqtt." + setting, "gobridge.mqtt.client-id=meters",
 					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.store.path=" + this.store)

@@ -50,8 +50,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A process is killed in the middle of stored retries, a bulk run or a retirement. The
- * next one finishes the work, and no message is lost.
+ * Kills a process while it retries stored messages, redrives all dead letters, or ends
+ * the broker session of an old client identifier. The next process finishes the work, and
+ * no message is lost.
  */
 @EnabledIfMosquitto
 @Tag("slow")
@@ -86,7 +87,7 @@ class StoredWorkKillTests {
 	@ParameterizedTest(name = "jdbc={0}")
 	@ValueSource(booleans = { false, true })
 	void storedRetriesResume(boolean jdbc) {
-		// The first stored retry would wait a minute.
+		// By default, the first retry from the store would wait a minute.
 		configure(jdbc, "gobridge.mqtt.route.on-failure=retry-later", "gobridge.mqtt.route.retry.max-retries=0",
 				"gobridge.mqtt.route.retry-later.initial-interval=500ms");
 		List<String> beforeTheKill = killInAHandler();
@@ -120,13 +121,15 @@ class StoredWorkKillTests {
 	@Test
 	void aRetirementStartsAgain() {
 		List<String> backlog = numbers(600);
-		// The retirement would begin after two minutes.
+		// With the default grace period, the old session would only be retired after two
+		// minutes.
 		configure(false, "gobridge.mqtt.router.unmatched-grace=300ms");
 		nextProcess().withPropertyValues("gobridge.mqtt.client-id=old")
 			.run((context) -> SessionAwait.awaitActive(context.getBean(MqttSession.class)));
 		backlog.forEach((number) -> this.peer.publish("jobs", 1, number));
 		this.settings.add("gobridge.mqtt.retired[0].client-id=old");
-		// The small store keeps it from finishing before the kill.
+		// The small dead-letter store keeps the retirement from finishing before the
+		// kill.
 		killAfter(PacketType.PUBACK, 100, "gobridge.mqtt.dead-letter.max-records=400");
 		killAfter(PacketType.UNSUBSCRIBE, 1);
 		nextProcess().run((context) -> {
@@ -150,14 +153,18 @@ class StoredWorkKillTests {
 		}
 	}
 
-	/** Returns the jobs that the process had handled. */
+	/**
+	 * Starts a process, kills it once its handler hangs, and returns the jobs that it had
+	 * handled.
+	 */
 	private List<String> killInAHandler() {
 		try (ChildProcess process = start()) {
 			assertThat(process.line()).isEqualTo(StoredWorkProcess.READY);
 			JOBS.forEach((number) -> this.peer.publish("jobs", 1, number));
 			List<String> handled = Stream.generate(process::line).limit(StoredWorkProcess.HANDLED).toList();
 			assertThat(process.line()).isEqualTo(StoredWorkProcess.HANGS);
-			// From here on, only the store has the jobs.
+			// Once all jobs are acknowledged, the broker cannot redeliver them, so only
+			// the store has them.
 			await().until(() -> sent(PacketType.PUBACK) == JOBS.size());
 			return handled;
 		}
@@ -171,7 +178,10 @@ class StoredWorkKillTests {
 		}
 	}
 
-	/** Ends the leases on the retries that the killed process had taken. */
+	/**
+	 * Makes the retries that the killed process had reserved due again, without waiting
+	 * for the reservations to expire.
+	 */
 	private void letAMinutePass() {
 		if (this.database != null) {
 			new JdbcTemplate(this.database).update("UPDATE GOBRIDGE_RETRY SET DUE_AT = DUE_AT - 60000");

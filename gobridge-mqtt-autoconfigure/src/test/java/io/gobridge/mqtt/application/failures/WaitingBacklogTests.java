@@ -111,7 +111,10 @@ class WaitingBacklogTests {
 		}
 	}
 
-	/** Without retries, any failure that is not waited out becomes a dead letter. */
+	/**
+	 * Retries are off, so any failure that the route does not treat as an outage becomes
+	 * a dead letter at once.
+	 */
 	private ApplicationContextRunner application() {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
@@ -182,7 +185,10 @@ class WaitingBacklogTests {
 			this.writing.executeWithoutResult((status) -> insert("transactional", value));
 		}
 
-		/** Its read-only transaction is rolled back too, but for another reason. */
+		/**
+		 * The read-only transaction fails for an unrelated reason. The insert that the
+		 * server refuses afterwards must still count as an outage.
+		 */
 		@MqttRoute(id = "lookup", topic = "in")
 		void lookup(String value) {
 			assertThatExceptionOfType(EmptyResultDataAccessException.class).isThrownBy(() -> this.reading
