@@ -43,7 +43,10 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The requests about a backlog, over HTTP. */
+/**
+ * Tests the actuator requests that list, export, discard and move the messages that wait
+ * in the inbox for a route.
+ */
 @EnabledIfMosquitto
 @Timeout(300)
 @ExtendWith(OutputCaptureExtension.class)
@@ -208,7 +211,7 @@ class BacklogEndpointTests {
 		assertThat(post(discard, "{'confirm':" + counted.path("confirm") + "}").status()).isEqualTo(202);
 		this.outage = false;
 		await().atMost(Duration.ofMinutes(1)).until(() -> this.handled.contains("later"));
-		// A probe may have had the first at that moment.
+		// The first old message escapes the discard if the route was just retrying it.
 		assertThat(this.handled).hasSizeLessThanOrEqualTo(2);
 		await().until(() -> !get("mqtt/default").json().path("degraded").toString().contains("OUTAGE"));
 	}

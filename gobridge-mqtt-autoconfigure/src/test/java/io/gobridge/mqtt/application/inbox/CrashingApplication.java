@@ -11,7 +11,10 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
-/** Prints each payload that it handles, and exhausts the heap on one. */
+/**
+ * A child process that prints each payload that it handles, and exhausts the heap on the
+ * payload {@code FATAL}.
+ */
 @ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
 class CrashingApplication {
 

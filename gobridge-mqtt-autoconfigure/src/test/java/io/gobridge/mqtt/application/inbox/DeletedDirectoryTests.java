@@ -48,11 +48,13 @@ class DeletedDirectoryTests {
 				.withBean(Routes.class)
 				.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.preset=" + preset, "gobridge.mqtt.store.path=" + store);
-			// The stop would wait for the dead letter that cannot be written.
+			// A short timeout, since the stop waits for a dead letter that cannot be
+			// written.
 			application.withPropertyValues("gobridge.mqtt.shutdown.drain-timeout=100ms").run((context) -> {
 				SessionEngine engine = context.getBean(SessionEngines.class).all().iterator().next();
 				await().until(() -> engine.session().state() == SessionState.ACTIVE);
-				// The inbox may be writing a checkpoint into it.
+				// The deletion is retried, since the inbox may be writing a file into the
+				// directory.
 				await().ignoreExceptions().until(() -> FileSystemUtils.deleteRecursively(store));
 				device.publish("meters/1", 1, new byte[] { 'x' });
 				await().untilAsserted(() -> {

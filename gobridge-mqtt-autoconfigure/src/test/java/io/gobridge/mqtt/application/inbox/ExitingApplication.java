@@ -17,7 +17,10 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Prints each payload that it gets, and ends itself in the way that a payload names. */
+/**
+ * A child process that prints each payload that it gets. The payloads {@code exit},
+ * {@code spring-exit} and {@code close} make the handler end the application instead.
+ */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
 		DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
 		GoBridgeMqttAutoConfiguration.class })

@@ -30,7 +30,10 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Real processes that a handler ends, on a stock Mosquitto and PostgreSQL. */
+/**
+ * Tests handlers that end their own process, such as with {@code System.exit}, on a stock
+ * Mosquitto and PostgreSQL.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Timeout(600)
@@ -87,7 +90,8 @@ class HandlerExitTests {
 
 	@Test
 	void callThatAStopInterruptsIsInnocentEvenIfItThenExits() throws IOException {
-		// The call never returns, so the default would only make the test longer.
+		// The handler never returns, so the default drain timeout would only make the
+		// test longer.
 		subscribe("--gobridge.mqtt.preset=resilient", "--gobridge.mqtt.shutdown.drain-timeout=1s");
 		this.publisher.publish("slow/device", 1, "slow");
 		await().until(() -> this.rows.remove("slow"));

@@ -44,7 +44,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An operator frees a route whose handler hangs in a redrive or a stored retry. */
+/**
+ * Tests that an operator can free a route whose handler hangs on a redriven dead letter,
+ * or on a message that is retried from the store.
+ */
 @EnabledIfMosquitto
 @Timeout(180)
 @Tag("slow")
@@ -179,7 +182,10 @@ class HangingRedriveTests {
 		assertThat(this.letters.count()).isEqualTo(2);
 	}
 
-	/** The intervals are short, and there are no retries, only to save time. */
+	/**
+	 * Starts the broker and the application. The short intervals and the disabled retries
+	 * only save time.
+	 */
 	private void start(boolean inbox) {
 		this.broker = MosquittoBroker.run();
 		this.device = TestClient.connect(this.broker.port());
@@ -210,7 +216,10 @@ class HangingRedriveTests {
 		await().until(() -> this.application.hangs.get() == count);
 	}
 
-	/** Waits for the report of the hanging call, not that of one that was only slow. */
+	/**
+	 * Waits until the call for this message id is reported as stuck, ignoring other calls
+	 * that were merely slow. An empty id stands for any stored retry.
+	 */
 	private JsonNode awaitStuck(String id) {
 		return await()
 			.until(() -> degraded().valueStream()
@@ -254,7 +263,7 @@ class HangingRedriveTests {
 
 		final Semaphore end = new Semaphore(0);
 
-		/** 1 if the next call fails. */
+		/** Set to 1 to make the next call of a handler fail. */
 		final AtomicInteger failures = new AtomicInteger();
 
 		final AtomicInteger hangs = new AtomicInteger();

@@ -54,13 +54,19 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/** What becomes of a backlog when routes, sessions and settings change. */
+/**
+ * Tests what happens to the messages that wait in the inbox (the backlog) when routes,
+ * sessions and settings change.
+ */
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")
 class InboxBacklogTests {
 
-	/** More than a window and what is read ahead. */
+	/**
+	 * More messages than a route takes from the inbox at a time, including those that are
+	 * read ahead.
+	 */
 	private static final int BACKLOG = 800;
 
 	private static MosquittoBroker broker;
@@ -167,7 +173,8 @@ class InboxBacklogTests {
 
 	@Test
 	void routeThatReplacesAnotherAtRunTimeInheritsItsBacklog() {
-		// Mosquitto queues a copy for each of the two filters, and only 1,000 in all.
+		// Half the usual backlog, since Mosquitto queues a copy for each of the two
+		// filters, and only 1,000 in all.
 		int backlog = BACKLOG / 2;
 		run(application(), (engine) -> {
 			MqttRouteRegistry registry = engine.parts().registry();
@@ -338,7 +345,10 @@ class InboxBacklogTests {
 				"gobridge.mqtt.client-id=" + this.id);
 	}
 
-	/** Declares routes as annotated methods do. */
+	/**
+	 * Returns an application that declares the routes at startup, as if they were
+	 * {@code @MqttRoute} methods.
+	 */
 	private ApplicationContextRunner declaring(MqttRouteDefinitionBuilder... routes) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))

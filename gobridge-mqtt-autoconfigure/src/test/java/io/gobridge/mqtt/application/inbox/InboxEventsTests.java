@@ -38,7 +38,10 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class InboxEventsTests extends ReadingsFixture {
 
-	/** More than a queue of 1,000 and a window of 192. */
+	/**
+	 * More messages than the broker keeps for a session without an inbox: 1,000 queued
+	 * and 192 in flight.
+	 */
 	private static final int READINGS = 1600;
 
 	private static final int BETWEEN_ALARMS = 200;
@@ -46,17 +49,17 @@ class InboxEventsTests extends ReadingsFixture {
 	private static final int DEVICES = 4;
 
 	@Test
-	void databaseIsDown() {
+	void nothingIsLostWhileTheDatabaseIsDown() {
 		survives((site) -> database.stop(), (site) -> database.startAgain());
 	}
 
 	@Test
-	void handlerIsSlowerThanTheTraffic() {
+	void nothingIsLostWhileTheHandlerIsSlowerThanTheTraffic() {
 		survives((site) -> site.handlers.slow = true, (site) -> site.handlers.slow = false);
 	}
 
 	@Test
-	void routeIsPaused() {
+	void nothingIsLostWhileTheRouteIsPaused() {
 		survives((site) -> site.routes.pause("readings").join(), (site) -> site.routes.resume("readings").join());
 	}
 
@@ -88,7 +91,10 @@ class InboxEventsTests extends ReadingsFixture {
 		}
 	}
 
-	/** Each alarm has to get through before more is sent, which also sets the pace. */
+	/**
+	 * Publishes the readings in groups, each followed by an alarm that must reach its own
+	 * route. Waiting for the alarm also throttles the publisher.
+	 */
 	private void publish(Handlers handlers) {
 		try (PlainClient publisher = PlainClient.connect(broker.port())) {
 			for (int from = 0; from < READINGS; from += BETWEEN_ALARMS) {

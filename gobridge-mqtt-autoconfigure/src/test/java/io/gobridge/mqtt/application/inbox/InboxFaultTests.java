@@ -44,7 +44,10 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.mockStatic;
 
-/** An application on a real broker, whose disk hangs or whose dead letters must wait. */
+/**
+ * Tests the inbox on a real broker while its disk hangs, or while dead letters cannot be
+ * delivered.
+ */
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")
@@ -162,7 +165,8 @@ class InboxFaultTests {
 	private void run(ThrowingConsumer<SessionEngine> test, String... settings) {
 		String path = this.store.toString();
 		Path faulty = this.disk.directory();
-		// A property can only name a path of the default file system.
+		// Path.of is mocked to put the store on the faulty disk, since a property can
+		// only name a path of the default file system.
 		try (MockedStatic<Path> paths = mockStatic(Path.class, CALLS_REAL_METHODS)) {
 			paths.when(() -> Path.of(path)).thenReturn(faulty);
 			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Real processes with an inbox and no de-duplication key, on a stock Mosquitto. */
+/**
+ * Kills and crashes real processes that have an inbox and no de-duplication, on a stock
+ * Mosquitto.
+ */
 @EnabledIfMosquitto
 @Timeout(600)
 @Tag("slow")
@@ -39,7 +42,10 @@ class InboxKillTests {
 
 	private static final int RATE = 200;
 
-	/** Publishing pauses at this lag, so that a slow start cannot overflow the broker. */
+	/**
+	 * Publishing pauses at this many unhandled messages, so that a slow start cannot
+	 * overflow the broker's queue.
+	 */
 	private static final int MAX_LAG = 900;
 
 	private static final String PROBE = "probe";
@@ -59,7 +65,7 @@ class InboxKillTests {
 
 	private TestClient publisher;
 
-	/** Completes when the last process has ended and all its rows are read. */
+	/** Completes when the latest process has ended and all its output is read. */
 	private CompletableFuture<Void> ended;
 
 	@BeforeEach

@@ -26,7 +26,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An application starts in the directory that one with another name has used. */
+/**
+ * Tests an application that starts in the store directory of an application with another
+ * name.
+ */
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")

@@ -51,9 +51,9 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Real processes with a heap of 128 MB and a large backlog, on a stock Mosquitto.
- * {@code -Dbacklog.messages} sets its size, and {@code -Dbacklog.rate} that of the live
- * messages in a second.
+ * Tests an operator's requests on a large inbox backlog, in real processes with a heap of
+ * 128 MB, on a stock Mosquitto. {@code -Dbacklog.messages} sets the size of the backlog,
+ * and {@code -Dbacklog.rate} the number of new messages a second.
  */
 @EnabledIfMosquitto
 @Timeout(900)
@@ -107,7 +107,8 @@ class LargeBacklogTests {
 		CompletableFuture<Void> load = CompletableFuture.runAsync(this::publishSteadily,
 				(task) -> new Thread(task).start());
 		try (Socket stalled = new Socket(InetAddress.getLoopbackAddress(), this.port)) {
-			// This client never reads its export.
+			// This client requests an export and never reads it, which must not block the
+			// other requests.
 			stalled.getOutputStream()
 				.write(("GET /actuator/" + BULK + "backlog?format=lines HTTP/1.1\r\nHost: localhost\r\n\r\n")
 					.getBytes(StandardCharsets.US_ASCII));
@@ -119,7 +120,8 @@ class LargeBacklogTests {
 			assertExport("bulk", (number) -> number % TOPICS != 1);
 			String rest = timed("count", () -> count("", MESSAGES - MESSAGES / TOPICS));
 			timed("discard of the rest", () -> awaitEnd(confirm(rest)));
-			// A probe of the outage may have had one message of each lane.
+			// Up to one message of each topic escapes the discard, if the route was just
+			// retrying it.
 			await().until(() -> session().at("/inbox/routes/0/backlog").asInt() <= TOPICS);
 			await().until(() -> session().at("/inbox/bytes").asLong() < (1 << 20) + 200L * this.sent.get());
 		}
@@ -147,7 +149,8 @@ class LargeBacklogTests {
 	}
 
 	/**
-	 * Writes the backlog directly, which takes a fraction of the time through a broker.
+	 * Writes the backlog directly into the inbox, which is much faster than publishing it
+	 * through a broker.
 	 */
 	private void fillInbox() {
 		SteppedClock clock = new SteppedClock();
@@ -199,14 +202,17 @@ class LargeBacklogTests {
 		System.out.printf("backlog: killed at %s%n", seen);
 	}
 
-	/** Returns the body that confirms a discard. */
+	/**
+	 * Checks how many messages a discard would delete, and returns the request body that
+	 * confirms the discard.
+	 */
 	private String count(String fields, int expected) {
 		JsonNode answer = post(BULK + "discard", "{" + fields + "\"confirm\":null}").json();
 		assertThat(answer.path("count").asInt()).isBetween(expected, expected + TOPICS);
 		return "{" + fields + "\"confirm\":" + answer.path("confirm") + "}";
 	}
 
-	/** Returns the index of the operation. */
+	/** Confirms a discard, and returns its index in the inbox's list of operations. */
 	private int confirm(String body) {
 		int earlier = session().at("/inbox/operations").size();
 		assertThat(post(BULK + "discard", body).status()).isEqualTo(202);
@@ -231,7 +237,8 @@ class LargeBacklogTests {
 			for (String line = lines.readLine(); line != null; line = lines.readLine()) {
 				int from = line.indexOf("\"payload\":\"") + 11;
 				int number = Integer.parseInt(line, from, line.indexOf(' ', from), 10);
-				// A probe may have had the first of a topic while it was to be discarded.
+				// The first message of a topic escapes a discard if the route was just
+				// retrying it.
 				if (number >= TOPICS || expected.test(number)) {
 					assertThat(number).isEqualTo(numbers.nextInt());
 					exported++;

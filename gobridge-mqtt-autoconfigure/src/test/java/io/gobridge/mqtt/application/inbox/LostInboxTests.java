@@ -35,7 +35,7 @@ import org.springframework.util.function.ThrowingConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An inbox whose directory is gone at a start. */
+/** Tests when a start reports a loss because the directory of the inbox is gone. */
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")
@@ -78,7 +78,7 @@ class LostInboxTests {
 	}
 
 	@Test
-	void sessionWithoutAnEmbeddedStoreNoticesItToo() throws IOException {
+	void sessionWithoutAnEmbeddedStoreNoticesALostBacklog() throws IOException {
 		run("old", this::leaveBacklog, EPHEMERAL);
 		assertThat(this.store.resolve("gobridge.store")).doesNotExist();
 		loseInboxes();

@@ -13,8 +13,9 @@ import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebS
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Serves the endpoint, and prints its port and what the route {@code live} handles. The
- * route that {@code waiting.id} names reads {@code bulk/...}, and is in an outage.
+ * A child process that serves the actuator endpoint. It prints its port, and then each
+ * payload of the route {@code live}. The route that {@code waiting.id} names always fails
+ * as in an outage, so its messages stay in the inbox.
  */
 @EnableAutoConfiguration(
 		exclude = { DataSourceAutoConfiguration.class, TomcatReactiveWebServerAutoConfiguration.class })

@@ -42,10 +42,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Devices publish at QoS 0 to an application that sets only the preset, and every message
- * becomes a row. By default the application sets the pace, so that no broker drops
- * messages for a busy machine. With {@code -Dqos0.full=true} the clock does: 11,000
- * messages in an outage of 45 s, and 20,000 in two seconds.
+ * Devices publish at QoS 0 to an application that sets only {@code preset=resilient}, and
+ * every message becomes a row. By default the publisher waits for the application, so
+ * that a busy machine does not make the broker drop messages. With
+ * {@code -Dqos0.full=true} it sends at fixed rates: 11,000 messages in an outage of 45 s,
+ * and 20,000 in two seconds.
  */
 @Timeout(300)
 @EnabledIfPostgreSql
@@ -56,20 +57,27 @@ class Qos0DevicesTests extends ReadingsFixture {
 
 	private static final boolean FULL = Boolean.getBoolean("qos0.full");
 
-	/** More than a lane holds. */
+	/**
+	 * The default number of messages: more than a route could queue in memory for one
+	 * topic.
+	 */
 	private static final int SMALL = 1400;
 
 	/**
-	 * No more are on their way at a time. Mosquitto and HiveMQ drop QoS 0 messages only
-	 * when 1,000 wait for the socket.
+	 * After this many messages, the publisher sends a marker and waits until it is
+	 * handled. Mosquitto and HiveMQ drop QoS 0 messages only when 1,000 wait for the
+	 * socket.
 	 */
 	private static final int BETWEEN_MARKS = 200;
 
-	/** Of a payload, which ends its packet in both versions of MQTT. */
+	/**
+	 * The fixed length of a payload, so that it can be read from the end of its packet in
+	 * both versions of MQTT.
+	 */
 	private static final int DIGITS = 5;
 
 	@Test
-	void databaseOutage() {
+	void nothingIsLostInADatabaseOutage() {
 		int count = FULL ? 11_000 : SMALL;
 		application(broker.url()).run((context) -> {
 			SessionAwait.awaitActive(context.getBean(MqttSession.class));
@@ -85,7 +93,7 @@ class Qos0DevicesTests extends ReadingsFixture {
 	}
 
 	@Test
-	void burst() {
+	void nothingIsLostInABurst() {
 		int count = FULL ? 20_000 : SMALL;
 		application(broker.url()).run((context) -> {
 			SessionAwait.awaitActive(context.getBean(MqttSession.class));
@@ -94,7 +102,10 @@ class Qos0DevicesTests extends ReadingsFixture {
 		});
 	}
 
-	/** MQTT orders only within one QoS, so the wire tells the order of arrival. */
+	/**
+	 * MQTT orders messages only within one QoS, so the expected order is taken from the
+	 * recorded packets.
+	 */
 	@Test
 	void burstOfADeviceThatMixesQos0And1() {
 		int count = FULL ? 20_000 : SMALL;
@@ -102,8 +113,8 @@ class Qos0DevicesTests extends ReadingsFixture {
 			application(tap.url()).run((context) -> {
 				SessionAwait.awaitActive(context.getBean(MqttSession.class));
 				publishFasterThanHandled(context, count, (number) -> (number % 25 == 0) ? 1 : 0);
-				// Seldom, since each look holds up the tap, and a broker drops for a slow
-				// socket.
+				// The full run polls seldom: reading the recorded packets holds up the
+				// TCP proxy, and a broker drops QoS 0 messages for a slow socket.
 				await().pollDelay(Duration.ofSeconds(FULL ? 10 : 0))
 					.pollInterval(Duration.ofMillis(FULL ? 2000 : 50))
 					.untilAsserted(() -> assertThat(missing(arrivals(tap), count).stream()).as("not sent by the broker")
@@ -175,7 +186,8 @@ class Qos0DevicesTests extends ReadingsFixture {
 				}
 			}
 			sent.forEach(CompletableFuture::join);
-			// Otherwise the end of the connection may overtake the last messages.
+			// Ends with an acknowledged publish, so that the disconnect cannot overtake
+			// the last QoS 0 messages.
 			device.publish(this.site + "/marks", 1, "");
 		}
 	}

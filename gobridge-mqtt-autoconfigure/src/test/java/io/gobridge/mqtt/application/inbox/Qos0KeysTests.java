@@ -45,7 +45,10 @@ import org.springframework.messaging.handler.annotation.SendTo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The keys that send QoS 0 through the inbox, and what an application sees of it. */
+/**
+ * Tests the properties that send QoS 0 messages through the inbox, and their effect on an
+ * application.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class Qos0KeysTests {
@@ -86,7 +89,7 @@ class Qos0KeysTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { -1, 2 })
-	void otherValuesFailTheStart(int value) {
+	void anInboxMinQosOtherThan0Or1FailsTheStart(int value) {
 		application("preset=resilient", "routes.readings.inbox-min-qos=" + value)
 			.run((context) -> assertThat(context).getFailure()
 				.hasStackTraceContaining("gobridge.mqtt.routes[readings].inbox-min-qos")
@@ -94,7 +97,7 @@ class Qos0KeysTests {
 	}
 
 	@Test
-	void zeroWithoutAnInboxFailsTheStartAndOneDoesNot() {
+	void withoutAnInboxAMinQosOf0FailsTheStartAnd1DoesNot() {
 		application("routes.readings.inbox-min-qos=0").run((context) -> assertThat(context).getFailure()
 			.hasStackTraceContaining("gobridge.mqtt.routes[readings].inbox-min-qos")
 			.hasStackTraceContaining("has no inbox"));
@@ -193,7 +196,10 @@ class Qos0KeysTests {
 		}
 	}
 
-	/** What was published before has been read. */
+	/**
+	 * Sends a marker and waits for its handler, which shows that the session has read all
+	 * earlier messages.
+	 */
 	private void awaitMark() {
 		int before = this.readings.marks.get();
 		device.publish(this.site + "/marks", 0, "");

@@ -23,8 +23,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * A table of readings in PostgreSQL, and a broker with default limits for each kind that
- * a parameterized class names. Each test has a site of its own.
+ * Base class that provides a table of readings in PostgreSQL, and a broker with default
+ * limits for each {@link BrokerKind} of the subclass. Each test has a random
+ * {@code site}, which keeps its topics, rows and client identifier apart.
  */
 abstract class ReadingsFixture {
 

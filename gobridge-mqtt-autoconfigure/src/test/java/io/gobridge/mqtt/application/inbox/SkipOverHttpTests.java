@@ -189,7 +189,7 @@ class SkipOverHttpTests {
 
 		final List<String> answers = new CopyOnWriteArrayList<>();
 
-		/** The routes whose handlers have come as far as they will. */
+		/** The routes whose handlers have reached the point at which they hang. */
 		final List<String> hanging = new CopyOnWriteArrayList<>();
 
 		final JdbcTemplate jdbc;
