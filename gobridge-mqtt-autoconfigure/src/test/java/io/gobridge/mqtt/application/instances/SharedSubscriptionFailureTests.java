@@ -23,7 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Who gets the share of a group's member that has lost its connection.
+ * Shows which member of a shared subscription gets the messages that were sent to a
+ * member whose connection has failed.
  */
 @Tag("slow")
 class SharedSubscriptionFailureTests {
@@ -37,7 +38,7 @@ class SharedSubscriptionFailureTests {
 	@Test
 	@EnabledIfMosquitto
 	@Tag("smoke")
-	void mosquittoKeepsItUntilTheMemberReturns() {
+	void mosquittoKeepsAFailedMembersMessagesUntilItReturns() {
 		try (MosquittoBroker broker = MosquittoBroker.run(); TcpTap tap = TcpTap.to(broker.port())) {
 			withAFailedMember(broker, tap, () -> {
 				await().until(() -> this.ofTheSurvivor.size() == JOBS.size() / 2);
@@ -49,14 +50,17 @@ class SharedSubscriptionFailureTests {
 	}
 
 	@Test
-	void hiveMqGivesItToTheOtherMember() {
+	void hiveMqGivesAFailedMembersMessagesToTheOtherMember() {
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().start(); TcpTap tap = TcpTap.to(broker.port())) {
 			withAFailedMember(broker, tap,
 					() -> await().untilAsserted(() -> assertThat(this.ofTheSurvivor).hasSameElementsAs(JOBS)));
 		}
 	}
 
-	/** The broker still takes the member for connected while the jobs are published. */
+	/**
+	 * Publishes the jobs while one member receives nothing, although the broker still
+	 * considers it connected. Then cuts that member's connection, and runs the check.
+	 */
 	private void withAFailedMember(TestBroker broker, TcpTap tap, Runnable check) {
 		try (Engines survivor = Engines.start(broker.url(), "survivor", route(this.ofTheSurvivor));
 				Engines failed = Engines.start(tap.url(), "failed", route(this.ofTheFailed));
