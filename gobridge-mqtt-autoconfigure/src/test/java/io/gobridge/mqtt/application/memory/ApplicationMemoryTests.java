@@ -157,7 +157,8 @@ class ApplicationMemoryTests {
 			}
 			send("in/all", new byte[LARGE], qos, 60);
 			send("out", "", 1, 1);
-			// The broker's answer follows the messages on each connection.
+			// Each session's PUBACK arrives behind the messages above, so all sessions
+			// have read them afterwards.
 			all.forEach((engine) -> engine.template().publish("out", "").join());
 			this.gate.complete(null);
 			await().until(() -> this.calls.get() + all.stream()

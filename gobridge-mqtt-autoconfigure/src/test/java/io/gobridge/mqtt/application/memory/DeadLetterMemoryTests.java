@@ -38,8 +38,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Makes dead letters of more than the 128 MB heap of a child process holds. The messages
- * wait at the broker while the application is down, so that they come in one burst.
+ * Creates more dead letters than fit into the 128 MB heap of a child process. The
+ * messages wait at the broker while the application is down, so that they come in one
+ * burst.
  */
 @Tag("slow")
 @Timeout(300)
@@ -56,7 +57,10 @@ class DeadLetterMemoryTests {
 		assertThat(burst(40, 3840 << 10)).containsExactly("40 OVER_LIMIT with " + LIMIT + " bytes", "1 connection");
 	}
 
-	/** G1 gives this size twice as much heap. */
+	/**
+	 * A payload of 1 MB is a bad case for G1, which uses twice as much heap for an array
+	 * of that size.
+	 */
 	@Test
 	void largeMessagesThatFailBecomeDeadLettersAndAreRedriven() {
 		assertThat(burst(100, 1 << 20)).startsWith("100 HANDLER_FAILED with 1048576 bytes").endsWith("100 redriven");

@@ -150,7 +150,8 @@ final class InboundFlood implements AutoCloseable {
 	private void unmatched(MqttRouteDefinitionBuilder route) {
 		this.version.grace(Duration.ofMillis(1));
 		start(route);
-		// One character beyond Latin-1 doubles the size of a string.
+		// The euro sign is beyond Latin-1, which doubles the heap that each topic's
+		// string takes.
 		send(1, 1500, (i) -> Packets.publish("other/\u20ac" + i + TEXT));
 		await().until(() -> statistics().count(RouterStatistics.Event.UNMATCHED_DROPPED) == 1500);
 	}
@@ -213,7 +214,10 @@ final class InboundFlood implements AutoCloseable {
 		assertThat(this.stored).hasValueGreaterThanOrEqualTo(150);
 	}
 
-	/** One route handles each copy at once, while they pile up in front of the other. */
+	/**
+	 * The broker repeats the same messages on five connections. One route handles each
+	 * copy at once, while the copies pile up for the blocked route.
+	 */
 	private void reconnects(MqttRouteDefinitionBuilder route) {
 		start(route);
 		Semaphore fast = new Semaphore(0);
@@ -239,7 +243,8 @@ final class InboundFlood implements AutoCloseable {
 			try (Socket socket = server.accept()) {
 				DataOutputStream output = upgrade(socket);
 				byte[] connack = Packets.connack().build();
-				// A PUBLISH at QoS 1 whose body of 200 MiB is all zeros after this.
+				// The start of a PUBLISH at QoS 1 with a body of 200 MiB. The rest of the
+				// body is zeros.
 				byte[] head = { 0x32, -128, -128, -128, 100, 0, 2, 'i', 'n', 0, 1 };
 				byte[] next = Packets.publish("in").qos(1, 2).build();
 				int zeros = (200 << 20) - 6;
@@ -321,7 +326,10 @@ final class InboundFlood implements AutoCloseable {
 		}
 	}
 
-	/** Returns once another route has received a message that was sent after these. */
+	/**
+	 * Sends the numbered messages, and waits until the client has read them, as shown by
+	 * a later message to the route {@code probe}.
+	 */
 	private void send(int first, int last, IntFunction<Packets.Publish> message) {
 		for (int i = first; i <= last; i++) {
 			this.peer.send(message.apply(i).build());

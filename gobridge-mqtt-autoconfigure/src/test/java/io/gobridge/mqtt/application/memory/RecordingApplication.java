@@ -22,8 +22,9 @@ import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebS
 import org.springframework.context.ApplicationContext;
 
 /**
- * Has many routes, and prints its port. For a line of input, it forgets the recorded
- * traffic, and prints how many bytes of heap that has freed.
+ * The child process of {@link RecordingMemoryTests}. It registers many routes and prints
+ * its port. On each line of input, it clears the record of recent messages and topics,
+ * and prints how many bytes of heap that has freed.
  */
 @EnableAutoConfiguration(
 		exclude = { DataSourceAutoConfiguration.class, TomcatReactiveWebServerAutoConfiguration.class })

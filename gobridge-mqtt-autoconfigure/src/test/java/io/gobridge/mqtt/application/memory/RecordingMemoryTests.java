@@ -22,8 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The recording of traffic in a process with a heap of 128 MB. The broker is scripted,
- * since a real one drops QoS 0 messages that come this fast.
+ * Tests that the endpoint's record of recent messages and topics stays within its size,
+ * in a process with a heap of 128 MB. The broker is scripted, since a real one drops QoS
+ * 0 messages that come this fast.
  */
 @Timeout(600)
 @Tag("slow")
@@ -48,7 +49,8 @@ class RecordingMemoryTests {
 		ScriptedConnection connection = this.broker.connections().get(0);
 		for (int device = 0; device < TOPICS_PER_ROUTE; device++) {
 			String topic = "/devices/%06d/reading".formatted(device);
-			// The last ones are the recent messages.
+			// Only the last payloads need to be large, since only they remain in the list
+			// of recent messages.
 			byte[] payload = new byte[(device < TOPICS_PER_ROUTE - 20) ? 8 : 1500];
 			connection.send(IntStream.range(0, RecordingApplication.ROUTES)
 				.mapToObj((route) -> Packets.publish("sites/" + route + topic).payload(payload).build())
@@ -72,7 +74,8 @@ class RecordingMemoryTests {
 	private void start() {
 		this.application = ChildProcess.start(List.of(),
 				List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC", "-XX:-UsePerfData",
-						// Otherwise a collection leaves some garbage in place.
+						// Compacts fully each time, so that the measured heap includes no
+						// garbage.
 						"-XX:MarkSweepAlwaysCompactCount=1", "-XX:+DisplayVMOutputToStderr", "-cp",
 						System.getProperty("java.class.path")),
 				ProcessBuilder.Redirect.to(this.folder.resolve("application.log").toFile()), RecordingApplication.class,

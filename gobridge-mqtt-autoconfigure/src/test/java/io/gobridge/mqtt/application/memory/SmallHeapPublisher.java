@@ -25,7 +25,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Publishes more than fits on its heap. Arguments: a scenario, then properties.
+ * The child process of {@link OutboundMemoryTests}, which publishes more data than fits
+ * on its heap. Its arguments are a scenario's name, followed by properties.
  */
 final class SmallHeapPublisher {
 
