@@ -65,12 +65,12 @@ class EndpointArgumentsTests {
 	}
 
 	@Test
-	void springMvc() {
+	void argumentsAreCheckedOnSpringMvc() {
 		operate(new WebApplicationContextRunner(AnnotationConfigServletWebServerApplicationContext::new));
 	}
 
 	@Test
-	void webFlux() {
+	void argumentsAreCheckedOnWebFlux() {
 		operate(new ReactiveWebApplicationContextRunner(AnnotationConfigReactiveWebServerApplicationContext::new));
 	}
 
@@ -164,7 +164,7 @@ class EndpointArgumentsTests {
 		assertRefused(post("mqtt/default/ledger/baseline", "{'filters':'[]','filter':'a'}"), "filter");
 		assertThat(store.count()).isEqualTo(stored);
 		assertThat(post("mqttdeadletters", "{'action':'delete','route':'none','code':null}").status()).isEqualTo(202);
-		// One run at a time.
+		// This deletion is refused until the previous bulk deletion has ended.
 		await().until(() -> post("mqttdeadletters?_csrf=token", "{'action':'delete'}").status() == 202);
 		await().until(() -> store.count() == 0);
 	}

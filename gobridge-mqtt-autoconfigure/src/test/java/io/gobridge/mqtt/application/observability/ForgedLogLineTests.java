@@ -38,8 +38,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Text from a broker or publisher cannot start a log line. The broker is scripted, since
- * Mosquitto refuses control characters.
+ * Text from a broker or publisher cannot forge a log line with a line break. The broker
+ * is scripted, since Mosquitto refuses control characters.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class ForgedLogLineTests {

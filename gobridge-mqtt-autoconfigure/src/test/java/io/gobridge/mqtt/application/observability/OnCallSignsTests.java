@@ -49,7 +49,10 @@ import org.springframework.context.annotation.Configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What health, the endpoints and the log tell somebody on call. "sesame" is a value. */
+/**
+ * Tests what health, the endpoints and the log tell an on-call operator. The word
+ * "sesame" stands for sensitive payload data, which is masked by default.
+ */
 @Tag("slow")
 @Timeout(180)
 @EnabledIfMosquitto
