@@ -43,20 +43,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * What a real Mosquitto drops is counted, and nothing else. A test shows that there was
- * no false report by ending with a real drop, whose count must be exact.
+ * Tests that a session counts the messages that a real Mosquitto drops, from the gaps in
+ * the packet identifiers. To show that nothing was counted falsely, a test ends with a
+ * real drop, whose count must be exact.
  */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class BrokerDropTests {
 
-	/** Mosquitto's default. */
+	/** Mosquitto's default for {@code max_queued_messages}. */
 	private static final int QUEUE = 1000;
 
 	private static final int NARROW = 192;
 
-	/** It saves as Debian's does, so that a restart can take it back. */
+	/**
+	 * Like Debian's default Mosquitto, this broker saves only every 30 minutes, so a kill
+	 * takes it back to an earlier state.
+	 */
 	@AutoClose
 	private final MosquittoBroker broker = MosquittoBroker.builder()
 		.persistent()
@@ -66,7 +70,10 @@ class BrokerDropTests {
 	@AutoClose
 	private final TcpTap tap = TcpTap.to(this.broker.port());
 
-	/** The unsettled messages of the route that the test settles, by topic. */
+	/**
+	 * The messages of the route {@code held} that the test has yet to acknowledge, by
+	 * topic.
+	 */
 	private final Map<String, Acknowledgment> held = new ConcurrentHashMap<>();
 
 	private Consumer<GenericApplicationContext> beans = (context) -> {
@@ -214,7 +221,7 @@ class BrokerDropTests {
 		try (TestClient client = TestClient.connect(this.broker.port())) {
 			client.publish("readings/old", 1, new byte[1], (message) -> message.messageExpiryInterval(1));
 		}
-		// Mosquitto counts in whole seconds.
+		// Waits longer than the expiry interval, since Mosquitto counts in whole seconds.
 		long expired = System.currentTimeMillis() + 3000;
 		send("readings", 1);
 		await().until(() -> System.currentTimeMillis() > expired);
@@ -225,7 +232,7 @@ class BrokerDropTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "session.broker-type=auto", "session.protocol=3.1.1" })
-	void nothingIsCountedWithoutTheKeyOrOverMqtt311(String key) {
+	void nothingIsCountedWithoutTheBrokerTypeOrOverMqtt311(String key) {
 		assertNothingIsCounted(key, "session.keep-alive=1s");
 	}
 
@@ -236,7 +243,10 @@ class BrokerDropTests {
 		assertNothingIsCounted("session.keep-alive=1s");
 	}
 
-	/** Waits for more round trips of the keep alive than a check would take. */
+	/**
+	 * Overflows the broker's queue, and asserts that no drop is counted. It waits for
+	 * four pings, more round trips than the session needs to confirm a drop.
+	 */
 	private void assertNothingIsCounted(String... keys) {
 		start(keys).close();
 		send("readings", 3000);
@@ -251,8 +261,10 @@ class BrokerDropTests {
 	}
 
 	/**
-	 * Mosquitto 2.0.11 answers the first acknowledgement with a second window. One from
-	 * that window frees a place, but takes nothing from the queue.
+	 * Makes a new message overtake queued messages. Mosquitto 2.0.11 answers the first
+	 * acknowledgement with another Receive Maximum of messages. Acknowledging one of
+	 * those frees a slot that the broker gives to the next new message, and not to a
+	 * queued message.
 	 */
 	private void overtake(OperatedApplication application) {
 		assumeTrue(this.broker.log().contains("version 2.0.11 "), "Later versions keep to the window");
@@ -290,8 +302,9 @@ class BrokerDropTests {
 	}
 
 	/**
-	 * After repeated messages, counting begins at a moment that the test cannot see. So
-	 * the queue overflows until there is a report, which may cover several overflows.
+	 * Overflows the broker's queue until a drop is reported, and asserts that the count
+	 * matches one or more whole overflows. Several may be needed: after redeliveries, the
+	 * session resumes counting at a moment that the test cannot see.
 	 */
 	private void assertOnlyAnOverflowIsReported(OperatedApplication application) {
 		List<Integer> totals = new ArrayList<>(List.of(0));
@@ -304,7 +317,7 @@ class BrokerDropTests {
 		assertThat(totals).as("%d reported", reported).anyMatch((total) -> totals.contains(total - reported));
 	}
 
-	/** Returns how many messages did not arrive. */
+	/** Overflows the broker's queue, and returns how many messages did not arrive. */
 	private int overflow(OperatedApplication application) {
 		int sent = NARROW + QUEUE + 300;
 		application.handled.clear();

@@ -24,7 +24,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class CorrectedTextTests {
 
-	/** Its UTF-8 is valid GBK too. */
+	/**
+	 * The UTF-8 bytes of this text are valid GBK too, so the wrong charset would garble
+	 * it without an error.
+	 */
 	private static final String TEXT = "温度";
 
 	private static final Charset GBK = Charset.forName("GBK");
@@ -64,7 +67,7 @@ class CorrectedTextTests {
 		}
 	}
 
-	/** Always fails, so that a dead letter can be redriven twice. */
+	/** A route that always fails, so that a dead letter can be redriven repeatedly. */
 	record Labels(List<String> read) {
 
 		@MqttRoute(id = "labels", topic = "labels/+", contentType = "text/plain;charset=GBK")

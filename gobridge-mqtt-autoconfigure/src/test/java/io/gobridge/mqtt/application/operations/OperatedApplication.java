@@ -101,7 +101,10 @@ final class OperatedApplication implements AutoCloseable {
 		return find("routes", "id", id);
 	}
 
-	/** A missing node unless there was such a loss. */
+	/**
+	 * Returns the endpoint's entry for this kind of loss, or a missing node if there was
+	 * no such loss.
+	 */
 	JsonNode loss(String kind) {
 		return find("losses", "kind", kind);
 	}
@@ -124,7 +127,7 @@ final class OperatedApplication implements AutoCloseable {
 		return this;
 	}
 
-	/** Waits until the application has so many messages that it has not handled. */
+	/** Waits until exactly this number of received messages is waiting for a handler. */
 	void awaitUnhandled(int messages) {
 		await().until(() -> {
 			JsonNode session = session();

@@ -43,7 +43,10 @@ import static io.gobridge.mqtt.application.operations.OperatedApplication.PERSIS
 import static io.gobridge.mqtt.application.operations.OperatedApplication.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An operator's pause across restarts and takeovers. */
+/**
+ * Tests whether a route that an operator has paused stays paused after a restart, or when
+ * a standby takes over.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -79,11 +82,12 @@ class PersistentPauseTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "persistent", "ephemeral" })
-	void aPauseOutlastsARestartAndSoDoesItsEnd(String mode) {
+	void bothAPauseAndAResumeOutlastARestart(String mode) {
 		String property = "gobridge.mqtt.session.mode=" + mode;
 		try (OperatedApplication first = start(property)) {
 			assertThat(first.pause("readings", PERSIST).status()).isEqualTo(200);
-			// Neither of these ends it.
+			// Neither a temporary pause nor a resume by the application ends the
+			// persistent pause.
 			first.pause("readings", null);
 			first.bean(MqttRouteRegistry.class).resume("readings").join();
 			assertThat(first.route("readings").path("state").asString()).isEqualTo("PAUSED");
@@ -98,7 +102,7 @@ class PersistentPauseTests {
 	}
 
 	@Test
-	void theEndOfAPauseThatWasSentToAStandbyIsReportedToo() {
+	void theEndOfAPauseThatWasSentToAStandbyIsReported() {
 		try (OperatedApplication old = start(PRESET).reach("ACTIVE");
 				OperatedApplication standby = start(PRESET).reach("STANDBY")) {
 			assertThat(standby.pause("readings", null).status()).isEqualTo(200);
@@ -314,7 +318,7 @@ class PersistentPauseTests {
 		return new OperatedApplication(this.broker.url(), this.store, properties);
 	}
 
-	/** An instance with a directory of its own. */
+	/** Starts an instance with the named store directory. */
 	private OperatedApplication start(String directory, Consumer<GenericApplicationContext> beans,
 			String... properties) {
 		return new OperatedApplication(this.broker.url(), this.store.resolve(directory), beans, properties);

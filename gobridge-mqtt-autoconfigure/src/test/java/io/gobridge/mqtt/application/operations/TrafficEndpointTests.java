@@ -37,7 +37,10 @@ import static io.gobridge.mqtt.application.operations.OperatedApplication.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-/** The requests about traffic, over HTTP and on a stock Mosquitto. */
+/**
+ * Tests the actuator requests that list a route's recent messages and topics, on a stock
+ * Mosquitto.
+ */
 @EnabledIfMosquitto
 @Timeout(300)
 @Tag("slow")
@@ -289,7 +292,7 @@ class TrafficEndpointTests {
 	}
 
 	@Test
-	void switchedOffItStillKnowsTheLastArrival() {
+	void withoutRecordingARouteStillShowsItsLastArrival() {
 		start("management.endpoint.mqtt.recording.enabled=false");
 		this.device.publish("readings/1", 1, "1");
 		await().until(() -> this.application.route("readings").path("lastReceivedAt").isString());
@@ -341,7 +344,7 @@ class TrafficEndpointTests {
 		return get("mqtt/default/routes/" + route + "/recent").findValuesAsString("outcome");
 	}
 
-	/** The topics of all pages. */
+	/** Follows all pages of a listing, and returns their topics. */
 	private List<String> pages(String request, String field) {
 		JsonNode page = get(READINGS + request);
 		List<String> topics = new ArrayList<>(page.path(field).findValuesAsString("topic"));

@@ -26,7 +26,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static io.gobridge.mqtt.application.operations.OperatedApplication.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each loss shows in the log, in the endpoint that the console reads, and in a meter. */
+/**
+ * Tests that each kind of message loss is visible to operators: in the log, in the
+ * actuator endpoint, and in a metric.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -51,7 +54,8 @@ class VisibleLossTests {
 			assertThat(application.lossCounter("publish-failed")).isEqualTo(20);
 			assertThat(application.loss("PUBLISH_FAILED").path("remedy").asString()).contains("durabl");
 		}
-		// A busy machine may spread them over the first line and the one at the stop.
+		// On a busy machine, the 20 failures may be split between the first warning and a
+		// second warning at the stop.
 		assertThat(log.getAll().lines().filter((line) -> line.contains("publishDurably"))).hasSizeBetween(1, 2)
 			.allSatisfy((line) -> assertThat(line).contains("WARN", "plugs/7/power/set").doesNotContain("secret"))
 			.satisfies((lines) -> assertThat(lines.stream()
@@ -164,7 +168,7 @@ class VisibleLossTests {
 
 	@Test
 	void aReplyThatCanBeNeitherSentNorKeptIsShownOnce() {
-		// The limit makes the reply fail for good.
+		// The reply exceeds this packet size, so it can never be sent.
 		try (MosquittoBroker limited = MosquittoBroker.builder().config("max_packet_size 1000").start();
 				OperatedApplication application = new OperatedApplication(limited.url(), this.store,
 						"gobridge.mqtt.dead-letter.store=none", "gobridge.mqtt.route.retry.max-retries=0");

@@ -1,5 +1,6 @@
 /**
- * What an operator sees of losses, and what becomes of an operator's decisions.
+ * Tests of what an operator sees and does through the endpoints: losses, traffic, pauses
+ * and corrected payloads.
  */
 @NullMarked
 package io.gobridge.mqtt.application.operations;
