@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Publishing to a scripted EMQX.
+ * Tests publishing, mostly at QoS 2, to a scripted broker that imitates EMQX.
  */
 @Tag("slow")
 @Tag("promise")
@@ -89,7 +89,7 @@ class EmqxPublishTests {
 
 	@ParameterizedTest
 	@CsvSource({ "5, embedded", "5, jdbc", "3.1.1, embedded" })
-	void durableMessagesUnderSuchIdentifiersArriveInOrder(String protocol, String outbox) {
+	void durableMessagesUnderIdentifiersOfAnEarlierProcessArriveInOrder(String protocol, String outbox) {
 		this.protocol = protocol;
 		this.outbox = outbox;
 		earlierProcessLeaves(IntStream.of(1, 3));

@@ -66,7 +66,10 @@ class OutboundRecoveryTests {
 
 	private final AtomicInteger tokens = new AtomicInteger();
 
-	/** The broker has a thread for each connection. */
+	/**
+	 * The number of the token that a connection uses. A thread-local works because the
+	 * scripted broker has a thread for each connection.
+	 */
 	private final ThreadLocal<Integer> connectionToken = ThreadLocal.withInitial(this.tokens::get);
 
 	@TempDir

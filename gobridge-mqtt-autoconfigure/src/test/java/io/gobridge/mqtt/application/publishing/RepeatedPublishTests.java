@@ -41,7 +41,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A publish that fails in a handler is a loss only if the route does not repeat it. */
+/**
+ * A publish that fails in a handler counts as a loss only if the route does not call the
+ * handler again.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
@@ -103,7 +106,9 @@ class RepeatedPublishTests {
 		return parts().losses().count(Loss.PUBLISH_FAILED);
 	}
 
-	/** The first call publishes while the database is down. */
+	/**
+	 * Publishes durably. The first call does so while the database is down, and fails.
+	 */
 	private CompletionStage<?> publishThroughARestart() {
 		if (this.calls.incrementAndGet() > 1) {
 			return this.mqtt.publishDurably("out", "reply").stored();
@@ -120,7 +125,8 @@ class RepeatedPublishTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "routes.plain.deduplicate-by=payload", "routes.plain.transaction-size=10",
 			"routes.plain.concurrency=1", "routes.returning.concurrency=1",
-			// The keys of the former id are read in a transaction ahead of the handler's.
+			// With a former route id, its de-duplication keys are read in a separate
+			// transaction before the handler's.
 			"routes.plain.deduplicate-by=payload routes.plain.formerly=old" })
 	void aDurablePublishThatTheRouteRepeatsIsNoLoss(String setting) {
 		handle(setting, this::publishThroughARestart);
@@ -131,7 +137,7 @@ class RepeatedPublishTests {
 	}
 
 	@Test
-	void norIsAnOrdinaryOneWhoseFutureTheHandlerReturns() {
+	void aFailedPublishWhoseFutureTheHandlerReturnsIsNoLoss() {
 		handle("routes.returning.concurrency=1",
 				() -> this.mqtt.publish((this.calls.incrementAndGet() == 1) ? "out/#" : "out", "reply"));
 		await().until(() -> this.client.count() > 0);
@@ -148,19 +154,19 @@ class RepeatedPublishTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "routes.plain.deduplicate-by=payload", "routes.plain.transaction-size=10",
 			"routes.plain.concurrency=1" })
-	void soIsAnOrdinaryPublishThatItIgnores(String setting) {
+	void aFailedOrdinaryPublishThatTheHandlerIgnoresIsALoss(String setting) {
 		handle(setting, () -> this.mqtt.publish("out/#", "reply"));
 		await().until(() -> lost() == 1);
 	}
 
 	@Test
-	void soIsAPublishThatFailsAHandlerAfterItsAcknowledgement() {
+	void aPublishThatFailsAHandlerAfterItsAcknowledgementIsALoss() {
 		handle("routes.manual.concurrency=1", () -> this.mqtt.publish("out/#", "reply"));
 		await().until(() -> lost() == 1);
 	}
 
 	@Test
-	void soIsAPublishAfterTheCommitOfTheKey() {
+	void aPublishThatFailsAfterTheDeduplicationKeyIsCommittedIsALoss() {
 		handle("routes.plain.deduplicate-by=payload", () -> {
 			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
 
