@@ -49,7 +49,10 @@ class AbsentBrokerTests {
 		this.site.close();
 	}
 
-	/** Four more sessions than the default one. */
+	/**
+	 * Returns the properties of four further sessions at this URL, followed by the given
+	 * properties.
+	 */
 	private static String[] others(String url, String... keys) {
 		Function<String, Stream<String>> session = (name) -> Stream.of("sessions." + name + ".url=" + url,
 				"sessions." + name + ".client-id=fleet-" + name);

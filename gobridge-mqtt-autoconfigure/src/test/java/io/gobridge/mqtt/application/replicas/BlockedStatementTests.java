@@ -54,7 +54,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** A statement that exceeds its timeout must not keep a connection of the server. */
+/**
+ * Tests that an SQL statement that times out also ends in the database server, where it
+ * would otherwise keep occupying a connection.
+ */
 @ParameterizedClass
 @ValueSource(strings = { "postgresql", "pgbouncer", "mariadb" })
 @Tag("slow")
@@ -67,7 +70,9 @@ class BlockedStatementTests {
 
 	private static DataSource direct;
 
-	/** With a short socket timeout, since each test waits for it. */
+	/**
+	 * The JDBC URL. Its socket timeout is short, since each test waits for that timeout.
+	 */
 	private static String url;
 
 	@Parameter
@@ -174,8 +179,9 @@ class BlockedStatementTests {
 					try (WriteBlock block = WriteBlock.byLock(direct, WRITE)) {
 						borrowed.set(0);
 						device.publish("counts", 1, "one");
-						// Each look for the statement borrows a connection, as a retry
-						// would.
+						// The route borrows a connection whenever it checks whether the
+						// timed-out statement still runs. A premature retry would borrow
+						// one too.
 						EventSize.await("further uses of the pool").until(() -> borrowed.get() >= 4);
 						assertThat(counter.calls()).hasValue(1);
 						await().until(() -> block.busyConnections().size() == 1);

@@ -24,8 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Two replicas, whose database blocks writes for ten minutes at full {@link EventSize}.
- * More messages arrive meanwhile than Mosquitto queues, so the leader has to stay.
+ * Tests two replicas whose database blocks writes, for ten minutes at full
+ * {@link EventSize}. More messages arrive meanwhile than Mosquitto queues for a
+ * disconnected client, so the leading replica has to stay connected.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -52,7 +53,8 @@ class BlockedWritesEventTests {
 				database.promote();
 				database.reconnect();
 				event.assertNothingLost();
-				// The leader's memory must not have been needed to save a message.
+				// With a synchronous standby, the leader must not have had to restore any
+				// message from its memory.
 				assertThat(leader.log()).noneMatch((line) -> line.contains(Failover.WARNING));
 				for (Machine machine : service.running()) {
 					assertThat(machine.losses(Failover.LOSS) + machine.losses("LEASE_WENT_BACK")).isZero();
@@ -61,7 +63,10 @@ class BlockedWritesEventTests {
 		}
 	}
 
-	/** {@code VACUUM FULL} asks for this lock. The second table is a handler's. */
+	/**
+	 * Takes the table lock that {@code VACUUM FULL} would take, on the inbox's table or
+	 * on a handler's.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "GOBRIDGE_INBOX", "plain" })
 	void aTableOfPostgreSqlIsLocked(String table) {
@@ -89,7 +94,10 @@ class BlockedWritesEventTests {
 		}
 	}
 
-	/** MariaDB waits 10 s for its standby by default, and here for the whole block. */
+	/**
+	 * By default MariaDB waits 10 s for its standby. Here it waits as long as
+	 * {@code BLOCKED}.
+	 */
 	@Test
 	void mariaDbContinuesWithoutItsSemiSynchronousStandbyAfterItsOwnTimeout() {
 		assumeTrue(MariaDb.isInstalled() && !MariaDb.isMySql(),
@@ -99,7 +107,8 @@ class BlockedWritesEventTests {
 				Service service = new Service("blocked-semi-sync", MosquittoBroker.run(), database)) {
 			start(service, database.url() + "&socketTimeout=30000");
 			try (Event event = Event.beginWithWaitingDevices("semi-sync", service)) {
-				// Without traffic, no commit of a handler can be the one that times out.
+				// Ends the traffic first, so that the commit that times out is not a
+				// handler's.
 				event.devices.finish();
 				event.awaitTraffic(service.plain, service.deduplicated);
 				endure("semi-sync", service, event, "SET GLOBAL rpl_semi_sync_master_enabled = ON");

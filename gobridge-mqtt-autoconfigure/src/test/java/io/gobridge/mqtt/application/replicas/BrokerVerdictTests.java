@@ -36,7 +36,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What replicas conclude from a broker's answers, and how they correct it. */
+/**
+ * Tests how replicas learn whether a broker allows a second connection, for publishing,
+ * beside the session's own. The leader finds out with a short trial connection (the
+ * probe), and stores the result (the verdict) in the database.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class BrokerVerdictTests {
@@ -72,7 +76,8 @@ class BrokerVerdictTests {
 
 	@AfterEach
 	void close() {
-		// A leader would wait for a successor to end its connection.
+		// Closes the broker first. Otherwise a stopping leader would wait for the next
+		// leader to take over its connection.
 		this.server.close();
 		this.site.close();
 	}
@@ -212,7 +217,8 @@ class BrokerVerdictTests {
 			.stream()
 			.anyMatch((problem) -> problem.problem().contains("refuses the connection for publishing")));
 
-		// One failed round, as in a restart of the broker, makes it yield.
+		// One failed round of connection attempts, as in a restart of the broker, makes
+		// the leader give up its lease.
 		refuse(IDENTIFIER_NOT_VALID, (connect) -> true);
 		connections(BrokerVerdictTests::isSession).forEach(ScriptedConnection::close);
 		leader.awaitStandby();
@@ -247,7 +253,7 @@ class BrokerVerdictTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { UNSPECIFIED_ERROR, IMPLEMENTATION_SPECIFIC_ERROR })
-	void aRefusalWithoutAReasonGetsALeaderAndOnlyThatDialsAsTheSession(int code) {
+	void afterARefusalWithoutAReasonOnlyTheLeaderConnectsAsTheSession(int code) {
 		List<Map.Entry<String, String>> holderAtEachDial = new CopyOnWriteArrayList<>();
 		refuse(code, (connect) -> {
 			if (isSession(connect)) {
@@ -299,7 +305,8 @@ class BrokerVerdictTests {
 		answer((packet) -> Optional.empty());
 		Replica leader = replica("publish.timeout=1s").awaitLeading();
 		this.site.awaitRecord(VERDICT, "COEXISTS");
-		// To the client, an answer that waits behind unread messages is none.
+		// Silences the session's connection. To the client, that is the same as answers
+		// that are stuck behind unread messages.
 		connections(BrokerVerdictTests::isSession).forEach(ScriptedConnection::stall);
 		connections((connect) -> !isSession(connect)).forEach(ScriptedConnection::close);
 		assertPublishes(leader);

@@ -20,8 +20,9 @@ public final class ClassPaths {
 	}
 
 	/**
-	 * That of this build, with the engine of {@code -Dtest.release} in place of its own.
-	 * The jar must be in {@code target/releases}, named as the release.
+	 * Returns this build's class path, with the engine replaced by the release that
+	 * {@code -Dtest.release} names. The jar must be in {@code target/releases}, named as
+	 * the release.
 	 */
 	public static String ofRelease() {
 		Path release = Path.of("target", "releases", System.getProperty("test.release") + ".jar").toAbsolutePath();

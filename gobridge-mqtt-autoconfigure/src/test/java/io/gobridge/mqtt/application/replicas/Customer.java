@@ -26,7 +26,7 @@ final class Customer implements AutoCloseable {
 
 	private static final String FIRST_PASSWORD = "secret-0";
 
-	/** Readings a second. */
+	/** How many readings the device publishes in a second. */
 	private static final int RATE = EventSize.of(5, 20);
 
 	final String name;
@@ -83,14 +83,20 @@ final class Customer implements AutoCloseable {
 		return "delete from customer where name = '" + this.name + "'";
 	}
 
-	/** Has the broker end the account's connections, and returns the SQL that follows. */
+	/**
+	 * Changes the password at the broker, which ends the account's connections. Returns
+	 * the SQL that stores the new password.
+	 */
 	String changePassword() {
 		this.password = "secret-" + UUID.randomUUID();
 		this.broker.changePassword(this.account, this.password);
 		return update("password = '" + this.password + "'");
 	}
 
-	/** How many connections of the account the broker has accepted, second ones too. */
+	/**
+	 * How many connections of the account the broker has accepted, including those that
+	 * are only for publishing.
+	 */
 	long connections() {
 		return this.broker.log()
 			.lines()
@@ -109,7 +115,10 @@ final class Customer implements AutoCloseable {
 		this.load = CompletableFuture.runAsync(this::publish, (task) -> new Thread(task, this.name).start());
 	}
 
-	/** Stays within the broker's queue, since a session may be absent for any time. */
+	/**
+	 * Publishes steadily, but pauses before the unhandled readings could overflow the
+	 * broker's queue, since the session may be absent for any length of time.
+	 */
 	private void publish() {
 		int allowed = 0;
 		while (this.publishing) {
@@ -128,24 +137,27 @@ final class Customer implements AutoCloseable {
 		return this.name + " " + number;
 	}
 
-	/** The broker has confirmed all readings below this number. */
+	/** How many readings the broker has acknowledged. They are numbered from 0. */
 	int confirmed() {
 		return this.confirmed;
 	}
 
-	/** Ends the load, and fails unless the broker has accepted all of it. */
+	/** Stops publishing, and fails unless the broker has accepted every reading. */
 	void finish() {
 		this.publishing = false;
 		this.load.join();
 	}
 
-	/** In one statement, since rows keep coming. */
+	/**
+	 * Counts the duplicate rows. One statement takes both counts, since rows keep
+	 * arriving.
+	 */
 	int doubled() {
 		return this.table.jdbc()
 			.queryForObject("select count(*) - count(distinct number) from " + this.name, Integer.class);
 	}
 
-	/** Whose readings the session's handler has got. */
+	/** The names of the customers whose readings are in this customer's table. */
 	List<String> senders() {
 		return this.table.jdbc().queryForList("select distinct member from " + this.name, String.class);
 	}

@@ -37,8 +37,9 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The process of a {@link Machine} with a session and a route for each {@link Customer}
- * in a table. It takes a line that is no question as SQL that edits the table.
+ * An application that a {@link Machine} runs, with a session and a route for each
+ * {@link Customer} in a table. It answers commands on its standard input, and runs any
+ * other line as SQL that edits the table.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
 		DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
@@ -58,7 +59,10 @@ class CustomerApplication {
 				CustomerApplication::answer);
 	}
 
-	/** With de-duplication, a kill may lose a publish to an embedded outbox. */
+	/**
+	 * Whether the handler publishes a receipt for a reading. Routes with de-duplication
+	 * publish none, since a kill could lose their publishes to an embedded outbox.
+	 */
 	static boolean getsReceipt(int number, boolean deduplicated) {
 		return number % 10 == 0 && !deduplicated;
 	}
@@ -107,7 +111,10 @@ class CustomerApplication {
 			.collect(Collectors.joining(" "));
 	}
 
-	/** The account is the user name, the client identifier and a level of the topics. */
+	/**
+	 * A row of the table {@code customer}. The account serves as user name, client
+	 * identifier and topic level.
+	 */
 	record Row(String name, String url, String account, String password, boolean deduplicate, boolean outage) {
 	}
 
@@ -148,7 +155,7 @@ class CustomerApplication {
 			}
 		}
 
-		/** A reading has its sender's name and a number. */
+		/** Stores a reading, whose payload is its sender's name and a number. */
 		private void store(Row row, String reading) throws ConnectException {
 			if (row.outage()) {
 				throw new ConnectException("The customer's system is down");

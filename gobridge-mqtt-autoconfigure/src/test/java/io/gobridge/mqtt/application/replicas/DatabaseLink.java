@@ -10,7 +10,7 @@ import javax.sql.DataSource;
 
 import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
 
-/** One replica's way to a database, which a test can cut. */
+/** The data source of one replica, which a test can cut off from the database. */
 final class DatabaseLink extends AbstractDriverBasedDataSource {
 
 	private final DataSource database;
@@ -27,7 +27,10 @@ final class DatabaseLink extends AbstractDriverBasedDataSource {
 		this.cut = cut;
 	}
 
-	/** As in a process that has woken, before the thread of its lease has run again. */
+	/**
+	 * Cuts off only the thread that renews the lease. This simulates a process that has
+	 * woken from a freeze, before that thread has run again.
+	 */
 	void cutRenewals() {
 		this.renewalsCut = true;
 	}

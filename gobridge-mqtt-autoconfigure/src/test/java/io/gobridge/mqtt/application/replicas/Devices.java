@@ -14,13 +14,22 @@ import org.springframework.dao.DataAccessException;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
-/** Devices that take turns to publish the numbered readings of one event. */
+/**
+ * Simulated devices that take turns to publish numbered readings during an {@link Event}.
+ * A mark is a message on the topic {@code marks}, whose handler needs no database.
+ */
 final class Devices implements AutoCloseable {
 
-	/** Odd, so that each reaches both members of a shared subscription. */
+	/**
+	 * The number of devices. It is odd, so that each device reaches both members of a
+	 * shared subscription.
+	 */
 	static final int COUNT = 7;
 
-	/** Well within the 1,000 messages that Mosquitto and HiveMQ CE queue. */
+	/**
+	 * A number of messages that is well within the 1,000 that Mosquitto and HiveMQ CE
+	 * queue.
+	 */
 	static final int WITHIN_QUEUE = 600;
 
 	private static final int RATE = 200;
@@ -40,7 +49,8 @@ final class Devices implements AutoCloseable {
 	/**
 	 * Begins to publish.
 	 * @param first the number of the first reading
-	 * @param limit the number at which they wait, asked again when it is reached
+	 * @param limit supplies the reading number at which the devices pause, and is asked
+	 * again when that number is reached
 	 */
 	Devices(int port, int first, int qos0Devices, IntSupplier limit) {
 		this.client = TestClient.connect(port);
@@ -69,7 +79,8 @@ final class Devices implements AutoCloseable {
 			return limit.getAsInt();
 		}
 		catch (DataAccessException ex) {
-			// The database is down, so no more has been handled.
+			// The limit is read from the database, so the devices pause while that is
+			// down.
 			return 0;
 		}
 	}
@@ -79,7 +90,9 @@ final class Devices implements AutoCloseable {
 		return this.next;
 	}
 
-	/** Publishes at once, whatever the limit. */
+	/**
+	 * Publishes readings at once, even if the steady publishing has paused at its limit.
+	 */
 	synchronized void send(int count) {
 		for (int i = 0; i < count; i++) {
 			int device = this.next % COUNT;
@@ -96,12 +109,12 @@ final class Devices implements AutoCloseable {
 		sendReading(COUNT - 1, MachineApplication.FATAL, 0);
 	}
 
-	/** Publishes a mark of some bytes. */
+	/** Publishes a message of the given size on the topic {@code marks}. */
 	synchronized void sendLarge(int size) {
 		send("marks", 1, "x".repeat(size));
 	}
 
-	/** Publishes what no route can read. */
+	/** Publishes a reading whose payload no route can convert. */
 	synchronized void sendUnreadable() {
 		send("readings/0", 1, "unreadable");
 	}
@@ -110,7 +123,10 @@ final class Devices implements AutoCloseable {
 		send("readings/" + device, qos, "{\"device\":%d,\"number\":%d}".formatted(device, number));
 	}
 
-	/** Publishes a mark behind the readings, and returns it. */
+	/**
+	 * Publishes a mark and returns its payload. Its arrival shows that the earlier
+	 * readings have reached the inbox.
+	 */
 	synchronized String mark() {
 		String mark = "before " + this.next + ".";
 		send("marks", 1, mark);
@@ -123,13 +139,19 @@ final class Devices implements AutoCloseable {
 			}));
 	}
 
-	/** Lets the readings of some time go out at full size, and by default none. */
+	/**
+	 * At full {@link EventSize}, waits until the given time's worth of readings is
+	 * published. Otherwise returns at once.
+	 */
 	void continueFor(Duration time) {
 		long target = this.next + time.toSeconds() * RATE;
 		await("the readings of " + time).until(() -> !EventSize.FULL || !this.publishing || this.next >= target);
 	}
 
-	/** Ends the steady load, and fails unless the broker has accepted all of it. */
+	/**
+	 * Stops the steady publishing, and fails unless the broker has accepted every
+	 * message.
+	 */
 	void finish() {
 		this.publishing = false;
 		this.load.join();

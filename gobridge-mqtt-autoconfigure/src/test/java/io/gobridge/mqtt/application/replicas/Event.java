@@ -7,7 +7,11 @@ import java.util.Locale;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-/** The traffic around something that happens to a service, and the count afterwards. */
+/**
+ * Publishes readings while a test disturbs a {@link Service}, such as with a kill or an
+ * outage, and afterwards checks for missing, duplicate and reordered rows. The service
+ * has two routes for the readings: a plain route, and a route with de-duplication.
+ */
 final class Event implements AutoCloseable {
 
 	private static final Duration STEADY = Duration.ofSeconds(5);
@@ -42,7 +46,7 @@ final class Event implements AutoCloseable {
 		return Math.min(this.service.plain.readings(this.first), this.service.deduplicated.readings(this.first));
 	}
 
-	/** Returns once the readings are being handled. */
+	/** Starts the devices, and returns once their readings are being handled. */
 	static Event begin(String name, Service service) {
 		return new Event(name, service, 0, !EventSize.FULL);
 	}
@@ -51,7 +55,11 @@ final class Event implements AutoCloseable {
 		return new Event(name, service, Devices.COUNT / 2, !EventSize.FULL);
 	}
 
-	/** For gaps that the broker's queue cannot cover on any machine. */
+	/**
+	 * Like {@link #begin}, but the devices wait for the service even at full
+	 * {@link EventSize}. For interruptions that would overflow the broker's queue on any
+	 * machine.
+	 */
 	static Event beginWithWaitingDevices(String name, Service service) {
 		return new Event(name, service, 0, true);
 	}
@@ -65,7 +73,8 @@ final class Event implements AutoCloseable {
 	void awaitTraffic(ReadingTable... tables) {
 		int from = this.devices.next();
 		int sources = Devices.COUNT * this.service.members();
-		// The devices may have finished, or be waiting for the other route.
+		// Sends extra readings, since the devices may have finished, or be waiting for
+		// the other route.
 		this.devices.send(sources);
 		for (ReadingTable table : tables) {
 			await("new rows in " + table.name() + ", logs in " + this.service.logs)
@@ -78,20 +87,27 @@ final class Event implements AutoCloseable {
 		boolean caughtUp = table.missing(from, this.devices.next()) == 0;
 		boolean all = table.sources(from) == sources;
 		if (caughtUp && !all) {
-			// A broker need not give the members of a group equal turns.
+			// Sends more readings, since a broker need not spread messages evenly over a
+			// shared subscription.
 			this.devices.send(sources + 1);
 		}
 		return all;
 	}
 
-	/** Publishes more than the broker queues for a client that is not connected. */
+	/**
+	 * Publishes more messages than the broker queues for a disconnected client. Does
+	 * nothing if the devices never wait, since their steady traffic then has that effect.
+	 */
 	void exceedQueue() {
 		if (this.waiting) {
 			this.devices.send(2 * Devices.WITHIN_QUEUE);
 		}
 	}
 
-	/** The same, at the pace at which a leader stores it in the inbox. */
+	/**
+	 * Like {@link #exceedQueue()}, but in portions, and waits until the leader has stored
+	 * each in its inbox.
+	 */
 	void exceedQueueInto(Machine leader) {
 		for (int i = 0; this.waiting && i < 4; i++) {
 			leader.awaitMark(this.devices.mark());
@@ -104,12 +120,18 @@ final class Event implements AutoCloseable {
 		assertNothingLostOrDoubledFrom(this.first);
 	}
 
-	/** Only the plain route may have doubled readings. */
+	/**
+	 * Asserts that no reading is missing or out of order, and that exactly these dead
+	 * letters were added. Only the plain route may have duplicates.
+	 */
 	void assertNothingLost(String... deadLetters) {
 		verify(Integer.MAX_VALUE, List.of(deadLetters));
 	}
 
-	/** Only the plain route may have doubled readings, and only those before a number. */
+	/**
+	 * Like {@link #assertNothingLost}, but the plain route may only have duplicates of
+	 * readings below this number.
+	 */
 	void assertNothingLostOrDoubledFrom(int number) {
 		verify(number, List.of());
 	}
@@ -119,7 +141,8 @@ final class Event implements AutoCloseable {
 		this.devices.continueFor(STEADY);
 		this.devices.finish();
 		int end = this.devices.next();
-		// Whatever is missing or doubled would have come before these.
+		// Waits for further readings. Any late or duplicate reading would arrive before
+		// them.
 		awaitTraffic(this.service.plain, this.service.deduplicated);
 		ReadingTable plain = this.service.plain;
 		ReadingTable deduplicated = this.service.deduplicated;

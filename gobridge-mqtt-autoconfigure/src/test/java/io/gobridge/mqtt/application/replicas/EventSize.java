@@ -6,9 +6,10 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * The two sizes of the events. With {@code -Dreplicas.full=true} they last their time and
- * the devices never wait, so a slow takeover overflows the broker's queue. By default
- * they end as soon as they have had their effect, and pass on a machine of any speed.
+ * Chooses between the short and the full run of the replicas' fault scenarios. With
+ * {@code -Dreplicas.full=true}, faults last a realistic time and the devices never wait,
+ * so a slow takeover overflows the broker's queue. By default, a fault ends as soon as it
+ * has had its effect, so the tests pass on a machine of any speed.
  */
 final class EventSize {
 

@@ -11,7 +11,12 @@ import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-/** The steps of an event in which the database goes back, and the count afterwards. */
+/**
+ * The steps of a test in which the database fails over to a server that lacks the last
+ * commits, and the checks afterwards. The <em>lost seconds</em> are the time whose
+ * commits are gone. The leader is the replica of the application that receives the
+ * messages.
+ */
 final class Failover implements AutoCloseable {
 
 	static final String WARNING = "the database has lost its last commits";
@@ -42,7 +47,10 @@ final class Failover implements AutoCloseable {
 
 	private final int earlierLetters;
 
-	/** The readings before it had been handled and replicated when the lag began. */
+	/**
+	 * All readings below this number were handled and replicated before replication began
+	 * to lag.
+	 */
 	private int safe;
 
 	/** The first reading that was published after the last primary had gone. */
@@ -50,7 +58,10 @@ final class Failover implements AutoCloseable {
 
 	private int failovers;
 
-	/** Returns once the readings are being handled. */
+	/**
+	 * Scales the service and starts the devices. Returns once their readings are being
+	 * handled.
+	 */
 	Failover(String name, Service service, ReplicatedDatabase database, int replicas) {
 		this.name = name;
 		this.service = service;
@@ -65,15 +76,22 @@ final class Failover implements AutoCloseable {
 		this.brokerConnections = brokerConnections();
 	}
 
-	/** Holds replication back, and returns when readings have been handled since. */
+	/**
+	 * Holds database replication back, and waits until further readings have been
+	 * handled.
+	 */
 	void lag(Duration atFullSize) {
 		awaitSafe();
 		lagFromNow(atFullSize);
 	}
 
-	/** The inbox deletes a large file that is finished, and so begins another. */
+	/**
+	 * Makes the inbox start a new file, by sending a large message. The inbox deletes a
+	 * large file once all its messages are handled.
+	 */
 	void beginInboxFile() {
-		// Holds the devices back: under steady traffic, the file may never be finished.
+		// The lock pauses the devices. Under steady traffic, the file might always have
+		// an unhandled message.
 		synchronized (this.devices) {
 			this.devices.sendLarge(LARGE);
 			this.leader.awaitMark(this.devices.mark());
@@ -83,7 +101,10 @@ final class Failover implements AutoCloseable {
 		handleMore();
 	}
 
-	/** The same, while one route has a backlog until {@link #deployWithBacklog()}. */
+	/**
+	 * Like {@link #lag}, but also pauses the route with de-duplication, whose messages
+	 * wait in the inbox until {@link #deployWithBacklog()}.
+	 */
 	void lagWithBacklog(Duration atFullSize) {
 		awaitSafe();
 		this.leader.pause("deduplicated");
@@ -96,7 +117,10 @@ final class Failover implements AutoCloseable {
 		handleMore();
 	}
 
-	/** Waits for what has been published, and expects that no failover takes it. */
+	/**
+	 * Waits until all readings so far are handled, and notes that they must survive the
+	 * failover.
+	 */
 	void awaitSafe() {
 		this.safe = this.devices.next();
 		awaitHandled(this.safe);
@@ -107,21 +131,30 @@ final class Failover implements AutoCloseable {
 		this.event.awaitTraffic(this.service.plain);
 	}
 
-	/** The primary is lost, and another takes its place. Nobody reaches that yet. */
+	/**
+	 * Replaces the primary database with its standby. The application cannot reach the
+	 * new primary yet.
+	 */
 	void promote() {
 		this.database.disconnect();
 		this.database.promote();
 		wentBack();
 	}
 
-	/** To be called before the leader reaches the new primary. */
+	/**
+	 * Counts a failover, and asserts that it has lost rows. Must be called before the
+	 * leader reaches the new primary and restores them.
+	 */
 	void wentBack() {
 		this.failovers++;
 		assertThat(this.service.plain.missing(this.first, disconnected())).as("rows that the failover took")
 			.isPositive();
 	}
 
-	/** Notes that what is published from now on has not met the old primary. */
+	/**
+	 * Notes that later readings cannot have reached the old primary, and returns the
+	 * number of the next reading.
+	 */
 	int disconnected() {
 		this.later = this.devices.next();
 		return this.later;
@@ -147,7 +180,10 @@ final class Failover implements AutoCloseable {
 			.count();
 	}
 
-	/** Replaces the leader, which leaves a backlog that only the database has. */
+	/**
+	 * Replaces the leader while messages wait in its inbox, so that the next leader has
+	 * to read them from the database.
+	 */
 	void deployWithBacklog() {
 		this.leader.pause("plain");
 		this.devices.continueFor(Duration.ofSeconds(20));
@@ -158,7 +194,7 @@ final class Failover implements AutoCloseable {
 		List.of("plain", "deduplicated").forEach(this.service.awaitLeader(ONLY)::resume);
 	}
 
-	/** Waits until both routes have all readings before a number. */
+	/** Waits until both routes have stored all readings below this number. */
 	void awaitHandled(int end) {
 		await("all rows, logs in " + this.service.logs).until(() -> this.service.plain.missing(this.first, end) == 0
 				&& this.service.deduplicated.missing(this.first, end) == 0);
@@ -187,13 +223,17 @@ final class Failover implements AutoCloseable {
 			.isZero();
 	}
 
-	/** Returns how many readings the route that has fewer lacks. */
+	/**
+	 * Asserts that only readings from the time of the replication lag are missing.
+	 * Returns how many are missing in the route that lacks the most.
+	 */
 	int assertOnlyTheLostSecondsAreMissing(String... deadLetters) {
 		this.devices.finish();
 		int end = this.devices.next();
 		ReadingTable plain = this.service.plain;
 		ReadingTable deduplicated = this.service.deduplicated;
-		// Whatever is missing or doubled would have come before these.
+		// Waits for further readings. Any late or duplicate reading would arrive before
+		// them.
 		this.event.awaitTraffic(plain, deduplicated);
 		List<String> letters = this.service.deadLetters().stream().skip(this.earlierLetters).toList();
 		String result = "%s: sent=%d, of them later=%d; plain: %s; deduplicateBy: %s".formatted(this.name,
@@ -208,15 +248,17 @@ final class Failover implements AutoCloseable {
 				softly.assertThat(table.outOfOrder(this.later, end))
 					.as("later, out of order in %s", table.name())
 					.isZero();
-				// Calls that began before the leader noticed pass the lost seconds, so
-				// the numbers of each device may step back once.
+				// Readings that were handled before the leader noticed the failover
+				// overtake the restored readings, so each device's numbers may step back
+				// once per failover.
 				softly.assertThat(table.outOfOrder(this.first, end))
 					.as("out of order in %s", table.name())
 					.isLessThanOrEqualTo(this.failovers * Devices.COUNT);
 			}
 			softly.assertThat(plain.doubled(this.later, end)).as("later, doubled in plain").isZero();
 			softly.assertThat(deduplicated.doubled(this.first, end)).as("doubled in deduplicated").isZero();
-			// A lost letter is stored again, and its message fails again too.
+			// Dead letters may be doubled: the leader restores a lost dead letter, and
+			// its restored message fails again.
 			softly.assertThat(Set.copyOf(letters)).as("dead letters").containsExactlyInAnyOrder(deadLetters);
 			if (!softly.errorsCollected().isEmpty()) {
 				softly.fail("%s. Logs in %s", result, this.service.logs);

@@ -26,8 +26,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * A streaming standby of PostgreSQL that lacks the last commits is promoted, in either
- * {@link EventSize}. Each test can run alone. Together they reuse the machines.
+ * Tests replicas of an application while a PostgreSQL standby that lacks the last commits
+ * is promoted. {@link EventSize} sets the length of the run. Each test can run alone. Run
+ * together, they reuse the application's processes.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -75,7 +76,7 @@ class FailoverEventTests {
 
 	@Test
 	@Order(2)
-	void theRoutesAreQuietAfterwards() {
+	void lostReadingsAreRestoredWithoutFurtherTraffic() {
 		try (Failover failover = new Failover("quiet routes", service, database, 1)) {
 			failover.lag(SHORT_LAG);
 			failover.devices.finish();
@@ -91,7 +92,7 @@ class FailoverEventTests {
 
 	@Test
 	@Order(3)
-	void theSecondFailoverTakesTheRecoveryFromTheFirst() {
+	void nothingIsLostIfASecondFailoverUndoesTheRecoveryFromTheFirst() {
 		try (Failover failover = new Failover("two failovers", service, database, 1)) {
 			failover.lag(SHORT_LAG);
 			failover.promote();
@@ -209,7 +210,7 @@ class FailoverEventTests {
 
 	@Test
 	@Order(9)
-	void theLagExceedsTheBound() {
+	void aLagBeyondTheFailoverBufferIsReportedWithTheExactLoss() {
 		service.stop(service.running());
 		service.start(ONLY, "--gobridge.mqtt.inbox.failover-buffer=4KB");
 		try (Failover failover = new Failover("lag beyond the bound", service, database, 1)) {
@@ -236,7 +237,8 @@ class FailoverEventTests {
 			service.start(ONLY);
 			try (Failover failover = new Failover("PgBouncer", service, database, 2)) {
 				failover.lagWithBacklog(SHORT_LAG);
-				// After a refused connection, PgBouncer would wait for 15 s.
+				// Keeps the old primary running, since PgBouncer would wait for 15 s
+				// after a refused connection.
 				database.promoteBesidePrimary();
 				database.link.stall();
 				failover.wentBack();

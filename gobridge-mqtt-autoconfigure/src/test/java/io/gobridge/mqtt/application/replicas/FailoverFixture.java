@@ -16,14 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Replicas in this JVM, on a PostgreSQL that has a streaming standby. */
+/**
+ * Base class for tests that run replicas of an application in this JVM, on a PostgreSQL
+ * that has a streaming standby.
+ */
 abstract class FailoverFixture extends ResourceFixture {
 
 	final MosquittoBroker broker = open(MosquittoBroker.run());
 
 	final StreamingPostgreSql database = open(new StreamingPostgreSql());
 
-	/** Always that of the primary. */
+	/** Always connects to the current primary database, even after a failover. */
 	final JdbcTemplate sql = this.database.createTable("unused").jdbc();
 
 	final TestClient client = open(TestClient.connect(this.broker.port()));

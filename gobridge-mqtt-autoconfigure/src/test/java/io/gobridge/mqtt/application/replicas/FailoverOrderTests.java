@@ -18,6 +18,10 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+/**
+ * Tests that a new message does not overtake the messages that are handled again after a
+ * database failover has lost their commits.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
@@ -28,7 +32,10 @@ class FailoverOrderTests extends FailoverFixture {
 
 	private final AtomicInteger handedOut = new AtomicInteger();
 
-	/** For handlers it is a pool that finds the new primary before the lease does. */
+	/**
+	 * On handler threads, simulates a connection pool that reaches the new primary before
+	 * the replica can renew its lease there.
+	 */
 	@Override
 	DataSource dataSource() {
 		return new DelegatingDataSource(super.dataSource()) {

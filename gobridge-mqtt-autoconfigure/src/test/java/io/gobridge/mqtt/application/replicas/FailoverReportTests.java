@@ -18,7 +18,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What replicas report of a failover that their leader cannot repair. */
+/**
+ * Tests what replicas report when a database failover has lost commits that the leading
+ * replica cannot restore.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
@@ -42,7 +45,10 @@ class FailoverReportTests extends FailoverFixture {
 		await().until(() -> Set.copyOf(this.handled).size() == before + count);
 	}
 
-	/** The standby looks more often than the leader renews, so it sees some of them. */
+	/**
+	 * Waits for eight renewals of the lease. The standby replica polls more often than
+	 * the leader renews, so it sees some of them.
+	 */
 	private void awaitRenewals() {
 		String beat = "SELECT BEAT FROM GOBRIDGE_SESSION_LEASE";
 		long before = this.sql.queryForObject(beat, Long.class);
@@ -74,7 +80,8 @@ class FailoverReportTests extends FailoverFixture {
 		awaitRenewals();
 		this.database.disconnect();
 		this.database.promote();
-		// The second failover takes the tenure in which the leader has recovered.
+		// Lags again, so that the second failover loses everything that the leader has
+		// written since the first.
 		this.database.lag();
 		this.database.reconnect();
 		handle(1);

@@ -32,7 +32,10 @@ import static io.gobridge.mqtt.application.replicas.Operator.ROUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Requests through a standby, with real processes and a real failover. */
+/**
+ * Tests operator requests that a standby replica forwards to the leader through a
+ * database table, with real processes and a real database failover.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
@@ -123,11 +126,13 @@ class ForwardingEventTests extends ResourceFixture {
 		Instance standby = start();
 		this.database.catchUp();
 		leader.signal("STOP");
-		// The standby takes over after three seconds, unless the lease's row is locked.
+		// Locks the lease's row. Otherwise the standby replica would take over from the
+		// frozen leader after three seconds.
 		try (Connection lock = this.sql.getDataSource().getConnection()) {
 			lock.setAutoCommit(false);
 			lock.createStatement().execute("SELECT 1 FROM GOBRIDGE_SESSION_LEASE FOR UPDATE");
-			// Keeps the request until the standby of the database has it.
+			// Prevents the deletion of the request's row, so that the row reaches the
+			// standby database.
 			this.sql.execute("CREATE RULE KEEP AS ON DELETE TO GOBRIDGE_OPERATOR_REQUEST DO INSTEAD NOTHING");
 			standby.operator.post(ROUTE + "pause", null).unavailable("NOT_RUN");
 			awaitRequests(1);
@@ -156,7 +161,8 @@ class ForwardingEventTests extends ResourceFixture {
 		this.device.publish("readings/1", 1, "bad");
 		String id = standby.operator.awaitDeadLetters(1).at("/0/id").asString();
 		this.database.catchUp();
-		// Keeps the leader from claiming it until the standby of the database has it.
+		// Keeps the leader from claiming the request until its row has reached the
+		// standby database.
 		this.sql.execute("CREATE TABLE GATE AS SELECT FALSE AS IS_OPEN");
 		this.sql.execute("CREATE RULE HOLD AS ON UPDATE TO GOBRIDGE_OPERATOR_REQUEST "
 				+ "WHERE NOT (SELECT IS_OPEN FROM GATE) DO INSTEAD NOTHING");
@@ -200,7 +206,8 @@ class ForwardingEventTests extends ResourceFixture {
 		Instance leader = start();
 		Operator through = start().operator;
 		through.post(ROUTE + "pause", null).expect(200);
-		// More than either heap, and in bursts that the broker queues.
+		// The padding makes the export larger than either replica's heap. Bursts of 500
+		// fit into the broker's queue.
 		String padding = " ".repeat(1400);
 		for (int sent = 500; sent <= 100_000; sent += 500) {
 			IntStream.range(sent - 500, sent)
@@ -222,7 +229,7 @@ class ForwardingEventTests extends ResourceFixture {
 				.isEqualTo(next.getAndIncrement() + padding));
 		assertThat(next).hasValue(100_000);
 
-		// A download that is abandoned frees its row.
+		// The request's row must be deleted even if the client abandons the download.
 		through.send("GET", ROUTE + "backlog?format=lines", null, BodyHandlers.ofLines()).body().close();
 		awaitRequests(0);
 	}

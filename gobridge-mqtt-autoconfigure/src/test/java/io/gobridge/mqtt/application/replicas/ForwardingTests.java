@@ -44,7 +44,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-/** An operator's requests reach a standby. */
+/**
+ * Tests operator requests that arrive at a standby replica, which forwards them to the
+ * leader through the database.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @Timeout(180)
@@ -172,7 +175,7 @@ class ForwardingTests extends ResourceFixture {
 		this.leader.link.cut(true);
 		assertThat(through.post(ROUTE + "pause", null).unavailable("NOT_RUN")).contains(leaderName);
 
-		// Whichever of them leads by now.
+		// Cuts off the second replica too, since either may be the leader by now.
 		this.standby.link.cut(true);
 		for (OperatedReplica replica : List.of(this.leader, this.standby)) {
 			await().untilAsserted(() -> {
@@ -214,17 +217,21 @@ class ForwardingTests extends ResourceFixture {
 			.isOne();
 	}
 
-	/** MariaDB refuses with the state of a missing table. */
+	/**
+	 * MariaDB refuses a connection beyond the user's limit with an SQL state that could
+	 * be mistaken for a missing table.
+	 */
 	@Test
 	@EnabledIfMariaDb
 	void aLeaderThatHasMetItsLimitOfConnectionsAnswersStandbysAgain(CapturedOutput log) throws Exception {
 		MariaDbUser user = open(new MariaDbUser());
 		this.database = user.dataSource();
-		// MariaDB counts only the connections that have begun under a limit.
+		// Sets a limit before the start, since MariaDB counts only connections that were
+		// opened under a limit.
 		user.limitConnections(100);
 		start(SessionState.ACTIVE);
 
-		// Enough to renew the lease, and for nothing else.
+		// One connection is enough to renew the lease, but leaves none for requests.
 		user.limitConnections(1);
 		user.endConnections();
 		Callable<Long> renewals = () -> user.root()
@@ -390,7 +397,8 @@ class ForwardingTests extends ResourceFixture {
 		assertThat(this.leader.routes.handled).containsExactly("bad 1", "bad 2", "bad 3");
 		assertThat(this.standby.routes.handled).containsExactly("bad 4", "bad 5");
 
-		// Without one of the leaders, the run is not known to be complete.
+		// While one session's leader is unreachable, the bulk redrive cannot be shown as
+		// completed.
 		this.standby.link.cut(true);
 		await().untilAsserted(() -> assertThat(third.get(LETTERS + "/run").expect(200).at("/run/state").asString())
 			.isEqualTo("STOPPED"));

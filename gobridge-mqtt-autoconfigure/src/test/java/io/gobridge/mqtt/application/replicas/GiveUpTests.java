@@ -45,8 +45,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An operator ends an inferred outage, through a standby. The tests share the replicas,
- * and each registers a route of its own on the leader.
+ * Tests the operator's {@code give-up} request, sent through a standby replica. It ends
+ * an inferred outage, in which a route waits because the messages of most devices fail.
+ * The tests share the replicas, and register their own routes on the leader.
  */
 @EnabledIfMosquitto
 @Tag("slow")
@@ -78,7 +79,8 @@ class GiveUpTests {
 		DataSource database = DatabaseKind.H2.create();
 		String[] properties = Stream
 			.of(session("second", "route.isolate-failures=false"), session("storeless", "dead-letter.store=none"),
-					// By default, the first test of an outage takes five minutes.
+					// By default, a route waits five minutes before it tests whether bad
+					// messages are the cause of an outage.
 					session("impatient", "route.outage-test-interval=1s"),
 					Stream.of("management.endpoints.web.exposure.include=mqtt,mqttdeadletters,health",
 							"management.endpoint.health.show-details=always"))
@@ -187,7 +189,7 @@ class GiveUpTests {
 	}
 
 	@Test
-	void withoutAnOutageItIsRefused() {
+	void givingUpWithoutAnOutageIsRefused() {
 		assertThat(refusal(ROUTE)).contains("Skip or discard");
 		assertThat(refusal("mqtt/second/routes/alarms/")).contains("route.isolate-failures");
 		this.through.post("mqtt/default/routes/gone/give-up", null).expect(404);
@@ -209,11 +211,15 @@ class GiveUpTests {
 			});
 	}
 
-	/** Each device sends two bad messages, then a good one. Returns the route's path. */
+	/**
+	 * Registers a route and makes it infer an outage: each device sends two bad messages,
+	 * then a good one. Returns the route's path in the endpoint.
+	 */
 	private String stall(String session, String route, OnFailure onFailure) {
 		register(session, route, onFailure);
 		sendFromAll(route, "s3cret", "s3cret", "good");
-		// Only those that have arrived are given up.
+		// Waits for all messages, since give-up applies only to those that have already
+		// arrived.
 		await().until(() -> this.leader.operator.get("mqtt/%s/routes/%s/recent".formatted(session, route))
 			.json()
 			.path("messages")

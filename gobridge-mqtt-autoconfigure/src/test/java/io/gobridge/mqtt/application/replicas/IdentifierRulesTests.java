@@ -21,14 +21,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** Publishes on a broker that grants topics by client identifier. */
+/**
+ * Tests publishing to a broker whose ACL grants topics by client identifier. By default,
+ * a replica publishes on a second connection with another identifier.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class IdentifierRulesTests extends ResourceFixture {
 
 	private static final String TOPIC = "services/fleet/commands";
 
-	/** The rules are what these tests are about. */
+	/**
+	 * Apart from the topic {@code open}, a client may publish only below its own
+	 * identifier ({@code %c}).
+	 */
 	private final MosquittoBroker broker = open(
 			MosquittoBroker.builder().acl("topic read #", "pattern write services/%c/#", "pattern write open").start());
 
@@ -74,7 +80,7 @@ class IdentifierRulesTests extends ResourceFixture {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "5", "3.1.1" })
-	void theKeyIsTheRemedy(String version) {
+	void publishingOnTheSessionsConnectionPassesTheAcl(String version) {
 		template("session.protocol=" + version, "publish.own-connection=false").publish(TOPIC, "open").join();
 		assertThat(awaitTopics(TOPIC)).containsExactly(TOPIC);
 	}

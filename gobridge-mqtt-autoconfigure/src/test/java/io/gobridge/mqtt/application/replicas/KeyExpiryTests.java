@@ -26,7 +26,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** De-duplication keys, while different replicas lead the sessions. */
+/**
+ * Tests that de-duplication keys expire while different replicas lead the sessions. Keys
+ * must stay while an older message waits in any session's inbox, so each leader records
+ * its backlog in the database.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
@@ -34,7 +38,7 @@ class KeyExpiryTests extends ResourceFixture {
 
 	private static final String DEDUPLICATE = "routes.readings.deduplicate-by=payload";
 
-	/** With a retention this short, the keys are swept each second. */
+	/** With a retention this short, expired keys are deleted every second. */
 	private static final String RETENTION = "route.deduplication-retention=1s";
 
 	private static final String SCHEMA = "jdbc.initialize-schema=always";
@@ -55,7 +59,8 @@ class KeyExpiryTests extends ResourceFixture {
 		split();
 		this.device.publish("readings/1", 1, "1");
 		this.site.awaitReadings(1);
-		// The key of the reading may not be committed yet.
+		// Adds a key, since the reading's own may not be committed yet, and an empty
+		// table would prove nothing.
 		addKey(System.currentTimeMillis());
 		await().untilAsserted(() -> assertThat(keys()).isEmpty());
 	}
@@ -82,7 +87,8 @@ class KeyExpiryTests extends ResourceFixture {
 		Replica former = replica(DEDUPLICATE).awaitLeading();
 		awaitRecord();
 		former.close();
-		// Like an earlier release, a replica without de-duplication records nothing.
+		// Like an earlier release, a replica without de-duplication does not record its
+		// backlog.
 		Replica silent = replica().awaitLeading();
 		addKey(1_000);
 		withTwoSessions().awaitStandby();
@@ -112,7 +118,7 @@ class KeyExpiryTests extends ResourceFixture {
 		addKey(before);
 		addKey(needed);
 		await().untilAsserted(() -> assertThat(keys()).containsExactly(needed));
-		// Each replica warns after a sweep that has spared the key.
+		// Each replica's warning shows that its cleanup has run and has spared the key.
 		await().until(() -> output.getAll().contains("an older message waits in session 'default'")
 				&& output.getAll().contains(", as its leader has recorded"));
 		assertThat(keys()).containsExactly(needed);
@@ -120,7 +126,10 @@ class KeyExpiryTests extends ResourceFixture {
 		await().untilAsserted(() -> assertThat(keys()).isEmpty());
 	}
 
-	/** Returns the leader of the default session. */
+	/**
+	 * Starts two replicas that each lead one of two sessions, and returns the leader of
+	 * the default session.
+	 */
 	private Replica split() {
 		Replica first = withTwoSessions().awaitLeading();
 		SessionEngine moved = first.context.getBean(SessionEngines.class).get("added");

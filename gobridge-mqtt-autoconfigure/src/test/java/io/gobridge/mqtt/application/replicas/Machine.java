@@ -13,7 +13,10 @@ import io.gobridge.mqtt.store.ChildProcess;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A replica in a process of its own, with an empty directory that no other one sees. */
+/**
+ * A replica of an application in its own process. Its store directory starts empty and is
+ * not shared, as on a separate machine.
+ */
 public final class Machine implements AutoCloseable {
 
 	final String member;
@@ -23,8 +26,9 @@ public final class Machine implements AutoCloseable {
 	private final ChildProcess process;
 
 	/**
-	 * Starts an application, which need not answer questions, with its log beside the
-	 * directory. The arguments may name another preset and store.
+	 * Starts the main class, and writes its log beside the directory. The application
+	 * only has to answer on its standard input and output if the test calls {@code ask}.
+	 * The arguments may override the preset and the store path.
 	 */
 	public Machine(Path directory, String member, String classPath, Class<?> main, List<String> arguments) {
 		this.member = member;
@@ -73,12 +77,14 @@ public final class Machine implements AutoCloseable {
 		return awaitAnswer("mark", mark);
 	}
 
-	/** Uses a connection of the pool, as a request to the application would. */
+	/**
+	 * Makes the application run a query on a pooled connection, as a web request would.
+	 */
 	void query() {
 		awaitAnswer("query", "true");
 	}
 
-	/** Returns once the pause is stored. */
+	/** Pauses a route persistently, and returns once the pause is stored. */
 	void pause(String route) {
 		ask("pause " + route);
 	}
@@ -148,7 +154,7 @@ public final class Machine implements AutoCloseable {
 		}
 	}
 
-	/** SIGKILL. */
+	/** Kills the process with SIGKILL. */
 	@Override
 	public void close() {
 		this.process.kill();

@@ -32,8 +32,9 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The process of a {@link Machine}. Two routes insert each reading into a table of their
- * own, one of them with de-duplication. It answers questions on its standard input.
+ * The application that a {@link Machine} runs by default. Two routes, one of them with
+ * de-duplication, insert each reading into their own tables. It answers each command on
+ * its standard input with one line.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
 		DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
@@ -63,11 +64,11 @@ class MachineApplication {
 				default -> operate(context.getBean(SessionEngines.class).parts().get(0), question.split(" "));
 			});
 		}
-		// The test has ended without stopping it.
+		// Standard input is closed, so the test has ended without stopping this process.
 		Runtime.getRuntime().halt(1);
 	}
 
-	/** Takes a verb and what it applies to. */
+	/** Runs a command of two words, such as {@code pause plain}. */
 	private static Object operate(MqttSessionParts parts, String[] words) {
 		return switch (words[0]) {
 			case "pause" -> parts.pauses().pausePersistently(route(parts, words[1])).join();
@@ -116,7 +117,10 @@ class MachineApplication {
 			insert("deduplicated", reading);
 		}
 
-		/** Tells how far the inbox has come, also without the application's database. */
+		/**
+		 * Remembers the latest marker message, which tells a test that the earlier
+		 * readings have reached the inbox. Works while the handlers' database is down.
+		 */
 		@MqttRoute(id = "marks", topic = "marks")
 		void mark(String mark) {
 			this.mark = mark;

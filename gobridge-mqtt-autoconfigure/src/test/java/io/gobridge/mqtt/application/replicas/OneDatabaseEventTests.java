@@ -22,9 +22,10 @@ import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What happens to replicas in processes of their own, on a stock Mosquitto and one
- * PostgreSQL, in either {@link EventSize}. Each test can run alone. Together they reuse
- * the machines, in the order that starts the fewest.
+ * Tests faults and deployments of replicas in separate processes, on a stock Mosquitto,
+ * with the inbox and the handlers' tables in one PostgreSQL. {@link EventSize} sets the
+ * length of the run. Each test can run alone. Run together, they reuse the processes, in
+ * the order that starts the fewest.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -34,7 +35,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("promise")
 class OneDatabaseEventTests {
 
-	/** The first may leave no trace. The next finds the suspect, and two more count. */
+	/**
+	 * How often a fatal message may crash a process before it becomes a dead letter. The
+	 * first crash may leave no trace, the second identifies the message, and two more
+	 * confirm it.
+	 */
 	private static final int MAX_CRASHES = 4;
 
 	private static Service service;
@@ -95,7 +100,8 @@ class OneDatabaseEventTests {
 		event.awaitTraffic(service.plain);
 		event.devices.continueFor(time);
 		if (EventSize.FULL) {
-			// By now the idle timeout has ended a transaction that held a key.
+			// By now the database's idle timeout has ended any transaction in which the
+			// old leader had locked a de-duplication key.
 			event.awaitTraffic(service.deduplicated);
 		}
 	}
@@ -117,7 +123,8 @@ class OneDatabaseEventTests {
 		try (Event event = Event.begin("one to three to one", service)) {
 			Machine leader = service.scaleTo(3, ONLY);
 			event.awaitSteadyTraffic();
-			// The standby that stops may be the one that takes the lease.
+			// Stops the leader and a standby at once, so the stopping standby may win the
+			// lease.
 			service.stop(List.of(leader, service.standbys(leader).findFirst().orElseThrow()));
 			event.assertNothingLostOrDoubled();
 		}
@@ -157,7 +164,8 @@ class OneDatabaseEventTests {
 
 	private void outage(Event event, Machine leader) {
 		service.database.stop();
-		// The crash may have taken the answer to an earlier insert.
+		// Earlier readings may be doubled, since the database may have committed an
+		// insert and crashed before answering.
 		int down = event.devices.next();
 		try {
 			event.devices.continueFor(EventSize.OUTAGE);

@@ -42,7 +42,10 @@ import org.springframework.security.web.server.SecurityWebFilterChain;
 
 import static org.awaitility.Awaitility.await;
 
-/** A replica with both endpoints behind a login. Only an operator sees values. */
+/**
+ * A replica with the endpoints {@code mqtt} and {@code mqttdeadletters} behind a login.
+ * The user {@code operator} sees payloads, which are masked for {@code viewer}.
+ */
 final class OperatedReplica implements AutoCloseable {
 
 	final DatabaseLink link;
@@ -56,7 +59,8 @@ final class OperatedReplica implements AutoCloseable {
 	private final ConfigurableApplicationContext context;
 
 	/**
-	 * Starts it in this JVM. Without a broker it has no default session, and no route.
+	 * Starts the replica in this JVM. With a {@code null} broker, it has no default
+	 * session and no route.
 	 */
 	OperatedReplica(String broker, DataSource database, Path directory, String... properties) {
 		this.link = new DatabaseLink(database);
@@ -71,12 +75,12 @@ final class OperatedReplica implements AutoCloseable {
 		this.viewer = new Operator(port(this.context), "viewer");
 	}
 
-	/** Runs it as a process, which prints its port. */
+	/** Runs the replica as a separate process, which prints its HTTP port. */
 	public static void main(String... arguments) throws Exception {
 		PrintStream answers = System.out;
 		System.setOut(System.err);
 		answers.println(port(application(true).run(arguments)));
-		// Until the test has ended.
+		// Blocks until the test's end closes standard input.
 		System.in.read();
 		Runtime.getRuntime().halt(1);
 	}
@@ -190,7 +194,10 @@ final class OperatedReplica implements AutoCloseable {
 
 	}
 
-	/** A reading that begins with "bad" fails until it is fixed, and "hang" hangs. */
+	/**
+	 * The replica's route. A reading that begins with "bad" fails until {@code fixed} is
+	 * set, and one that begins with "hang" blocks the handler.
+	 */
 	static class Routes {
 
 		final List<String> handled = new CopyOnWriteArrayList<>();

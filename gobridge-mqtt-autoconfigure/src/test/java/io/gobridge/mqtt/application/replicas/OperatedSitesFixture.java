@@ -25,7 +25,10 @@ import org.springframework.core.env.Environment;
 
 import static org.awaitility.Awaitility.await;
 
-/** Instances with both endpoints and health, whose only sessions are provided ones. */
+/**
+ * Base class for tests of the actuator endpoints of applications whose sessions come from
+ * an {@link MqttTopologyProvider}, one for each site.
+ */
 @Timeout(180)
 @ExtendWith(OutputCaptureExtension.class)
 abstract class OperatedSitesFixture extends ResourceFixture {
@@ -39,7 +42,10 @@ abstract class OperatedSitesFixture extends ResourceFixture {
 	@TempDir
 	Path directory;
 
-	/** Each instance has its own table of sites, and never reads it by the interval. */
+	/**
+	 * Starts an instance with its own list of sites. The refresh interval is so long that
+	 * only an explicit refresh reads changes.
+	 */
 	OperatedReplica start(String... properties) {
 		Stream<String> common = Stream.of("spring.main.sources=" + Sites.class.getName(),
 				"gobridge.mqtt.topology.refresh-interval=1h", "management.endpoint.health.show-details=always",
@@ -58,7 +64,8 @@ abstract class OperatedSitesFixture extends ResourceFixture {
 		sites(instance).urls.remove(site);
 		refresh(instance);
 		await().until(() -> instance.bean(SessionEngines.class).set().find(site) == null);
-		// The set's watchers are told in the same round.
+		// A second refresh waits for the round that removed the session, which also
+		// notifies the listeners of the session set.
 		refresh(instance);
 	}
 
@@ -70,7 +77,7 @@ abstract class OperatedSitesFixture extends ResourceFixture {
 		return instance.bean(Sites.class);
 	}
 
-	/** A site has a session, and a route of the same name. */
+	/** Provides a session and a route for each site, both named after the site. */
 	static class Sites implements MqttTopologyProvider {
 
 		final Map<String, String> urls = new ConcurrentSkipListMap<>();

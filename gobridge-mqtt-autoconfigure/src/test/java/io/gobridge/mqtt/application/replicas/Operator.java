@@ -34,7 +34,10 @@ public record Operator(int port, String user) {
 		return new Answer(send("GET", path, null, BodyHandlers.ofString()));
 	}
 
-	/** Sends JSON in which single quotes stand for double ones, or no body. */
+	/**
+	 * Posts JSON in which single quotes stand for double quotes. With {@code null}, no
+	 * body is sent.
+	 */
 	public Answer post(String path, String json) {
 		return new Answer(send("POST", path, json, BodyHandlers.ofString()));
 	}
@@ -43,7 +46,10 @@ public record Operator(int port, String user) {
 		return CompletableFuture.supplyAsync(() -> post(path, json), (task) -> new Thread(task).start());
 	}
 
-	/** Waits until the leader answers through this replica, and returns its session. */
+	/**
+	 * Waits until the leading replica answers through this replica, and returns the
+	 * leader's view of the default session.
+	 */
 	JsonNode awaitLeader() {
 		return await("the leader's view")
 			.until(() -> get("mqtt/default?view=leader"),
@@ -52,7 +58,7 @@ public record Operator(int port, String user) {
 			.json();
 	}
 
-	/** Returns the dead letters once there are so many. */
+	/** Waits until this many dead letters are stored, and returns their first page. */
 	JsonNode awaitDeadLetters(int count) {
 		return await(count + " dead letters")
 			.until(() -> get(LETTERS).json(), (page) -> page.path("stored").asInt(-1) == count)

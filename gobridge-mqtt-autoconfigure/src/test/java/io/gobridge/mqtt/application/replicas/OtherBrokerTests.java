@@ -88,7 +88,8 @@ class OtherBrokerTests {
 
 		CompletableFuture<Void> closed = CompletableFuture.runAsync(leader::close);
 		moved.awaitLeading();
-		// No successor ends the old connection there.
+		// Stops the old broker, where the old leader would otherwise wait for its
+		// successor to take over the connection.
 		this.first.stop();
 		closed.join();
 		moved.template().publishDurably("commands", "second").published().join();
@@ -117,7 +118,7 @@ class OtherBrokerTests {
 	}
 
 	@Test
-	void anOutboxThatIsSharedWithAnotherClientIdentifierWarnsToo(CapturedOutput output) {
+	void anOutboxThatAnotherClientIdentifierSentToAnotherBrokerWarns(CapturedOutput output) {
 		begin(DatabaseKind.H2.create());
 		Replica team = this.site.replica(this.first.url(), OUTBOX);
 		team.template().publishDurably("commands", "first").published().join();
@@ -156,7 +157,8 @@ class OtherBrokerTests {
 		Replica earlier = this.site.replica(this.first.url()).awaitLeading();
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
 		earlier.close();
-		// As a leader of c43941ba, which does not know the table.
+		// Hiding the table simulates a leader of release c43941ba, which does not record
+		// its broker.
 		this.site.sql.execute("ALTER TABLE GOBRIDGE_SESSION_BROKER RENAME TO HIDDEN");
 		this.site.replica(this.second.url(), "jdbc.initialize-schema=never").awaitLeading();
 		this.site.sql.execute("ALTER TABLE HIDDEN RENAME TO GOBRIDGE_SESSION_BROKER");

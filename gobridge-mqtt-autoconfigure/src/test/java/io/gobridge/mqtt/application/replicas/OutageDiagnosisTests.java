@@ -41,7 +41,10 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** What the leader tells an operator while its database or its broker is away. */
+/**
+ * Tests what the leading replica tells an operator while its database or its broker is
+ * down.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -60,7 +63,8 @@ class OutageDiagnosisTests {
 	@BeforeEach
 	void lead(@TempDir Path directory) {
 		this.broker = MosquittoBroker.run();
-		// A full window is otherwise reported only after a minute.
+		// With the default stuck-after, a full window of unacknowledged messages would be
+		// reported only after a minute.
 		this.leader = new Replica(this.broker.url(), new DatabaseLink(DatabaseKind.H2.create()), directory,
 				new CopyOnWriteArrayList<>(), "route.stuck-after=4s")
 			.awaitLeading();
@@ -76,7 +80,8 @@ class OutageDiagnosisTests {
 	@Test
 	void aDatabaseOutageIsOneProblemAndAStopInItWarnsOfWhatItLeavesToTheBroker(CapturedOutput log) {
 		sendWithoutDatabase();
-		// It comes five seconds after the last message, so later than the other reports.
+		// This warning is due five seconds after the last message, so any other problem
+		// has been reported by then.
 		await().until(() -> this.parts.router().watch().brokerQueue().warning() != null);
 		assertThat(this.leader.health().getDetails().get("reasons")).asInstanceOf(LIST)
 			.singleElement(STRING)
@@ -140,7 +145,10 @@ class OutageDiagnosisTests {
 			.orElse(INBOX_AGE);
 	}
 
-	/** All lines of the panel. */
+	/**
+	 * Returns all queries of the dashboard's lag panel, joined into one PromQL
+	 * expression.
+	 */
 	private static String lagOfDashboard() {
 		return JsonMapper.shared()
 			.readTree(Path.of("../docs/operations/dashboard.json"))

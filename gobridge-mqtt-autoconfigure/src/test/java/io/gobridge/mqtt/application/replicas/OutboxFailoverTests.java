@@ -22,7 +22,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** A {@code jdbc} outbox, crossed with failovers and a lost lease. */
+/**
+ * Tests a {@code jdbc} outbox when the database fails over, or the leading replica loses
+ * its lease.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
@@ -33,7 +36,10 @@ class OutboxFailoverTests extends FailoverFixture {
 
 	private final TcpTap tap = open(TcpTap.to(this.broker.port()));
 
-	/** Commits a hundred at once, so that the sender reads all or none. */
+	/**
+	 * Publishes 100 durable messages in one transaction, so that the outbox's sender sees
+	 * all or none.
+	 */
 	private List<DurablePublish> publish(Replica replica, String prefix) {
 		return new TransactionTemplate(new JdbcTransactionManager(replica.link))
 			.execute((status) -> numbered(prefix).stream()

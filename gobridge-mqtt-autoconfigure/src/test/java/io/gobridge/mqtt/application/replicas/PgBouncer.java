@@ -31,9 +31,12 @@ final class PgBouncer implements AutoCloseable {
 
 	private final Process process;
 
-	/** Returns once it listens. Its configuration and log go into the folder. */
+	/**
+	 * Starts PgBouncer, and returns once it listens. Its configuration and log go into
+	 * the folder.
+	 */
 	PgBouncer(int databasePort, Path folder) throws IOException {
-		// It refuses to run as root.
+		// PgBouncer refuses to run as root.
 		String user = "root".equals(System.getProperty("user.name")) ? "user = nobody\n" : "";
 		Path file = Files.writeString(folder.resolve("pgbouncer.ini"),
 				CONFIGURATION.formatted(databasePort, this.port) + user);

@@ -4,36 +4,45 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A group of {@link PlantDevices} with a table of readings, named for what the edits do
- * to its route.
+ * A group of {@link PlantDevices} with a table of readings. The test edits routes while
+ * messages flow, and each constant says how its group's route is edited.
  */
 enum Plant {
 
-	/** Only the value that the handler has captured changes. */
+	/** Only a value that the route's handler lambda has captured changes. */
 	CAPTURED,
 
-	/** Batches, {@code transactionSize} and {@code concurrency} change. */
+	/**
+	 * The route's {@code batchSize}, {@code transactionSize} and {@code concurrency}
+	 * change.
+	 */
 	SETTINGS,
 
-	/** Filters are added, widened, dropped and narrowed. */
+	/** The route's topic filters are added, widened, dropped and narrowed. */
 	FILTERS,
 
-	/** Settings change while one device waits for a retry. */
+	/** The route's settings change while one device's message waits for a retry. */
 	RETRIED,
 
-	/** Settings and filters change, and no {@code deduplicateBy} hides a copy. */
+	/**
+	 * The route's settings and filters change. It has no {@code deduplicateBy}, which
+	 * would hide duplicates.
+	 */
 	PLAIN,
 
-	/** Its routes are added and removed. */
+	/** Routes for this plant are added and removed. */
 	GUEST,
 
-	/** It has no route of its own. That of {@link #FILTERS} has its filter at times. */
+	/**
+	 * This plant has no route of its own. At times, the route of {@link #FILTERS} also
+	 * subscribes to its topics.
+	 */
 	ANNEX;
 
-	/** Those that have a route all the time. */
+	/** The plants that have a route throughout the test. */
 	static final List<Plant> STAYING = List.of(CAPTURED, SETTINGS, FILTERS, RETRIED, PLAIN);
 
-	/** Takes a device or a wildcard. */
+	/** Returns the topic for a device's number, or the topic filter for a wildcard. */
 	String topic(Object level) {
 		return "plants/" + this + "/" + level;
 	}

@@ -33,15 +33,16 @@ import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The process of a {@link Machine} whose routes are the rows of a table. It answers
- * questions on its standard input, and takes any other line as SQL that edits the table.
+ * An application that a {@link Machine} runs, whose routes are the rows of a table. It
+ * answers commands on its standard input, and runs any other line as SQL that edits the
+ * table.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
 		DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
 		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
 class PlantApplication {
 
-	/** The device for which the handler of a refusing row throws. */
+	/** The device whose readings fail while the route's row has {@code refusing} set. */
 	static final int REFUSED_DEVICE = 3;
 
 	public static void main(String... arguments) throws IOException {
@@ -75,7 +76,10 @@ class PlantApplication {
 		};
 	}
 
-	/** A size of 0 is not set, and spaces separate the filters. */
+	/**
+	 * A row of the table {@code route}. Spaces separate the filters, and a size of 0
+	 * means that the size is not set.
+	 */
 	record Row(String id, int revision, String filters, boolean deduplicate, int concurrency, int batchSize,
 			int transactionSize, boolean refusing) {
 	}
@@ -88,7 +92,10 @@ class PlantApplication {
 
 	static class Routes implements MqttTopologyProvider {
 
-		/** A refused message waits until an edit accepts it, however long that takes. */
+		/**
+		 * Retries so often that a failing message waits until the test clears
+		 * {@code refusing}.
+		 */
 		private static final MqttRetry PATIENT = MqttRetry.DEFAULT.withMaxRetries(10_000)
 			.withIntervals(Duration.ofMillis(200), 2, Duration.ofSeconds(1));
 
@@ -109,7 +116,8 @@ class PlantApplication {
 		public void provide(MqttTopology topology) throws ProviderFailure {
 			for (Row row : this.jdbc.query("select * from route", new DataClassRowMapper<>(Row.class))) {
 				topology.route(row.id(), (route) -> define(route, row));
-				// Halfway, since a partial answer would remove the other routes.
+				// Fails after the first route. If such a partial result were applied, it
+				// would remove the other routes.
 				if (this.failing) {
 					this.failedAnswers.incrementAndGet();
 					throw new ProviderFailure();
@@ -143,7 +151,8 @@ class PlantApplication {
 		}
 
 		/**
-		 * Overlaps each provided route in one device only, so that it cannot hide a lost
+		 * An annotated route beside the routes from the table. Its filter matches only
+		 * one device of each plant, so it cannot hide that another route has lost its
 		 * subscription.
 		 */
 		@MqttRoute(id = "annotated", topic = "plants/+/0", deduplicateBy = "payload")

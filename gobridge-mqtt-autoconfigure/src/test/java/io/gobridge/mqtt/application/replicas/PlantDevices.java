@@ -14,8 +14,9 @@ import io.gobridge.mqtt.broker.TestClient;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
 /**
- * Ten devices in each {@link Plant}, each with a connection of its own. They take turns
- * to publish the next id, from which plant, device and the plant's own number follow.
+ * Ten simulated devices in each {@link Plant}, each with its own connection. They take
+ * turns to publish consecutive ids. An id determines the plant, the device, and the
+ * reading's number within that plant.
  */
 final class PlantDevices implements AutoCloseable {
 
@@ -37,7 +38,8 @@ final class PlantDevices implements AutoCloseable {
 
 	/**
 	 * Begins to publish.
-	 * @param limit the id at which they wait, asked again when it is reached
+	 * @param limit supplies the id at which the devices pause, and is asked again when
+	 * that id is reached
 	 */
 	PlantDevices(int port, IntSupplier limit) {
 		this.clients = Stream.generate(() -> TestClient.connect(port)).limit(COUNT).toList();
@@ -71,7 +73,9 @@ final class PlantDevices implements AutoCloseable {
 		}
 	}
 
-	/** Publishes at once, whatever the limit. */
+	/**
+	 * Publishes readings at once, even if the steady publishing has paused at its limit.
+	 */
 	synchronized void send(int count) {
 		for (int i = 0; i < count; i++) {
 			int id = this.next++;
@@ -86,7 +90,7 @@ final class PlantDevices implements AutoCloseable {
 		return this.next;
 	}
 
-	/** A number that no plant has reached yet. */
+	/** Returns a reading number that no plant has published yet. */
 	int nextNumber() {
 		return (sent() / COUNT + 1) * PER_PLANT;
 	}
@@ -96,7 +100,7 @@ final class PlantDevices implements AutoCloseable {
 		await("the readings of " + time).until(() -> sent() >= target);
 	}
 
-	/** Ends the load, and fails unless the broker has accepted all of it. */
+	/** Stops publishing, and fails unless the broker has accepted every reading. */
 	void finish() {
 		this.publishing = false;
 		this.load.join();

@@ -20,7 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/** A relay on loopback that records what its clients ask of a PostgreSQL. */
+/**
+ * A TCP proxy on loopback that records the statements that its clients send to
+ * PostgreSQL.
+ */
 final class PostgreSqlTap implements AutoCloseable {
 
 	/** Stands for the request that opens a connection. */
@@ -54,18 +57,27 @@ final class PostgreSqlTap implements AutoCloseable {
 		});
 	}
 
-	/** Without encryption, so that it can be read. */
+	/**
+	 * Returns a JDBC URL through this proxy. TLS is off, so that the proxy can read the
+	 * statements.
+	 */
 	String url(String database) {
 		return "jdbc:postgresql://127.0.0.1:" + this.server.getLocalPort() + "/" + database + "?sslmode=disable";
 	}
 
-	/** Forgets the requests so far. */
+	/**
+	 * Clears the recorded requests, and from now on records only while the condition
+	 * holds.
+	 */
 	void recordWhile(BooleanSupplier condition) {
 		this.recording = condition;
 		this.requests.clear();
 	}
 
-	/** The statements of each round trip, with BEGIN, COMMIT and those of the driver. */
+	/**
+	 * The statements of each round trip, including BEGIN, COMMIT and the driver's own
+	 * statements.
+	 */
 	List<List<String>> requests() {
 		return List.copyOf(this.requests);
 	}
@@ -74,7 +86,7 @@ final class PostgreSqlTap implements AutoCloseable {
 		return requests().stream().flatMap(List::stream).toList();
 	}
 
-	/** How many were open at the same time. */
+	/** The highest number of connections that were open at the same time. */
 	int mostConnections() {
 		return this.mostConnections.get();
 	}
@@ -115,7 +127,8 @@ final class PostgreSqlTap implements AutoCloseable {
 				default -> {
 				}
 			}
-			// The driver does not wait for the answer to a BEGIN.
+			// A Sync (S) or a simple query (Q) ends a round trip, except that the driver
+			// does not wait for the answer to BEGIN.
 			if (type == 'S' || (type == 'Q' && !texts[0].equals("BEGIN"))) {
 				record(List.copyOf(statements));
 				statements.clear();

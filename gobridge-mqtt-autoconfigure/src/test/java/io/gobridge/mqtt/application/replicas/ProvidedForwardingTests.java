@@ -15,7 +15,10 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An operator reaches a provided session through any replica. */
+/**
+ * Tests that an operator can reach a session from a topology provider through any
+ * replica.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class ProvidedForwardingTests extends OperatedSitesFixture {

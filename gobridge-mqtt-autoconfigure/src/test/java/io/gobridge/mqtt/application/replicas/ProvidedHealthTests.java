@@ -30,7 +30,10 @@ import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What health, the endpoint and the log say about provided sessions, or without any. */
+/**
+ * Tests what health, the endpoint and the log say about sessions from a topology
+ * provider, and about an application without any session.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class ProvidedHealthTests extends OperatedSitesFixture {

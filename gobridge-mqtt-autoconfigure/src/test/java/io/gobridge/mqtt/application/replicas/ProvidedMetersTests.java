@@ -19,7 +19,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
-/** The meters of provided sessions come and go with them. */
+/**
+ * Tests that meters are added and removed as a topology provider adds and removes
+ * sessions.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class ProvidedMetersTests extends OperatedSitesFixture {

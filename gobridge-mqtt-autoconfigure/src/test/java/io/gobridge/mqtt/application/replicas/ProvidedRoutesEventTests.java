@@ -24,8 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The routes of two {@link PlantApplication} processes are added, edited and removed
- * under load, through each process in turn. At the default {@link EventSize}, the refresh
- * interval and the grace window are short, so that the test need not wait for them.
+ * under load, through each process in turn. At the default {@link EventSize},
+ * {@code topology.refresh-interval} and {@code router.unmatched-grace} are short, so that
+ * the test need not wait for them.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -33,12 +34,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class ProvidedRoutesEventTests extends ResourceFixture {
 
-	/** Four grace windows, at either size. */
+	/**
+	 * How long the topology provider fails: four times {@code router.unmatched-grace},
+	 * the time that a message waits for a missing route.
+	 */
 	private static final Duration PROVIDER_FAILURE = Duration.ofSeconds(EventSize.of(8, 120));
 
 	private static final String CAUSE = PlantApplication.ProviderFailure.class.getSimpleName();
 
-	/** Leaves room in the broker's queue for the copies of overlapping filters. */
+	/**
+	 * The number of unhandled readings at which the devices pause. It leaves room in the
+	 * broker's queue for the copies that overlapping filters cause.
+	 */
 	private static final int UNHANDLED = 400;
 
 	private final Service service = open(new Service("provided-routes", MosquittoBroker.run()));
@@ -59,7 +66,10 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 
 	private int guests;
 
-	/** The number from which the current guest's route must have every reading. */
+	/**
+	 * From this reading number on, the current route of {@link Plant#GUEST} must have
+	 * stored every reading.
+	 */
 	private int guestFrom;
 
 	private int doubledByKill;
@@ -128,7 +138,8 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 	private void editThrough(Machine machine) {
 		int revision = this.edit.revision() + 1;
 		this.edit = new RouteEdit(revision);
-		// So that the leader's edit meets running calls and a backlog.
+		// Sends a burst first, so that the leader applies the edit while handlers run and
+		// messages wait.
 		this.devices.send(3 * PlantDevices.COUNT);
 		machine.ask(this.edit.sql());
 		int refreshed = this.devices.nextNumber();
@@ -188,7 +199,8 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 		await("three failed answers", () -> Integer.parseInt(failing.ask("failed answers")) >= 3);
 		assertThat(failing.ask("readiness")).as("the readiness of %s", failing).isEqualTo("REFUSING_TRAFFIC");
 		assertThat(failing.log()).anyMatch((line) -> line.contains(CAUSE));
-		// A deployment would stop here. But the old process may end all the same.
+		// A rolling deployment would not continue with an unready process. But the old
+		// process may end anyway, so the failing process has to lead.
 		handOver();
 		failing.awaitAnswer("state", "DEGRADED").awaitAnswer("problems", CAUSE);
 		int from = this.devices.nextNumber();
@@ -222,7 +234,8 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 	}
 
 	/**
-	 * Waits until each staying route has handled or refused new readings of all devices.
+	 * Waits until the route of each plant in {@link Plant#STAYING} has stored new
+	 * readings of all devices, or is retrying the device that it refuses.
 	 */
 	private void awaitTraffic() {
 		int from = this.devices.nextNumber();
@@ -250,7 +263,8 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 
 	private void verify() {
 		int end = this.devices.nextNumber();
-		// Whatever is missing or doubled would have come before these.
+		// Waits for further readings. Any late or duplicate reading would arrive before
+		// them.
 		awaitTraffic();
 		awaitAnnotatedTraffic();
 		this.devices.finish();
@@ -279,7 +293,10 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 				table.missing(from, to), table.doubled(from, to), table.outOfOrder(from, to));
 	}
 
-	/** In one statement, since rows keep coming. */
+	/**
+	 * Counts the duplicate rows of the route without de-duplication. One statement takes
+	 * both counts, since rows keep arriving.
+	 */
 	private int doubledInPlain() {
 		return this.jdbc.queryForObject("select count(*) - count(distinct number) from " + Plant.PLAIN.table(),
 				Integer.class);

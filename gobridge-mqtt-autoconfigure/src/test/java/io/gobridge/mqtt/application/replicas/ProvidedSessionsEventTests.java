@@ -28,8 +28,8 @@ import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two {@link CustomerApplication} processes have 20 provided sessions and no configured
- * one: eight at each of two brokers, and four at a broker that never answers. The
+ * Two {@link CustomerApplication} processes get all their 20 sessions from a topology
+ * provider: eight at each of two brokers, and four at a broker that never answers. The
  * sessions are edited under load, through each process in turn.
  */
 @EnabledIfMosquitto
@@ -51,7 +51,10 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 	/** The customers in the table. */
 	private final Set<Customer> present = new HashSet<>();
 
-	/** Those whose acknowledgements or progress a cut or a kill may have taken. */
+	/**
+	 * The customers that may have duplicate rows, because their connection was cut or
+	 * their process was killed.
+	 */
 	private final Set<Customer> interrupted = new HashSet<>();
 
 	private String preset;
@@ -69,13 +72,18 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 		editAround(this::deploy, 0);
 		editAround(this::kill, 1);
 		alone(this::add, List.of(this.south.get(7)));
-		// This time, the processes that have removed the session get it back.
+		// Removes and restores sessions without a restart, so that the same processes get
+		// them back.
 		alone(this::removeWithBacklog, this.north.subList(4, 6));
 		alone(this::insert, this.north.subList(4, 6));
 		verify();
 	}
 
-	/** Each edited session has a twin at the other broker, which that edit must spare. */
+	/**
+	 * Adds, changes and removes sessions, runs the event, and restores the removed
+	 * sessions. A session with the same client identifier at the other broker must not be
+	 * affected by an edit.
+	 */
 	private void editAround(Runnable event, int round) {
 		List<Customer> absent = List.of(this.north.get(round), this.south.get(1 - round), this.silent.get(round));
 		alone(this::add, List.of(this.silent.get(2 + round), this.north.get(6 + round)));
@@ -201,7 +209,10 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 		awaitSessions();
 	}
 
-	/** Replicas elect a leader for each session. */
+	/**
+	 * Returns the process that leads the most sessions, since replicas elect a leader for
+	 * each session.
+	 */
 	private Machine busiest() {
 		return Collections.max(this.service.running(),
 				Comparator.comparing((machine) -> names(machine, "subscribed").size()));
@@ -250,7 +261,10 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 		}
 	}
 
-	/** Waits until some process names each customer whose broker answers. */
+	/**
+	 * Waits until each of these customers appears in some process's answer to the
+	 * question. Customers at the silent broker are skipped.
+	 */
 	private void awaitNamed(String question, List<Customer> customers) {
 		reachable().filter(customers::contains)
 			.forEach((customer) -> await(customer + " " + question).until(() -> this.service.running()

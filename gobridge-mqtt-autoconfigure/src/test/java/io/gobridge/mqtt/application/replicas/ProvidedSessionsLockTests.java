@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Timeout;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@link CustomerApplication} processes share a store directory, as in a deployment. */
+/**
+ * Tests the lock of a store directory that {@link CustomerApplication} processes share,
+ * as in a deployment.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -60,7 +63,8 @@ class ProvidedSessionsLockTests extends ResourceFixture {
 		Machine first = start().awaitReady();
 		addCustomer(first);
 		assertThat(lockFile()).isEqualTo(signedBy(first, "client-id=meters"));
-		// This process has the provided session when it signs the file.
+		// Unlike the first process, this one already knows the customer's session when it
+		// writes the lock file.
 		Machine second = start().awaitReady();
 		this.service.stop(List.of(first));
 		second.awaitAnswer("subscribed", this.customer.name);

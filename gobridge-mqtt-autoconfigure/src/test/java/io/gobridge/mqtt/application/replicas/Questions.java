@@ -19,7 +19,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The other end of {@link Machine#ask}, in an application with a provider. */
+/**
+ * Answers {@link Machine#ask} in the child process, for applications with a topology
+ * provider.
+ */
 final class Questions {
 
 	private Questions() {
@@ -42,11 +45,15 @@ final class Questions {
 		catch (RuntimeException ex) {
 			ex.printStackTrace();
 		}
-		// The test has ended without stopping it, or would wait for an answer forever.
+		// Either the test has ended without stopping this process, or a command has
+		// failed and the test would wait forever for its answer.
 		Runtime.getRuntime().halt(1);
 	}
 
-	/** Edits the provider's table, and returns once this process has applied that. */
+	/**
+	 * Runs SQL on the topology provider's table, and returns once this process has
+	 * applied the change.
+	 */
 	static String edit(ApplicationContext context, String sql) {
 		return new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).execute((status) -> {
 			new JdbcTemplate(context.getBean(DataSource.class)).execute(sql);

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Timeout;
 import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 
 /**
- * For a while, the database's address leads to a standby, in either {@link EventSize}.
- * The connections that a pool has opened then stay there.
+ * Tests a replica whose database address leads to a read-only standby for a while. Pooled
+ * connections that were opened in that time stay connected to the standby.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql

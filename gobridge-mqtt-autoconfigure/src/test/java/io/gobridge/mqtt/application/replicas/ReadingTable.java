@@ -2,7 +2,11 @@ package io.gobridge.mqtt.application.replicas;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The table of one route. It has no key, so it shows what was handled twice. */
+/**
+ * The table in which one route stores numbered readings. It has no unique key, so it
+ * shows which readings were handled twice. The column {@code member} names a row's
+ * source, usually a member of a shared subscription.
+ */
 record ReadingTable(JdbcTemplate jdbc, String name) {
 
 	private static final String OUT_OF_ORDER = """
@@ -23,18 +27,23 @@ record ReadingTable(JdbcTemplate jdbc, String name) {
 		return new ReadingTable(jdbc, name);
 	}
 
-	/** It has no times, and so no {@link #longestPause}. */
+	/**
+	 * Creates the table without timestamps, so {@link #longestPause} does not work on it.
+	 */
 	static ReadingTable createOnMariaDb(JdbcTemplate jdbc, String name) {
 		jdbc.execute("create table " + name + " (position serial, member text, device int, number int, key (number))");
 		return new ReadingTable(jdbc, name);
 	}
 
-	/** How many different readings from a number on it has. */
+	/** Counts the distinct readings whose number is at least {@code from}. */
 	int readings(int from) {
 		return count("distinct number", from, Integer.MAX_VALUE);
 	}
 
-	/** How many pairs of member and device have a reading from a number on. */
+	/**
+	 * Counts the pairs of member and device that have a reading whose number is at least
+	 * {@code from}.
+	 */
 	int sources(int from) {
 		return count("distinct concat(member, ' ', device)", from, Integer.MAX_VALUE);
 	}
@@ -47,12 +56,18 @@ record ReadingTable(JdbcTemplate jdbc, String name) {
 		return count("*", from, to) - count("distinct number", from, to);
 	}
 
-	/** Among the first copies of each device, at each member. */
+	/**
+	 * Counts the readings that a member stored directly after a later reading of the same
+	 * device. Duplicates are ignored.
+	 */
 	int outOfOrder(int from, int to) {
 		return this.jdbc.queryForObject(OUT_OF_ORDER.formatted(this.name), Integer.class, from, to);
 	}
 
-	/** In seconds. It tells a slow takeover from another cause of a loss. */
+	/**
+	 * Returns the longest time between two rows of a member, in seconds. It shows whether
+	 * a slow change of leader explains a loss.
+	 */
 	double longestPause(int from, int to) {
 		return this.jdbc.queryForObject(LONGEST_PAUSE.formatted(this.name), Double.class, from, to);
 	}

@@ -26,7 +26,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What a leader stores again, when its database has lost commits. */
+/**
+ * Tests what the leading replica writes again after its database has lost commits, as in
+ * a failover.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class RecoveryTests {
@@ -88,7 +91,8 @@ class RecoveryTests {
 			.until(() -> this.sql.queryForObject("SELECT LEASE_NUMBER FROM GOBRIDGE_SESSION_LEASE", Long.class) == 2);
 
 		CompletableFuture<Void> stop = CompletableFuture.runAsync(leader::close);
-		// Longer than the last checkpoint may take.
+		// The stop must still be waiting after 4 s, which is longer than it would wait
+		// for only the inbox's last write.
 		await().during(Duration.ofSeconds(4)).until(() -> !stop.isDone());
 		this.sql.execute("ALTER TABLE GOBRIDGE_INBOX DROP CONSTRAINT FULL_DISK");
 		stop.get();

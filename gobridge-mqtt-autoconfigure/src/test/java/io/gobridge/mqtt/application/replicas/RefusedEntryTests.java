@@ -19,7 +19,10 @@ import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An operator sees what the leader's providers have answered, through any replica. */
+/**
+ * Tests that an operator sees, through a standby replica, which routes of a topology
+ * provider the leader has refused.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @Timeout(180)

@@ -32,7 +32,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-/** Takes over the database of a release that was killed while it led the replicas. */
+/**
+ * Tests that this build continues with the database contents that a killed leader of an
+ * earlier release has left.
+ */
 @Tag("slow")
 @Tag("promise")
 class ReleasedReplicaTests {

@@ -28,7 +28,10 @@ import static io.gobridge.mqtt.application.replicas.Operator.ROUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A leader answers the standby of a release, as it must during a rolling update. */
+/**
+ * Tests that a leader of this build answers the requests that a standby of an earlier
+ * release forwards through the database, as it must during a rolling update.
+ */
 @EnabledIfMosquitto
 @Timeout(180)
 @Tag("slow")
@@ -56,7 +59,8 @@ class ReleasedRequestsTests extends ResourceFixture {
 				SessionState.ACTIVE).operator;
 
 		insert(true, 0, "pause/step-0");
-		// The standby confirms the leader's token.
+		// Acts as the standby, which confirms a write (step 2) once the leader has
+		// claimed it (step 1).
 		await().until(() -> this.sql.update("UPDATE GOBRIDGE_OPERATOR_REQUEST SET STEP = 2 WHERE STEP = 1") == 1);
 		assertAnswer("pause/step-3", "/id", "/topics", "/state", "/pause/persistent", "/pause/stored");
 
@@ -74,7 +78,11 @@ class ReleasedRequestsTests extends ResourceFixture {
 				step, write, step, fixture(request));
 	}
 
-	/** The body has times, and may gain fields, so only some values are compared. */
+	/**
+	 * Compares the leader's answer with the release's recorded answer. The body has
+	 * timestamps and may gain fields, so only the values at the given JSON pointers must
+	 * be equal.
+	 */
 	private void assertAnswer(String stored, String... pointers) throws IOException {
 		List<String> released = lines(fixture(stored));
 		List<String> answer = lines(awaitAnswer());
@@ -97,7 +105,8 @@ class ReleasedRequestsTests extends ResourceFixture {
 				this.sql.update("DELETE FROM GOBRIDGE_OPERATOR_REQUEST");
 				return part;
 			}
-			// On a busy machine, the leader first says that it is still at work.
+			// A part without content means that the leader is still working, as on a busy
+			// machine. Asks for the next part.
 			this.sql.update("UPDATE GOBRIDGE_OPERATOR_REQUEST SET STEP = STEP + 1, CONTENT = X''");
 		}
 	}

@@ -35,7 +35,10 @@ import org.springframework.context.support.GenericApplicationContext;
 
 import static org.awaitility.Awaitility.await;
 
-/** An application with the preset in this JVM, and a directory that it must not need. */
+/**
+ * An application in this JVM, by default with {@code preset=replicated}. With that
+ * preset, it must not need its store directory.
+ */
 final class Replica implements AutoCloseable {
 
 	final DatabaseLink link;
@@ -47,9 +50,9 @@ final class Replica implements AutoCloseable {
 	final MqttSession session;
 
 	/**
-	 * Starts it.
-	 * @param handled gets the readings of all replicas
-	 * @param keys below {@code gobridge.mqtt}
+	 * Starts the application.
+	 * @param handled collects the handled readings, and may be shared by several replicas
+	 * @param keys further properties, without the prefix {@code gobridge.mqtt.}
 	 */
 	Replica(String broker, DatabaseLink link, Path directory, List<String> handled, String... keys) {
 		this.link = link;
@@ -78,7 +81,10 @@ final class Replica implements AutoCloseable {
 			.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
 	}
 
-	/** Spring Boot says "ready" first, and the thread of the events may answer it. */
+	/**
+	 * Waits until the application refuses traffic. Spring Boot reports it as ready first,
+	 * and the correction may come later from another thread.
+	 */
 	void awaitUnready() {
 		await().until(() -> !isReady());
 	}
@@ -120,7 +126,7 @@ final class Replica implements AutoCloseable {
 
 		final AtomicInteger calls = new AtomicInteger();
 
-		/** If set, a call waits for it and then fails. */
+		/** If set, each call of the handler waits for this future and then fails. */
 		volatile CompletableFuture<Void> failsAfter;
 
 		private final List<String> handled;

@@ -36,7 +36,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** What replicas ask of their PostgreSQL, as a relay counts it. */
+/**
+ * Limits the statements and connections that replicas need in PostgreSQL, as counted by a
+ * {@link PostgreSqlTap}.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
@@ -46,7 +49,10 @@ class ReplicaCostTests extends ResourceFixture {
 
 	private static final String RENEWAL = "UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = BEAT + 1 ";
 
-	/** Longer than the interval of any poll. */
+	/**
+	 * The time over which statement rates are measured. It is longer than the interval of
+	 * any database poll.
+	 */
 	private static final Duration WINDOW = Duration.ofSeconds(11);
 
 	private final List<String> handled = Collections.synchronizedList(new ArrayList<>());
@@ -98,8 +104,9 @@ class ReplicaCostTests extends ResourceFixture {
 
 		leader.vanish();
 		standby.awaitLeading(1);
-		// Renewals run beside the others, and a slow machine has more. Two of the 30
-		// requests are left for them.
+		// Lease renewals are not counted, since they run in parallel, and a slow machine
+		// has more. Of the 30 requests that a takeover may need, two are reserved for
+		// them.
 		List<String> requests = standby.outsidePool.requests()
 			.stream()
 			.map((request) -> String.join("; ", request))
@@ -114,7 +121,8 @@ class ReplicaCostTests extends ResourceFixture {
 
 	@Test
 	void aLeaderIsDeployedWhileTheDatabaseTakesNoFurtherConnection() throws Exception {
-		// Others would take the old leader's connections as soon as it closes them.
+		// Uses a role whose connection limit can be set to 0. That simulates a full
+		// server, where other clients take every connection that the old leader closes.
 		this.sql.execute("CREATE ROLE owner LOGIN");
 		this.sql.execute("GRANT ALL ON SCHEMA public TO owner");
 		this.urlParameters = "&user=owner";
@@ -130,7 +138,7 @@ class ReplicaCostTests extends ResourceFixture {
 
 		leader.close();
 		await("a takeover").atMost(Duration.ofSeconds(30)).until(() -> standby.count(SessionState.ACTIVE) == 1);
-		// More than the broker queues for a client that is not connected.
+		// Sends more messages than the broker queues for a disconnected client.
 		sendAndAwait(1500);
 		assertThat(this.handled).doesNotHaveDuplicates();
 	}
@@ -141,7 +149,9 @@ class ReplicaCostTests extends ResourceFixture {
 		assertThat(first.outsidePool.mostConnections()).isLessThanOrEqualTo(6);
 		TappedReplica second = replica(30, OUTBOX).awaitReady();
 
-		// The most expensive split, since each replica both renews and looks.
+		// Moves half of the sessions to the second replica. That costs the most
+		// statements, since each replica then both renews its own leases and polls the
+		// other's.
 		List<SessionEngine> half = first.sessions().subList(0, 15);
 		half.stream().map(SessionEngine::stop).toList().forEach(SessionEngine::await);
 		second.awaitLeading(15);
@@ -169,7 +179,8 @@ class ReplicaCostTests extends ResourceFixture {
 	}
 
 	/**
-	 * Waits until the work of the start has ended. A busy machine only lowers the rates.
+	 * Asserts that the rate of statements falls below the limits once the startup work is
+	 * over. A busy machine only lowers the rate.
 	 */
 	private void assertIdleCost(String name, TappedReplica first, TappedReplica second) {
 		List<PostgreSqlTap> taps = List.of(first.pool, first.outsidePool, second.pool, second.outsidePool);
@@ -212,7 +223,9 @@ class ReplicaCostTests extends ResourceFixture {
 		sendAndAwait(1);
 		leader.outsidePool.recordWhile(() -> true);
 
-		// A renewal and a frame wait for a change of the row, as they do for each other.
+		// Makes a lease renewal and an inbox write wait for a concurrent update of the
+		// lease's row, as they otherwise wait for each other. Repeatable read would fail
+		// them.
 		try (Connection other = this.database.dataSource().getConnection();
 				Statement change = other.createStatement()) {
 			other.setAutoCommit(false);
@@ -232,7 +245,8 @@ class ReplicaCostTests extends ResourceFixture {
 		leader.close();
 		standby.awaitLeading(1);
 		sendAndAwait(1);
-		// Behind PgBouncer, that would reach the connections of others, and not our own.
+		// Behind PgBouncer, SET SESSION would affect other clients, and not reliably our
+		// own later statements.
 		assertThat(List.of(standby.pool, standby.outsidePool))
 			.allSatisfy((tap) -> assertThat(tap.statements()).noneMatch((text) -> text.startsWith("SET SESSION")));
 	}

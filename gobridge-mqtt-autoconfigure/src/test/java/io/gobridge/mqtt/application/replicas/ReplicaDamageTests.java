@@ -21,7 +21,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Somebody has deleted the rows of an inbox. */
+/** Tests a replica whose inbox rows have been deleted from the database. */
 @Tag("slow")
 class ReplicaDamageTests {
 

@@ -39,7 +39,10 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Where the connections of a replica come from, and what fails its start. */
+/**
+ * Tests where a replica gets its database connections, and which configurations fail its
+ * start.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class ReplicaDatabaseTests {
@@ -167,7 +170,7 @@ class ReplicaDatabaseTests {
 	}
 
 	@Test
-	void aStandbyForADirectoryCanPublishToo(@TempDir Path directory) {
+	void aStandbyForADirectoryPublishesOnItsOwnConnection(@TempDir Path directory) {
 		ApplicationContextRunner resilient = this.application.withPropertyValues("gobridge.mqtt.preset=resilient",
 				"gobridge.mqtt.publish.own-connection=true", "gobridge.mqtt.store.path=" + directory);
 		resilient.run((active) -> resilient.run((standby) -> {

@@ -48,7 +48,11 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What comes along when a session moves to replicas, between them, or back. */
+/**
+ * Tests that stored messages and pauses are imported when a session moves from a
+ * directory to {@code preset=replicated}, to another client identifier or database, or
+ * back.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
@@ -84,7 +88,8 @@ class ReplicaImportTests extends ResourceFixture {
 	}
 
 	private Replica start(Path directory, String... keys) {
-		// As an argument, since a system property gives each test class one directory.
+		// The directory goes in as a command-line argument, to override the system
+		// property that gives each test class a single directory.
 		return open(new Replica(this.broker.url(), new DatabaseLink(this.database), directory, this.handled, keys));
 	}
 
@@ -162,7 +167,8 @@ class ReplicaImportTests extends ResourceFixture {
 		assertThat(rows(this.database, "SESSION_LEASE")).isZero();
 
 		CompletableFuture<Void> replaced = CompletableFuture.runAsync(resilient::close).thenRun(heir::awaitLeading);
-		// The broker's queue must cover the import on a busy machine too.
+		// Sends during the takeover, but no more than the broker can queue if the import
+		// is slow.
 		await().pollInterval(Duration.ofMillis(5)).until(() -> {
 			send((this.sent < 2000) ? 1 : 0);
 			return replaced.isDone();
@@ -273,7 +279,7 @@ class ReplicaImportTests extends ResourceFixture {
 		Replica gone = withBacklog(start(this.empty, "client-id=gone"), 30);
 		Replica running = start(this.empty, "client-id=running").awaitLeading();
 		parts(running).pauses().pausePersistently(parts(running).registry().find("readings")).join();
-		// The database is left as by a machine that has vanished.
+		// Cuts the replica off, so that its rows stay as if its machine had vanished.
 		gone.link.cut(true);
 		open(() -> gone.link.cut(false));
 		this.device.publish("readings/1", 1, "theirs");

@@ -37,13 +37,16 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Replicas in one JVM, on Mosquitto and a database with their default settings. */
+/**
+ * Tests {@code preset=replicated} with several replicas in one JVM, on Mosquitto and a
+ * database with their default settings.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @Tag("promise")
 class ReplicaTests extends ResourceFixture {
 
-	/** More than the queue of a client that is not connected. */
+	/** More messages than Mosquitto queues for a disconnected client. */
 	private static final int BEYOND_QUEUE = 1500;
 
 	private final List<String> handled = Collections.synchronizedList(new ArrayList<>());
@@ -110,7 +113,8 @@ class ReplicaTests extends ResourceFixture {
 			while (!replaced.isDone()) {
 				int before = this.sent;
 				send(10);
-				// The broker's queue must cover the rest on a busy machine.
+				// Stays about 500 messages ahead at most, so that a slow takeover cannot
+				// overflow the broker's queue.
 				await().pollInterval(Duration.ofMillis(5)).until(() -> this.handled.size() + 500 > before);
 			}
 			replaced.join();

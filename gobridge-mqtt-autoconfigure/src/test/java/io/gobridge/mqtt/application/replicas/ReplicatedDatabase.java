@@ -4,7 +4,7 @@ import io.gobridge.mqtt.broker.TcpTap;
 
 /**
  * A database that loses its last commits in a failover. Applications reach it through a
- * link, and the tables of the test are always those of the primary.
+ * TCP proxy, {@code link}, while the test's own queries always go to the current primary.
  */
 abstract class ReplicatedDatabase implements AutoCloseable {
 
@@ -14,18 +14,24 @@ abstract class ReplicatedDatabase implements AutoCloseable {
 		this.link = TcpTap.to(port);
 	}
 
-	/** That of the link. */
+	/** Returns the JDBC URL for applications, which leads through {@code link}. */
 	abstract String url();
 
 	abstract ReadingTable createTable(String name);
 
-	/** What has been committed so far survives the next failover, and nothing later. */
+	/**
+	 * Stops replication: the next failover keeps the commits so far, and loses all later
+	 * commits.
+	 */
 	abstract void lag();
 
-	/** Replaces the primary. The applications have none until {@link #reconnect()}. */
+	/**
+	 * Replaces the primary. Applications that were disconnected cannot reach the new
+	 * primary until {@link #reconnect()}.
+	 */
 	abstract void promote();
 
-	/** Takes the primary from the applications. */
+	/** Cuts the applications' database connections, and refuses new connections. */
 	void disconnect() {
 		this.link.refuse();
 		this.link.cutAll();

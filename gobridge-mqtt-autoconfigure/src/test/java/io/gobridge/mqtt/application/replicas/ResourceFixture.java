@@ -5,7 +5,10 @@ import java.util.Deque;
 
 import org.junit.jupiter.api.AfterEach;
 
-/** Closes what a test has opened, newest first. */
+/**
+ * Base class that closes the resources that a test has passed to {@link #open}, newest
+ * first.
+ */
 abstract class ResourceFixture {
 
 	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -22,7 +25,9 @@ abstract class ResourceFixture {
 		return resource;
 	}
 
-	/** Grows with each resource, so it can name the next one. */
+	/**
+	 * The number of resources opened so far, which gives the next resource a unique name.
+	 */
 	int openedCount() {
 		return this.opened.size();
 	}

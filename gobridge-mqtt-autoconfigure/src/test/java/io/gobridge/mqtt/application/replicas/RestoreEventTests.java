@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** MariaDB goes back under running replicas, in either {@link EventSize}. */
+/**
+ * Tests running replicas whose MariaDB is restored from an older dump. {@link EventSize}
+ * sets the length of the run.
+ */
 @EnabledIfMosquitto
 @EnabledIfMariaDb
 @Timeout(value = 1, unit = TimeUnit.HOURS)

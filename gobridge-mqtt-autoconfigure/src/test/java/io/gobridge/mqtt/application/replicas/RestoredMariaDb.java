@@ -21,7 +21,10 @@ final class RestoredMariaDb extends ReplicatedDatabase {
 
 	private final JdbcTemplate jdbc;
 
-	/** Repeatable read is the default, so it sees all tables at one moment. */
+	/**
+	 * The transaction for dump and restore. With MariaDB's default of repeatable read,
+	 * the dump sees all tables at the same moment.
+	 */
 	private final TransactionTemplate transaction;
 
 	private final Map<String, List<Object[]>> dump = new HashMap<>();
@@ -62,7 +65,8 @@ final class RestoredMariaDb extends ReplicatedDatabase {
 
 	@Override
 	void promote() {
-		// The server finishes a statement whose client has gone.
+		// The server finishes a statement even if its client has gone, which must not
+		// happen after the restore.
 		await("the end of all connections").until(() -> this.jdbc.queryForObject(
 				"select count(*) from information_schema.processlist where db = database() and id <> connection_id()",
 				Integer.class) == 0);

@@ -17,7 +17,8 @@ import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Processes of the last release beside those of this build, in either {@link EventSize}.
+ * Tests rolling updates and rollbacks between replicas of the last release and of this
+ * build. {@link EventSize} sets the length of the run.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -47,7 +48,10 @@ class RollingUpdateTests {
 		}
 	}
 
-	/** A slow link to the broker keeps the outbox of the release's leader filled. */
+	/**
+	 * A slow connection to the broker keeps unsent messages in the outbox of the leader
+	 * that runs the earlier release.
+	 */
 	@Test
 	void everyPublishOfAFilledOutboxArrivesThroughAnUpdate() {
 		Round round = Round.ofSchedule("platform=postgresql databases=1 replicas=2 sessions=1 handler=single "

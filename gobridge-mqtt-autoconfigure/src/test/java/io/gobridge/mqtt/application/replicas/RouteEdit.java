@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One edit of all staying routes of a {@link PlantApplication}. The cycles of filters,
- * settings and refusals have different lengths, so they meet in many combinations.
+ * One edit of the routes of all plants in {@link Plant#STAYING}, for a
+ * {@link PlantApplication}. With each revision, the filters, the settings and the failure
+ * of one device move through cycles of different lengths, so that many combinations
+ * occur.
  *
  * @param revision 0 for the edit that adds the routes
  */
@@ -15,11 +17,17 @@ record RouteEdit(int revision) {
 			+ "deduplicate boolean default true, concurrency int default 1, batch_size int default 0, "
 			+ "transaction_size int default 0, refusing boolean default false)";
 
-	/** Concurrency, batch size and transaction size. */
+	/**
+	 * The settings that the edits cycle through, each as concurrency, batch size and
+	 * transaction size.
+	 */
 	private static final List<String> SETTINGS = List.of("1, 0, 0", "4, 0, 0", "2, 20, 0", "2, 0, 20", "3, 0, 5",
 			"1, 50, 0", "1, 5, 0");
 
-	/** Whether one device of {@link Plant#RETRIED} has to wait for a later edit. */
+	/**
+	 * Whether the handler of {@link Plant#RETRIED} fails for one device, whose messages
+	 * then wait for a later edit.
+	 */
 	boolean refuses() {
 		return this.revision % 5 != 0;
 	}

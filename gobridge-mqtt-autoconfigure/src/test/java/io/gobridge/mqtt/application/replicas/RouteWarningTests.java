@@ -25,7 +25,10 @@ import tools.jackson.databind.node.MissingNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An operator sees what the leader's routes have guessed, through any replica. */
+/**
+ * Tests that any replica shows the leader's warnings about values that a route has had to
+ * guess, such as the unit of a timestamp.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @Timeout(180)
@@ -34,7 +37,7 @@ class RouteWarningTests {
 	private static final String[] PROPERTIES = { "management.endpoints.web.exposure.include=mqtt,health" };
 
 	@Test
-	void theEndpointListsThemWithoutValuesAndHealthStaysUp(@TempDir Path directory) {
+	void theEndpointListsWarningsWithoutValuesAndHealthStaysUp(@TempDir Path directory) {
 		DataSource database = DatabaseKind.H2.create();
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient device = TestClient.connect(broker.port());

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** A broker that tells client identifiers apart is not taken for one that does not. */
+/**
+ * Tests that replicas recognize that an ordinary broker allows a second connection for
+ * publishing, under another client identifier.
+ */
 @BrokerMatrix(value = BrokerKind.MOSQUITTO, full = { BrokerKind.HIVEMQ, BrokerKind.ARTEMIS })
 @Tag("slow")
 class SecondConnectionOnBrokersTests {
@@ -31,7 +34,9 @@ class SecondConnectionOnBrokersTests {
 		try (TestBroker broker = this.kind.start(); Site site = new Site(DatabaseKind.H2.create(), directory)) {
 			Replica leader = site.replica(broker.url(), protocol).awaitLeading();
 			site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
-			// The last does not trust the leader's verdict, and so keeps its probe.
+			// The third replica has another cluster-id, so it does not trust what the
+			// leader has found out about the broker, and publishes on its own trial
+			// connection.
 			for (Replica replica : new Replica[] { leader, site.replica(broker.url(), protocol),
 					site.replica(broker.url(), protocol, "cluster-id=other") }) {
 				replica.template().publish("commands", new byte[1]).join();

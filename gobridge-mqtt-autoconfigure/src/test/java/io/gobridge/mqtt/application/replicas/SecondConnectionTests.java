@@ -38,7 +38,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The connection for publishing, on brokers that allow a user only one session. */
+/**
+ * Tests a replica's second connection, which is for publishing, on brokers that allow a
+ * user only one session. A trial connection, the probe, detects such a broker.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -73,7 +76,10 @@ class SecondConnectionTests {
 		this.site.close();
 	}
 
-	/** The setting is what these tests are about. */
+	/**
+	 * Starts or restarts the broker. With {@code usersAreClients}, Mosquitto replaces the
+	 * client identifier with the user name, so a second connection displaces the first.
+	 */
 	private void startBroker(boolean usersAreClients) {
 		String setting = "use_username_as_clientid " + usersAreClients;
 		if (this.broker == null) {
@@ -112,7 +118,8 @@ class SecondConnectionTests {
 	private <T> T duringTraffic(CompletableFuture<T> event) {
 		int before = this.sent;
 		await().until(() -> {
-			// The broker's queue has to hold them on a busy machine.
+			// Sends at most 600 messages, so that the broker can queue them all on a busy
+			// machine.
 			send((this.sent - before < 600) ? 10 : 0);
 			return event.isDone();
 		});
@@ -177,7 +184,7 @@ class SecondConnectionTests {
 	}
 
 	@Test
-	void aPublishThatWaitsForTheAnswerIsSentToo() {
+	void aPublishFromBeforeTheProbeIsSentAfterwards() {
 		startBroker(true);
 		this.device.subscribe("commands", 1);
 		DatabaseLink link = new DatabaseLink(this.site.sql.getDataSource());
@@ -191,7 +198,7 @@ class SecondConnectionTests {
 	}
 
 	@Test
-	void theSettingChangesUnderRunningReplicas(CapturedOutput output) {
+	void nothingIsLostIfUserNamesBecomeClientIdsUnderRunningReplicas(CapturedOutput output) {
 		startBroker(false);
 		Replica leader = replica().awaitLeading();
 		Replica standby = replica().awaitStandby();
@@ -209,7 +216,7 @@ class SecondConnectionTests {
 	}
 
 	@Test
-	void theSettingChangesWhileAllAreStopped() {
+	void nothingIsLostIfUserNamesBecomeClientIdsWhileAllReplicasAreStopped() {
 		startBroker(false);
 		Replica earlier = replica().awaitLeading();
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
@@ -271,7 +278,7 @@ class SecondConnectionTests {
 	}
 
 	@Test
-	void withSchema6NoMessageIsLostEither(CapturedOutput output) {
+	void withSchema6NoMessageIsLost(CapturedOutput output) {
 		this.site = new Site(DatabaseKind.H2.createAsOf("c43941ba"), this.directory);
 		startBroker(true);
 		replica(KEY, "jdbc.initialize-schema=never").awaitLeading().close();

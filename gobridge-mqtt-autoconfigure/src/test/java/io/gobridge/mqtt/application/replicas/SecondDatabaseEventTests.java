@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 
 /**
- * With the inbox in a second database, the leader is lost and deployed while the
- * application's database is down, in either {@link EventSize}.
+ * With the inbox in a second database, the leading replica is killed or redeployed while
+ * the application's own database is down. {@link EventSize} sets the length of the run.
  */
 @EnabledIfPostgreSql
 @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -27,12 +27,12 @@ class SecondDatabaseEventTests {
 
 	@Test
 	@EnabledIfMosquitto
-	void onMosquitto() {
+	void aChangeOfLeaderInAnOutageLosesNothingOnMosquitto() {
 		killAndDeploy("Mosquitto", MosquittoBroker.run());
 	}
 
 	@Test
-	void onHiveMq() {
+	void aChangeOfLeaderInAnOutageLosesNothingOnHiveMq() {
 		killAndDeploy("HiveMQ", HiveMqBroker.run());
 	}
 
@@ -46,13 +46,17 @@ class SecondDatabaseEventTests {
 			service.scaleTo(EventSize.of(1, 2), ONLY);
 			try (Event event = Event.begin("second database, deployed in an outage, " + name, service)) {
 				int down = outage(service, event, () -> service.deploy(ONLY, true));
-				// The crash may have taken the answer to an earlier insert.
+				// Earlier readings may be doubled, since the database may have committed
+				// an insert and crashed before answering.
 				event.assertNothingLostOrDoubledFrom(down);
 			}
 		}
 	}
 
-	/** Returns the number of the first reading that was published during the outage. */
+	/**
+	 * Replaces the leader while the application's database is down. Returns the number of
+	 * the first reading that was published during the outage.
+	 */
 	private int outage(Service service, Event event, Runnable replaceLeader) {
 		service.database.stop();
 		int down = event.devices.next();

@@ -19,17 +19,18 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
 /**
- * The machines of one application, with their broker and databases. Their logs stay in
- * {@code target/replicas}.
+ * The processes ({@link Machine}) of one application, with their broker and databases.
+ * The replicas of one <em>member</em> share a client identifier and elect a leader, and
+ * several members share a subscription. The logs stay in {@code target/replicas}.
  */
 final class Service implements AutoCloseable {
 
-	/** The member of a service without a shared subscription. */
+	/** The name of the only member of a service that has no shared subscription. */
 	static final String ONLY = "only";
 
 	final TestBroker broker;
 
-	/** The application's, or {@code null} with a {@link ReplicatedDatabase}. */
+	/** The application's database, or {@code null} with a {@link ReplicatedDatabase}. */
 	final PostgreSql database;
 
 	final ReadingTable plain;
@@ -40,21 +41,27 @@ final class Service implements AutoCloseable {
 
 	private final List<Machine> machines = new ArrayList<>();
 
-	/** Of inbox, lease and dead letters, if that is not the application's. */
+	/**
+	 * A separate database for inbox, lease and dead letters, or {@code null} if they are
+	 * in the application's database.
+	 */
 	private PostgreSql store;
 
 	private String url;
 
-	/** That of the machines that start from now on. */
+	/** The class path of the machines that start from now on. */
 	String classPath = System.getProperty("java.class.path");
 
 	/** The main class of the machines that start from now on. */
 	Class<?> application = MachineApplication.class;
 
-	/** Whether the machines that start from now on have a configured session. */
+	/**
+	 * Whether the machines that start from now on get {@code gobridge.mqtt.url}, and with
+	 * it a default session.
+	 */
 	boolean configuresBroker = true;
 
-	/** The number of the first reading of the next event. */
+	/** The number at which the readings of the next {@link Event} begin. */
 	int nextReading;
 
 	Service(String name, TestBroker broker) {
@@ -66,7 +73,10 @@ final class Service implements AutoCloseable {
 		connectDirectly();
 	}
 
-	/** The caller closes the database. */
+	/**
+	 * Creates a service on a database that can fail over. The caller closes that
+	 * database.
+	 */
 	Service(String name, TestBroker broker, ReplicatedDatabase database) {
 		this(name, broker, null, database::createTable);
 		this.url = database.url();
@@ -146,7 +156,10 @@ final class Service implements AutoCloseable {
 		return (int) this.machines.stream().map((machine) -> machine.member).distinct().count();
 	}
 
-	/** Starts machines or stops standbys, all at once, and returns the leader. */
+	/**
+	 * Starts machines or stops standbys until the member has this many replicas, and
+	 * returns its leader.
+	 */
 	Machine scaleTo(int replicas, String member) {
 		for (int i = running(member).size(); i < replicas; i++) {
 			start(member);
@@ -161,7 +174,10 @@ final class Service implements AutoCloseable {
 		return awaitLeader(running(member));
 	}
 
-	/** Returns the machine that has taken over. The old leader need not answer. */
+	/**
+	 * Waits for the machine that takes over from this leader. The old leader is not
+	 * asked, so it may be frozen or dead.
+	 */
 	Machine awaitSuccessor(Machine leader) {
 		return awaitLeader(standbys(leader).toList());
 	}
@@ -197,12 +213,15 @@ final class Service implements AutoCloseable {
 		replace(old);
 	}
 
-	/** The sum of the lease numbers, which each takeover raises. */
+	/**
+	 * Counts how often a replica has become leader, as the sum of the lease numbers,
+	 * which each takeover raises.
+	 */
 	int tenures() {
 		return storeJdbc().queryForObject("select sum(lease_number) from GOBRIDGE_SESSION_LEASE", Integer.class);
 	}
 
-	/** The route and the error code of each. */
+	/** Returns the route and the error code of each dead letter, oldest first. */
 	List<String> deadLetters() {
 		return storeJdbc().queryForList(
 				"select concat(route, ' ', error_code) from GOBRIDGE_DEAD_LETTER order by failed_at", String.class);

@@ -45,7 +45,10 @@ final class Site implements AutoCloseable {
 		return open(new Replica(url, link, this.directory.resolve(UUID.randomUUID().toString()), new Rows(), keys));
 	}
 
-	/** Starts one process of several that share a directory. */
+	/**
+	 * Starts an instance in this JVM on the shared store directory. The caller passes
+	 * {@code preset=resilient}.
+	 */
 	Replica resilient(String url, String... keys) {
 		return open(new Replica(url, new DatabaseLink(this.database), this.directory, new Rows(), keys));
 	}
@@ -57,7 +60,10 @@ final class Site implements AutoCloseable {
 					.isEqualTo(count));
 	}
 
-	/** Waits until the leader of each session has recorded a value. */
+	/**
+	 * Waits until all rows of {@code GOBRIDGE_SESSION_BROKER}, where leaders record facts
+	 * about their broker, have this value in the column.
+	 */
 	void awaitRecord(String column, String value) {
 		await().untilAsserted(() -> assertThat(
 				this.sql.queryForList("SELECT DISTINCT " + column + " FROM GOBRIDGE_SESSION_BROKER", String.class))

@@ -36,7 +36,10 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A load balancer sends HTTP calls to a standby too. */
+/**
+ * Tests that a controller on a standby replica can publish and send MQTT requests, since
+ * a load balancer sends HTTP calls to standbys too.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class StandbyHttpTests {

@@ -11,7 +11,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
-/** PostgreSQL with a streaming standby, whose replication a relay can hold back. */
+/** PostgreSQL with a streaming standby, whose replication a TCP proxy can hold back. */
 public final class StreamingPostgreSql extends ReplicatedDatabase {
 
 	private final List<PostgreSql> servers = new ArrayList<>();
@@ -53,7 +53,10 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 		return Service.port(this.primary);
 	}
 
-	/** Returns the standby once it has what has been committed so far. */
+	/**
+	 * Starts the standby if necessary, and returns it once it has replayed all commits so
+	 * far.
+	 */
 	public PostgreSql catchUp() {
 		if (this.standby == null) {
 			this.relay = TcpTap.to(Service.port(this.primary));
@@ -84,9 +87,13 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 		promoteBesidePrimary();
 	}
 
-	/** The connections of the applications still lead to the old primary. */
+	/**
+	 * Promotes the standby and leaves the old primary running. Open connections of the
+	 * applications still lead to the old primary.
+	 */
 	void promoteBesidePrimary() {
-		// Closing alone would forward what was held back.
+		// Cuts the connections first, since close() alone would forward the replication
+		// data that was held back.
 		this.relay.refuse();
 		this.relay.cutAll();
 		this.relay.close();

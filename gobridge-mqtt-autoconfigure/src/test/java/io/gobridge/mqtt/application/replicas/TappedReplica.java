@@ -25,8 +25,9 @@ import org.springframework.context.support.GenericApplicationContext;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
 /**
- * A replica in this JVM with a stock pool, whose connections to the database pass a
- * relay.
+ * A replica in this JVM whose database traffic is recorded: one {@link PostgreSqlTap}
+ * sees its default Hikari pool, and another the connections that it opens outside that
+ * pool.
  */
 final class TappedReplica implements AutoCloseable {
 
@@ -37,9 +38,9 @@ final class TappedReplica implements AutoCloseable {
 	final ConfigurableApplicationContext context;
 
 	/**
-	 * Starts it.
-	 * @param handled gets the readings of the default session
-	 * @param keys below {@code gobridge.mqtt}
+	 * Starts the application.
+	 * @param handled collects the readings of the default session
+	 * @param keys further properties of each session, without their prefix
 	 */
 	TappedReplica(String broker, int databasePort, String urlParameters, Path directory, int sessions,
 			List<String> handled, String... keys) {
@@ -89,7 +90,10 @@ final class TappedReplica implements AutoCloseable {
 		return this;
 	}
 
-	/** To the database and the other replicas, this is a kill. */
+	/**
+	 * Cuts all database connections for good. To the database and the other replicas,
+	 * that looks like a killed process.
+	 */
 	void vanish() throws IOException {
 		this.outsidePool.close();
 		this.pool.close();
@@ -101,10 +105,17 @@ final class TappedReplica implements AutoCloseable {
 		vanish();
 	}
 
-	/** Shows another URL than it uses, so that copies of it pass the other relay. */
+	/**
+	 * A pool that reports a different URL from the one it uses. The replica copies the
+	 * reported URL for its unpooled connections, which thus go through
+	 * {@code outsidePool}.
+	 */
 	private static final class Pool extends HikariDataSource {
 
-		/** Not set yet while the constructor starts the pool. */
+		/**
+		 * The URL to report. It is still null while the super constructor starts the
+		 * pool, which therefore gets the real URL.
+		 */
 		private final String shown;
 
 		Pool(HikariConfig settings, String shown) {

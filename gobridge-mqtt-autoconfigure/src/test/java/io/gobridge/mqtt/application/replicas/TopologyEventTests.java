@@ -15,8 +15,8 @@ import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Replicas as members of a shared subscription, and behind a connection pooler, in either
- * {@link EventSize}.
+ * Tests deployments of replicas that are members of a shared subscription, or reach their
+ * database through PgBouncer. {@link EventSize} sets the length of the run.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql

@@ -41,7 +41,10 @@ import org.springframework.transaction.annotation.Transactional;
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a handler's transaction asks of PostgreSQL, as a relay counts it. */
+/**
+ * Checks which round trips to PostgreSQL a handler's transaction makes, as recorded by a
+ * {@link PostgreSqlTap}.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")
@@ -110,12 +113,15 @@ class TransactionCostTests {
 		assertThat(transactions()).containsOnly(requests);
 	}
 
-	/** The requests of each one. */
+	/**
+	 * Returns the round trips of each recorded transaction, such as "key handler COMMIT".
+	 */
 	private static String[] transactions() {
 		return tap.requests()
 			.stream()
 			.map((request) -> String.join("", request))
-			// The pool opens connections, and tests idle ones with an empty statement.
+			// Ignores the pool's own requests: it opens connections, and tests idle
+			// connections with an empty statement.
 			.filter((request) -> !request.isEmpty() && !request.equals(PostgreSqlTap.LOGIN)
 					&& !request.startsWith("SET application_name"))
 			.map((request) -> request.contains("INSERT INTO GOBRIDGE_MESSAGE_KEY") ? "key" : request)

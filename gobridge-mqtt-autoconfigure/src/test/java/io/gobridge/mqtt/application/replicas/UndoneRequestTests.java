@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An operator's requests, crossed with a lost lease and a failover. */
+/**
+ * Tests an operator's requests when the leading replica has lost its lease, or a database
+ * failover undoes them.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Tag("slow")

@@ -37,7 +37,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
-/** A replica that its surroundings do not let work is not ready, and says why. */
+/**
+ * Tests that a replica that cannot use its database or broker is not ready, and says why.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class UnfitReplicaTests {
@@ -86,7 +88,7 @@ class UnfitReplicaTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "UPDATE ON GOBRIDGE_SESSION_LEASE", "INSERT ON GOBRIDGE_INBOX", "DELETE ON GOBRIDGE_INBOX",
 			"UPDATE ON GOBRIDGE_LEDGER" })
-	void norDoesOneThatLacksAPrivilege(String privilege) {
+	void aStandbyThatLacksAPrivilegeReplacesNoLeader(String privilege) {
 		String url = h2();
 		DataSource database = new DriverManagerDataSource(url + ";DB_CLOSE_DELAY=-1");
 		TestDatabase.create(database, "h2");
@@ -145,7 +147,10 @@ class UnfitReplicaTests {
 			});
 	}
 
-	/** A load balancer without a broker ends the handshake in the same way. */
+	/**
+	 * Connects with TLS to a plain port. A load balancer with no broker behind it ends
+	 * the handshake in the same way.
+	 */
 	@Test
 	void aFailedHandshakeIsNotBlamedOnTheCredentials() {
 		try (Replica replica = new Replica(this.broker.url().replaceFirst("^\\w+", "mqtts"),
