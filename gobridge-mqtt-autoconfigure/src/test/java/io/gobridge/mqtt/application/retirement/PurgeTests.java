@@ -36,7 +36,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A purge ends the session at the broker only, and says what its own stores keep.
+ * Tests that a purge ends the session at the broker only, and reports the messages that
+ * remain in the application's stores.
  */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
@@ -109,7 +110,10 @@ class PurgeTests {
 					"management.endpoints.web.exposure.include=mqtt", "management.endpoint.mqtt.access=UNRESTRICTED");
 	}
 
-	/** Stops the broker, so that the outbox stays filled. */
+	/**
+	 * Leaves five stored retries, two outbox messages and three inbox messages. The
+	 * broker is stopped, so that the outbox stays filled.
+	 */
 	private void leaveWork(ApplicationContext context) {
 		MqttSession session = context.getBean(MqttSession.class);
 		await().until(() -> session.state() == SessionState.ACTIVE);
