@@ -25,7 +25,10 @@ import org.springframework.context.ApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What becomes of the filters and backlogs of provided routes that are missing. */
+/**
+ * Tests what happens to a route's subscriptions and waiting messages while its topology
+ * provider fails, or no longer supplies the route.
+ */
 @Tag("slow")
 @Tag("promise")
 @Timeout(120)
@@ -229,7 +232,10 @@ class AwaitedRoutesTests extends PanelFixture {
 		context.getBean(MqttTopologyManager.class).refresh().join();
 	}
 
-	/** The removal of an inherited filter ends with a new connection. */
+	/**
+	 * Asserts for a while that no filter is removed, and that route "a" is not reported
+	 * as gone. A removal would show as a reconnect, which raises the epoch.
+	 */
 	private static void assertNothingIsRemovedOrStranded(ApplicationContext context) {
 		await().during(GRACE.multipliedBy(10))
 			.until(() -> engine(context).session().snapshot().epoch() == 1 && !isStranded(context));

@@ -49,7 +49,7 @@ final class ContractApplication implements AutoCloseable {
 			.properties("spring.main.banner-mode=off", "spring.docker.compose.enabled=false",
 					"management.tracing.sampling.probability=1.0", "gobridge.mqtt.url=" + this.line.url(),
 					"gobridge.mqtt.client-id=contract", "gobridge.mqtt." + property,
-					// These only shorten the waits.
+					// The following properties only shorten the waits.
 					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.route.max-redeliveries=1",
 					"gobridge.mqtt.route.retry-later.initial-interval=50ms",
 					"gobridge.mqtt.reconnect.initial-delay=20ms", "gobridge.mqtt.reconnect.max-delay=100ms",
@@ -90,12 +90,15 @@ final class ContractApplication implements AutoCloseable {
 		await("an active session").until(() -> session().state() == SessionState.ACTIVE);
 	}
 
-	/** Until the broker is owed nothing. */
+	/** Waits until every received message is acknowledged to the broker. */
 	void awaitAcknowledged() {
 		await("all acknowledgements").until(() -> router().snapshot().unsettled() == 0);
 	}
 
-	/** Until nothing is left that could be delivered again. */
+	/**
+	 * Waits until all messages are acknowledged and the inbox is empty, so that none can
+	 * be delivered again.
+	 */
 	void awaitSettled() {
 		awaitAcknowledged();
 		await("an empty inbox").until(() -> {

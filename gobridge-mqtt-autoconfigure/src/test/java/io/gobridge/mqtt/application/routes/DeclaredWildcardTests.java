@@ -14,7 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Mosquitto sends a copy for a declared wildcard, and another for the route's filter. */
+/**
+ * Tests that a route gets each message once, although Mosquitto sends one copy for a
+ * wildcard in {@code gobridge.mqtt.subscriptions}, and another for the route's own
+ * filter.
+ */
 @Timeout(120)
 @EnabledIfMosquitto
 class DeclaredWildcardTests extends PanelFixture {

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Edits that drop a filter which Mosquitto does not simply remove. */
+/**
+ * Tests replacing a route's topic filter when Mosquitto still has messages queued for the
+ * old filter, or disconnects because of that filter.
+ */
 @Tag("slow")
 @Timeout(120)
 @EnabledIfMosquitto
@@ -26,7 +29,8 @@ class DroppedFilterOnMosquittoTests extends PanelFixture {
 	@ValueSource(strings = { "5", "3.1.1" })
 	void brokersQueueOfADroppedFilterReachesTheNewVersion(String protocol) {
 		String[] texts = IntStream.range(0, 50).mapToObj(Integer::toString).toArray(String[]::new);
-		// Without an inbox, the pause leaves all but one window in the broker's queue.
+		// Without an inbox, the pause leaves the messages beyond the Receive Maximum in
+		// the broker's queue.
 		application("none", "session.protocol=" + protocol, "session.receive-maximum=20").run((context) -> {
 			routes(context).register(route("a", "old").build()).join();
 			routes(context).pause("a");
@@ -40,7 +44,8 @@ class DroppedFilterOnMosquittoTests extends PanelFixture {
 
 	@Test
 	void sessionRecoversOnceAFilterThatEndsTheConnectionIsCorrected() {
-		// In MQTT 5, Mosquitto's reason code delays each reconnect by 15 s or more.
+		// Uses MQTT 3.1.1, since in MQTT 5 Mosquitto's reason code would delay each
+		// reconnect by 15 s or more.
 		application("resilient", "session.protocol=3.1.1", "router.unmatched-grace=1s").run((context) -> {
 			routes(context).register(route("a", "site/\t1").build());
 			await().until(() -> engine(context).session().snapshot().epoch() > 1);

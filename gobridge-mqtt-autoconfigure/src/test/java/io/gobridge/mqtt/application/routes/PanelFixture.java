@@ -24,7 +24,10 @@ import org.springframework.context.ApplicationContext;
 
 import static org.awaitility.Awaitility.await;
 
-/** Successive versions of an application, with one store and a stock Mosquitto. */
+/**
+ * Base class for tests that run successive versions of an application, with one store
+ * directory and a stock Mosquitto.
+ */
 abstract class PanelFixture {
 
 	@AutoClose
@@ -63,7 +66,10 @@ abstract class PanelFixture {
 		Stream.of(texts).forEach((text) -> this.device.publish(topic, 1, text));
 	}
 
-	/** Returns what a handler has got before a last message on a topic. */
+	/**
+	 * Publishes a final message to the topic, and returns the payloads that the named
+	 * handler got before that message.
+	 */
 	List<String> handledUntilNow(String name, String topic) {
 		publish(topic, "end");
 		await().until(() -> handled(name).contains("end"));

@@ -50,7 +50,7 @@ class RetainedMessagesTests {
 	@AutoClose
 	private final TestClient peer = TestClient.connect(this.broker.port());
 
-	/** The payloads of the current start, by route. */
+	/** The payloads received since the application's latest start, by route. */
 	private final Map<String, List<String>> received = new ConcurrentHashMap<>();
 
 	@TempDir
@@ -101,7 +101,7 @@ class RetainedMessagesTests {
 	@ParameterizedTest
 	@CsvSource({ "routes.second.retain-handling=send, 20", "session.protocol=3.1.1, 20",
 			"routes.second.formerly=first, 0", "routes.second.retain-handling=do-not-send, 0" })
-	void routeThatGetsThemHasHadThemOrWantsNoneIsNotNamed(String setting, int count, CapturedOutput output) {
+	void noNoticeForARouteThatGetsHasHadOrDeclinesTheRetainedMessages(String setting, int count, CapturedOutput output) {
 		retainTwenty();
 		run(List.of("first"), setting);
 		run(List.of("second"), setting);
@@ -161,7 +161,10 @@ class RetainedMessagesTests {
 			.build();
 	}
 
-	/** Sends a message behind all that the broker has for the routes. */
+	/**
+	 * Waits until the routes have received the broker's pending messages, by sending a
+	 * final message behind them.
+	 */
 	private void awaitAll() {
 		this.peer.publish("status/last", 1, LAST);
 		this.received.values().forEach((payloads) -> await().until(() -> payloads.remove(LAST)));

@@ -402,7 +402,8 @@ class ReturnValueTests {
 			send("other", 1, null, () -> (calls() == 1) ? first : "1");
 			results.put("second", () -> "2");
 			peer.publish("in/other/" + this.id, 1, "second");
-			// The broker's answer follows both messages on the connection.
+			// The PUBACK arrives behind both messages, so the session has read them
+			// afterwards.
 			other.getBean(MqttOperations.class).publish("out/barrier", "").join();
 			until(() -> calls() == 1);
 			first.completeExceptionally(new IllegalStateException());
@@ -537,7 +538,7 @@ class ReturnValueTests {
 		try (ConfigurableApplicationContext other = forwarder(store, "dead-letter.store=topic",
 				"dead-letter.topic=" + topic)) {
 			send("other", 1, "denied/" + this.id, () -> "answer");
-			// The topic keeps nothing until it has a subscriber.
+			// The dead letter cannot be stored until its topic has a subscriber.
 			until(() -> other.getBean(MqttSession.class).state() == SessionState.DEGRADED);
 			assertThat(handled(other)).isZero();
 			peer.subscribe(topic, 1);

@@ -78,8 +78,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * What a route can rely on, whether its deliveries come from the broker or from the
- * inbox, and with the preset. Each test has a route and topics named after it.
+ * Tests that the guarantees of a route hold without an inbox, with an inbox, and with
+ * {@code preset=resilient}. Each test's route and topics are named after the test.
  */
 @Timeout(120)
 @EnabledIfMosquitto
@@ -90,7 +90,10 @@ class RouteContractTests {
 
 	private static final int RECEIVE_MAXIMUM = 192;
 
-	/** More than the inbox reads ahead, and less than Mosquitto queues. */
+	/**
+	 * More messages than the inbox reads ahead into memory, and fewer than Mosquitto
+	 * queues.
+	 */
 	private static final int BACKLOG = 800;
 
 	private static ContractApplication application;
@@ -235,7 +238,7 @@ class RouteContractTests {
 	}
 
 	@Test
-	void retryLaterLetsTheOthersPass() {
+	void retryLaterLetsLaterMessagesPass() {
 		register(route().onFailure(OnFailure.RETRY_LATER).handler(failing("0", 4)));
 		publish(3);
 		awaitHandled(3);
@@ -289,7 +292,11 @@ class RouteContractTests {
 		return route().onFailure(OnFailure.REDELIVER).retry(MqttRetry.DEFAULT.withMaxRetries(0));
 	}
 
-	/** A broker needs a new connection, which the session makes only every 30 s. */
+	/**
+	 * Waits until the route has asked for a redelivery. Without an inbox, it then forces
+	 * a reconnect: a broker redelivers only on a new connection, which the session would
+	 * make only every 30 s.
+	 */
 	private void awaitRedelivery() {
 		await().until(() -> application.route(this.id).redelivered() > 0);
 		if (this.source == Source.BROKER) {
@@ -298,7 +305,7 @@ class RouteContractTests {
 	}
 
 	@Test
-	void batchLargerThanTheWindowEndsWithIt() {
+	void batchLargerThanTheWindowEndsWhenTheWindowIsFull() {
 		List<Integer> sizes = new CopyOnWriteArrayList<>();
 		register(route().batchSize(500)
 			.batchTimeout(Duration.ofHours(1))
@@ -308,14 +315,16 @@ class RouteContractTests {
 			}));
 		publish(4 * RECEIVE_MAXIMUM);
 		awaitHandled(3 * RECEIVE_MAXIMUM + 1);
-		// A rest that does not fill the window ends with its route, once it has come.
+		// A last, incomplete batch is handled only when its route is unregistered. A
+		// message to another route first shows that all of that batch has arrived.
 		CompletableFuture<Void> behind = new CompletableFuture<>();
 		register(MqttRouteDefinition.builder("behind").topic("batch/end").handler((delivery) -> behind.complete(null)));
 		application.peer.publish("batch/end", 1, "");
 		behind.join();
 		application.routes().unregister(this.id).join();
 		assertThat(this.handled).isEqualTo(numbers(0, 4 * RECEIVE_MAXIMUM));
-		// Mosquitto may send more than it was told.
+		// Without an inbox, batches can be larger, since Mosquitto may exceed the Receive
+		// Maximum.
 		int largest = this.source.hasInbox() ? RECEIVE_MAXIMUM : 500;
 		assertThat(sizes).allMatch((size) -> size <= largest).hasSizeLessThan(20);
 	}
@@ -396,7 +405,8 @@ class RouteContractTests {
 			}
 			return this.handled.size() >= BACKLOG && open.get() == 0;
 		});
-		// Mosquitto may send more than it was told.
+		// Without an inbox, more futures can be open, since Mosquitto may exceed the
+		// Receive Maximum.
 		assertThat(most).hasValueBetween(RECEIVE_MAXIMUM, this.source.hasInbox() ? RECEIVE_MAXIMUM : BACKLOG);
 		assertInOrder(BACKLOG, 7);
 	}
@@ -627,7 +637,8 @@ class RouteContractTests {
 
 	@Test
 	void routeThatIsReplacedUnderTrafficMissesNothing() {
-		// Another route keeps the subscription, without which the broker would not send.
+		// A second route keeps the filter subscribed while the first is unregistered, so
+		// that the broker keeps sending.
 		List<String> all = new CopyOnWriteArrayList<>();
 		register(route().handler(recording()));
 		register(MqttRouteDefinition.builder(this.id + "Other")
@@ -658,7 +669,8 @@ class RouteContractTests {
 		register(route().autoStartup(false).handler((delivery) -> {
 			this.handled.add(text(delivery));
 			begun.complete(null);
-			// So that the stop finds a backlog, which must not outlast the drain timeout.
+			// Slows the first messages, so that the stop finds a backlog. The rest are
+			// fast, to finish within the drain timeout.
 			LockSupport.parkNanos((this.handled.size() < 50) ? 2_000_000 : 0);
 		}));
 		publish(BACKLOG);
@@ -715,7 +727,10 @@ class RouteContractTests {
 			}));
 	}
 
-	/** Site 0 has more messages than the window, and they wait through a restart. */
+	/**
+	 * Asserts that site 1 is served while the messages of site 0 wait out an outage, also
+	 * through a restart. More of them wait than the route takes from the inbox at a time.
+	 */
 	private void assertOutageHoldsBackOnlyItsSite(
 			BiFunction<MqttRouteDefinitionBuilder, DeliveryHandler, MqttRouteDefinitionBuilder> handling) {
 		assumePreset();
@@ -787,7 +802,7 @@ class RouteContractTests {
 		await().untilAsserted(() -> assertThat(this.handled.size()).isGreaterThanOrEqualTo(count));
 	}
 
-	/** Until the inbox, if there is one, has that backlog for the route. */
+	/** Waits until the inbox, if there is one, holds this many messages for the route. */
 	private void awaitStored(int count) {
 		if (this.source.hasInbox()) {
 			await().until(() -> application.router().inbox().routes().get(this.id),
@@ -795,7 +810,10 @@ class RouteContractTests {
 		}
 	}
 
-	/** What is still on the line when it is cut comes again, even with an inbox. */
+	/**
+	 * With an inbox, waits until the broker has read all acknowledgements. Cutting the
+	 * connection earlier would make the broker repeat messages.
+	 */
 	private void awaitAcknowledgementsAtTheBroker() {
 		if (this.source.hasInbox()) {
 			application.awaitAcknowledged();
@@ -811,7 +829,10 @@ class RouteContractTests {
 		return letters.get(0);
 	}
 
-	/** Each number was handled once, and those of the same remainder in order. */
+	/**
+	 * Asserts that each number was handled once, and in order among the numbers with the
+	 * same remainder modulo {@code keys}.
+	 */
 	private void assertInOrder(int count, int keys) {
 		Function<String, Integer> key = (number) -> Integer.parseInt(number) % keys;
 		assertThat(List.copyOf(this.handled).stream().collect(Collectors.groupingBy(key)))

@@ -28,7 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** {@code replace} on a real broker, with an inbox and without. */
+/**
+ * Tests {@code MqttRouteRegistry.replace} on a real broker, with and without an inbox.
+ */
 @Tag("slow")
 @Tag("promise")
 @Timeout(180)
@@ -87,7 +89,10 @@ class RouteEditTests extends PanelFixture {
 		return route.handler(String.class, (text, context) -> store(List.of(text), List.of(context))).build();
 	}
 
-	/** Stores all or nothing. Some messages of the first panel fail once. */
+	/**
+	 * Records either all the messages or none, like a transaction. Some messages of panel
+	 * 0 fail once.
+	 */
 	private void store(List<String> texts, List<MqttRouteContext> contexts) {
 		for (int i = 0; i < texts.size(); i++) {
 			if (contexts.get(i).topicVariable("id").equals("0") && texts.get(i).endsWith("7")
