@@ -29,7 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What the log says about a scripted EMQX.
+ * Tests the warnings about EMQX's limits and special filters, with a scripted broker that
+ * imitates EMQX.
  */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
@@ -56,7 +57,7 @@ class EmqxWarningTests {
 	}
 
 	@Test
-	void theSecondConnectionDoesNotRepeatIt(CapturedOutput output) {
+	void theSecondConnectionDoesNotRepeatTheWarning(CapturedOutput output) {
 		runner("a").withPropertyValues("gobridge.mqtt.publish.own-connection=true").run((context) -> {
 			awaitActive(context);
 			context.getBean(MqttOperations.class).publish("b", "x").join();

@@ -16,7 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Health after the session thread has lost a task to an {@link Error}.
+ * Tests a session's health after a task on the session's thread has thrown an
+ * {@link Error}.
  */
 class SessionThreadFailureTests {
 
