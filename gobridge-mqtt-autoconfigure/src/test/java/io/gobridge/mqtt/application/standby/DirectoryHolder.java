@@ -14,7 +14,10 @@ import io.gobridge.mqtt.store.ChildProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Another process that locks a directory as release 21927824 does. */
+/**
+ * A child process that holds the lock of a store directory. Like release 21927824, it at
+ * first writes only its process id into the lock file.
+ */
 final class DirectoryHolder implements AutoCloseable {
 
 	private final ChildProcess process;
@@ -39,7 +42,10 @@ final class DirectoryHolder implements AutoCloseable {
 		return this.process.pid();
 	}
 
-	/** Replaces the content of the lock file with that of format 2. */
+	/**
+	 * Rewrites the lock file in format 2, which also names the holder's application and
+	 * client identifier.
+	 */
 	DirectoryHolder signAs(String application, String clientId) {
 		this.process.say(pid() + " format=2 application=" + application + " client-id=" + clientId + " end");
 		assertThat(this.process.line()).isEqualTo("signed");

@@ -21,7 +21,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** An application in this process. */
+/**
+ * An instance of an application in the test's JVM, with helpers to add a route and to
+ * wait for its sessions.
+ */
 final class Instance implements AutoCloseable {
 
 	final List<String> handled = new CopyOnWriteArrayList<>();

@@ -33,8 +33,8 @@ import org.springframework.context.ApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The process that holds the directory is killed, and a standby takes over. This needs
- * only Java, so it also runs on Windows.
+ * The process that holds the lock of the store directory is killed, and a standby takes
+ * over. This needs only Java, so it also runs on Windows.
  */
 @Tag("slow")
 @Timeout(600)
@@ -52,8 +52,8 @@ class KilledHolderTests {
 			try (ChildProcess standby = start(broker)) {
 				awaitAnswer(standby, "state", "STANDBY");
 				numbers(0, 200).forEach((number) -> device.publish("readings", 1, number));
-				// HiveMQ has at most 50 in flight, so most readings are now only in the
-				// inbox.
+				// HiveMQ has at most 50 messages in flight. So once the marker arrives,
+				// most readings are acknowledged and exist only in the inbox.
 				device.publish("marker", 1, "marker");
 				awaitAnswer(holder, "marked", "true");
 				holder.kill();
@@ -80,13 +80,19 @@ class KilledHolderTests {
 		});
 	}
 
-	/** Answers commands on its standard input. Readings wait until they are released. */
+	/**
+	 * The child process, which answers commands on its standard input. Its handler of
+	 * readings blocks until the command {@code release}.
+	 */
 	@ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
 	static class Service {
 
 		private final CountDownLatch released = new CountDownLatch(1);
 
-		/** A set, since a kill may repeat what was not yet acknowledged. */
+		/**
+		 * The handled readings. A set, since the broker repeats messages that were
+		 * unacknowledged at the kill.
+		 */
 		private final Set<String> readings = new CopyOnWriteArraySet<>();
 
 		private volatile boolean marked;
@@ -101,7 +107,8 @@ class KilledHolderTests {
 			for (String command = commands.readLine(); command != null; command = commands.readLine()) {
 				answers.println(service.answer(command, context.getBean(MqttSession.class)));
 			}
-			// The test has ended without stopping this process.
+			// Standard input is closed, so the test has ended without stopping this
+			// process.
 			Runtime.getRuntime().halt(1);
 		}
 

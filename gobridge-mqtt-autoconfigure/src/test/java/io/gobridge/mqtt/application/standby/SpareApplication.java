@@ -9,7 +9,10 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
-/** Prints each payload that it handles, and logs to the standard error. */
+/**
+ * The child process of {@link StandbyKillTests}. It prints each payload that it handles,
+ * and logs to standard error.
+ */
 @ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
 class SpareApplication {
 

@@ -34,7 +34,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import static io.gobridge.mqtt.application.standby.Instance.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Standbys that keep some of their records in a database. */
+/**
+ * Tests instances that wait for a locked store directory, but keep some of their records
+ * in a database.
+ */
 @Timeout(180)
 @EnabledIfMosquitto
 @EnabledIfPostgreSql

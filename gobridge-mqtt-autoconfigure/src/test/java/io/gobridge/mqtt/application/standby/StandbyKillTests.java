@@ -28,8 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 /**
- * The active process is killed while two spares wait, on a stock Mosquitto.
- * {@code -Dstandby.kills} says how often.
+ * Kills the active process while two standbys wait for its store directory, on a stock
+ * Mosquitto. {@code -Dstandby.kills} sets the number of kills.
  */
 @EnabledIfMosquitto
 @Timeout(900)
@@ -42,7 +42,8 @@ class StandbyKillTests {
 	private static final int RATE = 500;
 
 	/**
-	 * Publishing pauses at this lag, so that a busy machine cannot overflow the broker.
+	 * Publishing pauses at this many unhandled messages, so that a busy machine cannot
+	 * overflow the broker's queue.
 	 */
 	private static final int MAX_LAG = 900;
 
@@ -89,7 +90,8 @@ class StandbyKillTests {
 			}
 			await().until(() -> this.lives.stream().anyMatch(Life::isActive));
 			awaitLiveTraffic();
-			// Logged by another thread, after it has let the session connect.
+			// This line may appear after the session is active, since another thread logs
+			// it.
 			await().until(() -> this.lives.stream().anyMatch((life) -> life.hasLogged("has taken over")));
 			assertThat(this.lives).filteredOn((life) -> life.hasLogged("has taken over")).hasSize(1);
 			assertThat(this.lives).noneMatch((life) -> life.hasLogged("ERROR"));

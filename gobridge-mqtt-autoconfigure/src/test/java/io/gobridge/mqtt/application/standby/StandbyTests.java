@@ -67,7 +67,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** An application with {@code store.on-locked=wait} whose directory is in use. */
+/**
+ * Tests an application with {@code store.on-locked=wait}, which stands by while another
+ * instance has locked its store directory.
+ */
 @Timeout(180)
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
@@ -220,7 +223,7 @@ class StandbyTests {
 	}
 
 	@Test
-	void withoutTheKeyTheMessageNamesIt() {
+	void aStartThatFailsOnTheLockSuggestsOnLockedWait() {
 		hold(this.store);
 		assertThatThrownBy(() -> start("store.on-locked=fail")).rootCause()
 			.hasMessageContainingAll("Stop the other one.", "gobridge.mqtt.store.on-locked=wait");
@@ -236,7 +239,7 @@ class StandbyTests {
 	}
 
 	@Test
-	void sessionThatKeepsNothingThereDoesNotWait() {
+	void sessionThatKeepsNothingInTheDirectoryDoesNotWait() {
 		hold(this.store);
 		start("session.mode=ephemeral", "inbox.enabled=false").reach(SessionState.ACTIVE);
 	}
@@ -375,7 +378,8 @@ class StandbyTests {
 
 	@Test
 	void discardIsContinuedAfterTheTakeover(CapturedOutput output) {
-		// A small window leaves most of the backlog on the disk.
+		// With a small Receive Maximum, the route loads few messages, so most of the
+		// backlog is only on disk.
 		Instance first = leaveBacklog(start("session.receive-maximum=10"));
 		Instance second = start().route(this.id, true).reach(SessionState.STANDBY);
 		Router router = first.engine().router();
@@ -396,7 +400,11 @@ class StandbyTests {
 		return router.backlogs().scanner().count(new BacklogCursor(BacklogSelection.of("route", null, null), 0));
 	}
 
-	/** Only the thread of the inbox can be sure to come ahead of the first step. */
+	/**
+	 * Orders a discard, and stops the router before the discard's first step runs. That
+	 * order is certain only on the inbox's thread, so this returns false if the callback
+	 * has run on the caller's thread.
+	 */
 	private static boolean stopsInDiscard(Router router, BacklogCount count) {
 		Thread caller = Thread.currentThread();
 		CompletableFuture<Boolean> stops = new CompletableFuture<>();
