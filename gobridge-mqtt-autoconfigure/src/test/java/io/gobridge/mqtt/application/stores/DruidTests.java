@@ -37,7 +37,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The stores behind Druid, whose SQL filter refuses what it cannot parse. */
+/**
+ * Tests the JDBC stores with the Druid connection pool, whose SQL firewall refuses
+ * statements that it cannot parse.
+ */
 @Tag("slow")
 class DruidTests {
 
@@ -45,7 +48,8 @@ class DruidTests {
 	Path directory;
 
 	/**
-	 * On PostgreSQL the filter refuses the idle timeout as a part of another statement.
+	 * One refusal is expected on PostgreSQL, where the starter first tries to set the
+	 * transaction's idle timeout as part of another statement.
 	 */
 	@ParameterizedTest
 	@EnabledIfMosquitto
@@ -131,7 +135,7 @@ class DruidTests {
 		DruidDataSource pool = new DruidDataSource();
 		try (Connection connection = database.getConnection()) {
 			pool.setUrl(connection.getMetaData().getURL());
-			// MySQL's driver appends the host.
+			// MySQL's driver reports the user name as user@host.
 			pool.setUsername(connection.getMetaData().getUserName().split("@")[0]);
 		}
 		pool.setValidationQuery("SELECT 1");

@@ -35,7 +35,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that an application continues with what a release stored.
+ * Tests that an application continues with the data that an earlier release has stored.
  */
 @Timeout(180)
 @EnabledIfMosquitto
@@ -77,7 +77,8 @@ class ReleasedApplicationTests {
 				}
 				MqttDeadLetters deadLetters = context.getBean(MqttDeadLetters.class);
 				assertThat(deadLetters.count()).isEqualTo(DEAD_LETTERS.get(release));
-				// Retained, so that it arrives even if it overtakes the subscription.
+				// The message is retained, so that it arrives even if the route has not
+				// subscribed yet.
 				context.getBean(MqttOperations.class)
 					.publishDurably("failing", "x", PublishOptions.builder().retain(true).build());
 				eventually(() -> assertThat(deadLetters.list(DeadLetterFilter.ALL, null, 100))

@@ -22,7 +22,8 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Opens the columns that schema versions 3 and 4 added.
+ * Tests that the owning application of dead letters and subscription records is still
+ * read from data of schema versions 3 and 4.
  */
 @Tag("slow")
 @Tag("promise")

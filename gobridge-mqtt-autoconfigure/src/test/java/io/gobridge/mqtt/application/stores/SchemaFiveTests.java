@@ -33,7 +33,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** An application without the keys of replicas needs none of their tables. */
+/**
+ * Tests that an application without {@code preset=replicated} runs on schema version 5,
+ * which lacks the tables for replicas.
+ */
 @Timeout(120)
 @EnabledIfMosquitto
 @Tag("slow")

@@ -82,7 +82,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Stored records are reported, and imported on request, after the configuration changed.
+ * Tests that records which a renaming or a change of store leaves behind are reported,
+ * and imported with {@code store.import-from}.
  */
 @Timeout(300)
 @EnabledIfMosquitto
@@ -163,7 +164,7 @@ class StoreImportTests {
 
 	@Test
 	@EnabledIfPostgreSql
-	void onPostgreSql() {
+	void recordsAreImportedIntoAndOutOfPostgreSql() {
 		try (PostgreSql server = PostgreSql.shared()) {
 			moveThrough(server.dataSource(), "postgresql");
 		}
@@ -171,7 +172,7 @@ class StoreImportTests {
 
 	@Test
 	@EnabledIfMariaDb
-	void onMariaDb() {
+	void recordsAreImportedIntoAndOutOfMariaDb() {
 		try (MariaDb server = MariaDb.start()) {
 			moveThrough(server.dataSource(), MariaDb.platform());
 		}
@@ -297,7 +298,8 @@ class StoreImportTests {
 		JdbcTemplate sql = new JdbcTemplate(this.database);
 		String letter = sql.queryForObject("SELECT ID FROM GOBRIDGE_DEAD_LETTER", String.class);
 		application("two", "jdbc").run((context) -> {
-			// A redrive is refused until the session has read its pauses from the ledger.
+			// A redrive is refused until the session has loaded which of its routes are
+			// paused.
 			awaitActive(context);
 			MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
 			assertThat(letters.count()).isZero();
@@ -321,7 +323,8 @@ class StoreImportTests {
 
 	@Test
 	void changedClientIdIsReportedWithAJdbcLedger() {
-		// The shortest renewal interval.
+		// With this expiry, sessions renew their last-seen time at the shortest interval,
+		// so the abandoned session is noticed soonest.
 		ApplicationContextRunner application = application("app", "jdbc")
 			.withPropertyValues("gobridge.mqtt.session.expiry=100s");
 		leaveSession(application, "old");
@@ -339,7 +342,8 @@ class StoreImportTests {
 		ApplicationContextRunner application = application("app", "jdbc");
 		leaveSession(application, "");
 		if (!recorded) {
-			// Earlier releases did not record the address.
+			// Simulates the data of earlier releases, which did not record the broker's
+			// address.
 			new JdbcTemplate(this.database).update("DELETE FROM GOBRIDGE_LEDGER_OWNER WHERE APPLICATION_NAME <> 'app'");
 		}
 		try (ScriptedBroker moved = ScriptedBroker.run().autoRespond()) {
@@ -384,7 +388,8 @@ class StoreImportTests {
 			StoreInventory inventory = context.getBean(StoreInventory.class);
 			AbandonedSessionDetector detector = new AbandonedSessionDetector(inventory, inventory.stores().get(1));
 			Instant now = Instant.now();
-			// An outage, after which the sibling connects later than this instance.
+			// Each list has the sessions that are connected at one check: none during an
+			// outage, then this instance, and only later its sibling.
 			for (List<LedgerIdentity> connected : List.<List<LedgerIdentity>>of(List.of(), List.of(), List.of(),
 					List.of(own), List.of(own, sibling))) {
 				assertThat(this.output).doesNotContain("which no instance");
@@ -473,7 +478,8 @@ class StoreImportTests {
 	}
 
 	private void drain(ApplicationContextRunner application, boolean imported) {
-		// Retries beyond the longest interval are due at once, as imported ones are.
+		// Imported retries are due at once. Without an import, a short max-interval has
+		// the same effect on retries that are scheduled beyond it.
 		(imported ? application : application.withPropertyValues("gobridge.mqtt.route.retry-later.initial-interval=1s",
 				"gobridge.mqtt.route.retry-later.max-interval=1s"))
 			.run((context) -> {
