@@ -31,8 +31,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * NATS sends a session's backlog right after the CONNACK, so that of a removed route is
- * in the inbox before its filter is removed.
+ * Tests the queued messages of a removed route on NATS. NATS sends them right after the
+ * CONNACK, so they reach the inbox before their filter is unsubscribed.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
@@ -45,8 +45,9 @@ class BacklogOnNatsTests {
 	Path store;
 
 	/**
-	 * The backlog of an annotated route races the removal of its filter. That of a route
-	 * from the registry always wins, since its filter is kept for a grace window.
+	 * For an annotated route, the queued messages race against the removal of the filter.
+	 * For a route that was registered at run time they always arrive first, since its
+	 * filter is kept for {@code router.unmatched-grace}.
 	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })

@@ -42,7 +42,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Messages of a removed filter that wait at the broker behind those of other filters.
+ * Tests that the messages of a removed topic filter are not lost when they wait at the
+ * broker behind messages of other filters.
  */
 @BrokerMatrix(value = BrokerKind.ARTEMIS, full = BrokerKind.RABBITMQ_4)
 @Timeout(300)
@@ -78,14 +79,15 @@ class RemovalBehindBacklogTests {
 	}
 
 	@Test
-	void becomeDeadLettersAfterARestartInTheMiddleOfTheBacklog() {
+	void queuedMessagesBecomeDeadLettersAfterARestartInTheMiddleOfTheBacklog() {
 		assumeTrue(this.kind == BrokerKind.RABBITMQ_4, "Needs RabbitMQ 4: one queue and a window of 10");
 		Installation.Version version = version("restart").grace(Duration.ofMillis(200));
 		version.routes(route("kept/#"), route("old/#")).build().active().close();
 		publish("kept/", 3000);
 		List<String> removed = publish("old/", 30);
 		try (Installation next = version.routes(route("kept/#")).build().started()) {
-			// One message for each poll, so that the backlog outlasts the removal.
+			// Lets the handler take one message per poll, so that a backlog remains after
+			// the filter is unsubscribed.
 			await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(50)).until(() -> {
 				this.permits.release();
 				return next.session().state() == SessionState.ACTIVE && this.handled.size() > 20;
@@ -99,9 +101,12 @@ class RemovalBehindBacklogTests {
 		assertThat(deadLetters()).hasSameElementsAs(removed);
 	}
 
-	/** Artemis stops serving the filters that found the window full. */
+	/**
+	 * Artemis stops delivering for a subscription whose turn came while the Receive
+	 * Maximum was used up.
+	 */
 	@Test
-	void becomeDeadLettersWhenSeveralFiltersCompeteForASmallWindow() {
+	void queuedMessagesBecomeDeadLettersWhenSeveralFiltersCompeteForASmallWindow() {
 		Installation.Version version = version("small").receiveMaximum(20).grace(Duration.ofSeconds(3));
 		version.routes(route("a/#"), route("b/#"), route("c/#"), route("v1.0/#")).build().active().close();
 		publish("a/", 60);
@@ -117,7 +122,8 @@ class RemovalBehindBacklogTests {
 			List<String> marker = publish("a/marker/", 1);
 			await().until(() -> this.handled.containsAll(marker) && next.engine().router().snapshot().unsettled() == 0);
 		}
-		// On RabbitMQ 3.10 it takes a message to reveal that an UNSUBSCRIBE was ignored.
+		// RabbitMQ 3.10 ignores the UNSUBSCRIBE, which the session notices only from a
+		// further message. So the two late messages become dead letters too.
 		int late = (this.kind == BrokerKind.RABBITMQ) ? 2 : 0;
 		assertThat(Set.copyOf(deadLetters())).hasSize(180 + late)
 			.containsAll(first)
@@ -125,10 +131,13 @@ class RemovalBehindBacklogTests {
 			.containsAll(dotted);
 	}
 
-	/** The wanted backlog starves the others on every connection while it lasts. */
+	/**
+	 * While the remaining filter has a backlog, Artemis starves the removed filters, even
+	 * after a reconnect.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "a/live", "b/live" })
-	void becomeDeadLettersAlthoughTrafficNeverPauses(String liveTopic) {
+	void queuedMessagesBecomeDeadLettersAlthoughTrafficNeverPauses(String liveTopic) {
 		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: it deletes a queue with its subscription");
 		Installation.Version version = version("busy-" + liveTopic.charAt(0)).receiveMaximum(20)
 			.grace(Duration.ofMillis(100));
@@ -143,9 +152,12 @@ class RemovalBehindBacklogTests {
 		assertThat(removed.size()).as("lost").isZero();
 	}
 
-	/** Over MQTT 3.1.1 the CONNACK says nothing about the broker. */
+	/**
+	 * Over MQTT 3.1.1, Artemis cannot be recognized by its CONNACK, so the broker type
+	 * has to be configured.
+	 */
 	@Test
-	void becomeDeadLettersOverMqtt311IfTheBrokerIsNamed() {
+	void queuedMessagesBecomeDeadLettersOverMqtt311IfTheBrokerIsNamed() {
 		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: it deletes a queue with its subscription");
 		Installation.Version version = version("named").protocol(SessionProtocol.MQTT_3_1_1)
 			.brokerType(BrokerType.ARTEMIS)
@@ -161,7 +173,10 @@ class RemovalBehindBacklogTests {
 		assertThat(deadLetters()).containsAll(removed);
 	}
 
-	/** With a Receive Maximum of 1, any traffic may hide a backlog on Artemis. */
+	/**
+	 * With a Receive Maximum of 1, any traffic may hide queued messages on Artemis. So
+	 * with that broker type, the removed filter must stay subscribed.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "MQTT_3_1_1,ARTEMIS,true", "MQTT_5,OTHER,false" })
 	@ExtendWith(OutputCaptureExtension.class)
@@ -181,7 +196,10 @@ class RemovalBehindBacklogTests {
 		}
 	}
 
-	/** RabbitMQ 3.10 ignores an UNSUBSCRIBE for a filter of an earlier connection. */
+	/**
+	 * Guards against RabbitMQ 3.10, which ignores an UNSUBSCRIBE for a filter that an
+	 * earlier connection has subscribed.
+	 */
 	@Test
 	void aFilterWithLiveTrafficIsRemoved() {
 		Installation.Version version = version("live").grace(Duration.ofSeconds(1));
