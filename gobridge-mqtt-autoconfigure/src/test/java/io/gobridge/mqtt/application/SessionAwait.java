@@ -5,7 +5,7 @@ import io.gobridge.mqtt.session.SessionState;
 
 import static org.awaitility.Awaitility.await;
 
-/** Waits for a session of an application. */
+/** Waits until a session of the application under test is active. */
 public final class SessionAwait {
 
 	private SessionAwait() {
