@@ -34,9 +34,9 @@ class SecondConnectionOnBrokersTests {
 		try (TestBroker broker = this.kind.start(); Site site = new Site(DatabaseKind.H2.create(), directory)) {
 			Replica leader = site.replica(broker.url(), protocol).awaitLeading();
 			site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
-			// The third replica has another cluster-id, so it does not trust what the
-			// leader has found out about the broker, and publishes on its own trial
-			// connection.
+			// The third replica has another cluster-id, so it does not trust the leader's
+			// finding. It tests the broker itself, by keeping a trial connection open
+			// while its second connection connects.
 			for (Replica replica : new Replica[] { leader, site.replica(broker.url(), protocol),
 					site.replica(broker.url(), protocol, "cluster-id=other") }) {
 				replica.template().publish("commands", new byte[1]).join();
