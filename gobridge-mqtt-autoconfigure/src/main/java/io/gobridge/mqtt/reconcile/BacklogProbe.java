@@ -15,22 +15,26 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 
 /**
  * Determines, under live traffic, whether Artemis has sent everything it had queued when
- * a connection began.
+ * a connection began. Unsubscribing a filter earlier would delete its queued messages.
  * <p>
  * Artemis serves each filter's queue until it is empty or finds our Receive Maximum used
  * up. So the queues are empty if the window has never filled and the broker keeps falling
  * silent. Messages and acknowledgements in transit hide both, so they are measured across
  * round trips. These use UNSUBSCRIBE, which is processed in order with acknowledgements.
  * <p>
- * The first run starts with the connection, when every queue is served. Later runs speak
- * only for filters that deliver during them, since any other queue may be stalled.
+ * A <i>run</i> is one series of round trips. The first run starts with the connection,
+ * when every queue is served. Later runs prove this only for filters that deliver during
+ * them, since any other queue may be stalled.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class BacklogProbe {
 
 	static final Duration INTERVAL = Duration.ofMillis(50);
 
-	/** Spans a second, because the broker serves its queues on other threads. */
+	/**
+	 * How many round trips without an arriving packet show that the queues are empty.
+	 * They span a second, because the broker serves its queues on other threads.
+	 */
 	private static final int SILENT_ROUND_TRIPS = 20;
 
 	private static final int MAX_ROUND_TRIPS = 200;
@@ -69,7 +73,7 @@ final class BacklogProbe {
 		send(0);
 	}
 
-	/** Starts another run, unless one is under way or the filter needs none. */
+	/** Starts another run, unless a run is under way or the filter has caught up. */
 	void repeat(String filter, InboundActivity activity) {
 		if (!this.running && !this.caughtUp.containsKey(filter)) {
 			this.running = true;
@@ -88,12 +92,18 @@ final class BacklogProbe {
 		}
 	}
 
-	/** Whether the filter may need another connection. */
+	/**
+	 * Whether the first run has ended and the filter has not caught up, so that draining
+	 * its queue may need another connection.
+	 */
 	boolean hasFailed(String filter) {
 		return !(this.first && this.running) && !this.caughtUp.containsKey(filter);
 	}
 
-	/** Unacknowledged messages would be deleted with the queue, too. */
+	/**
+	 * Whether the filter has caught up, and as many packets are acknowledged as had
+	 * arrived by then. Artemis would delete unacknowledged messages with the queue, too.
+	 */
 	boolean isBacklogAcknowledged(String filter, InboundActivity activity) {
 		return released(activity) >= this.caughtUp.getOrDefault(filter, Long.MAX_VALUE);
 	}
@@ -104,7 +114,7 @@ final class BacklogProbe {
 
 	/**
 	 * Starts a round trip.
-	 * @param released how many packets had left the window before the previous one
+	 * @param released how many packets had left the window before the previous round trip
 	 */
 	private void send(long released) {
 		if (this.epoch.isRetired() || !this.ports.displaced().areTaken() || this.roundTrips++ == MAX_ROUND_TRIPS) {
@@ -129,7 +139,8 @@ final class BacklogProbe {
 	private boolean evaluate(InboundActivity before, long released) {
 		InboundActivity after = this.ports.displaced().activity();
 		long occupied = Math.max(after.packets() - released, after.inFlight());
-		// The margin covers packets that are counted while a sample is taken.
+		// The window counts as full at three quarters. The margin covers packets that are
+		// counted while a sample is taken.
 		if (occupied >= after.receiveMaximum() - after.receiveMaximum() / 4) {
 			return false;
 		}

@@ -15,9 +15,9 @@ public enum BrokerType {
 	OTHER,
 
 	/**
-	 * Mosquitto, whose packet identifiers show how many messages it has dropped. They are
-	 * reported as the loss {@code broker-dropped}. No other session inherits this value,
-	 * since the reports would be false on another broker.
+	 * Mosquitto, whose packet identifiers show how many messages it has dropped. The
+	 * drops are reported as the loss {@code broker-dropped}. No other session inherits
+	 * this value, since the reports would be false on another broker.
 	 */
 	MOSQUITTO
 

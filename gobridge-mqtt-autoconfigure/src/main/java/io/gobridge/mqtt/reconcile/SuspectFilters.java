@@ -15,10 +15,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the unwanted filters for which the broker ends the connection, so that their
- * UNSUBSCRIBE does not stop the session forever. A filter is a suspect if a second
- * connection ends while it is unanswered. Since that may have another cause, it is then
- * unsubscribed alone, on a connection that has lasted a grace window. Only if that one
- * ends too is the filter given up.
+ * UNSUBSCRIBE does not stop the session forever.
+ * <p>
+ * A filter is a suspect once two connections have ended before the broker answered for
+ * it. Since that may have another cause, the filter is then unsubscribed alone, on a
+ * connection that has been stable for the grace window. Only if that connection ends too
+ * is the filter given up.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class SuspectFilters {
@@ -29,10 +31,10 @@ final class SuspectFilters {
 
 	private final FilterBook book;
 
-	/** What is known against each filter since its last answer. */
+	/** How strongly each filter is suspected, since the broker last answered for it. */
 	private final Map<TopicFilter, Evidence> evidence = new HashMap<>();
 
-	/** What would be known if the connection ended now. */
+	/** The evidence that each unanswered filter would get if the connection ended now. */
 	private final Map<TopicFilter, Evidence> unanswered = new HashMap<>();
 
 	private long stableAt;
@@ -45,7 +47,8 @@ final class SuspectFilters {
 	void sent(Packet packet) {
 		for (ManagedFilter filter : packet.filters()) {
 			if (!packet.subscribe() && filter.broker() == BrokerState.UNPROVEN) {
-				// The broker has answered an UNSUBSCRIBE for it before.
+				// No suspect: the broker has answered an UNSUBSCRIBE for this filter
+				// before.
 				continue;
 			}
 			Evidence repeated = (!packet.subscribe() && includes(filter)) ? Evidence.FATAL : Evidence.SUSPECT;
@@ -53,7 +56,10 @@ final class SuspectFilters {
 		}
 	}
 
-	/** The connection has outlasted a packet, whether or not it was answered. */
+	/**
+	 * Clears the suspicion against the filters of a packet that has not ended the
+	 * connection, whether or not the broker answered it.
+	 */
 	void survived(Packet packet) {
 		for (ManagedFilter filter : packet.filters()) {
 			this.unanswered.remove(filter.filter());
@@ -61,7 +67,10 @@ final class SuspectFilters {
 		}
 	}
 
-	/** Call it once the filters in the book know of the new connection. */
+	/**
+	 * Counts the end of the last connection against its unanswered filters. Must be
+	 * called after the filters in the {@link FilterBook} were told of the new connection.
+	 */
 	void connected() {
 		this.stableAt = this.ports.windowAfter(this.ports.clock().nanoTime());
 		this.evidence.putAll(this.unanswered);
@@ -71,7 +80,8 @@ final class SuspectFilters {
 			if (filter == null || filter.broker().after(FilterEvent.ABANDON) == null) {
 				this.evidence.remove(name);
 			}
-			// A forgotten shared subscription would take messages from its group.
+			// A shared subscription is never given up, since it would keep taking
+			// messages from its group.
 			else if (this.evidence.get(name) == Evidence.FATAL && filter.wanted() == null && !name.isShared()) {
 				logger.warn(
 						"Session '{}': the broker ends the connection instead of unsubscribing {}, so that filter "
@@ -87,7 +97,9 @@ final class SuspectFilters {
 		return filter.wanted() == null && this.evidence.getOrDefault(filter.filter(), Evidence.CUT) != Evidence.CUT;
 	}
 
-	/** Why a filter must not be unsubscribed now. */
+	/**
+	 * Returns why a filter must not be unsubscribed now, or {@code null} if it may be.
+	 */
 	@Nullable Refusal exclusion(ManagedFilter filter, long now) {
 		if (!includes(filter)) {
 			return null;

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * 3.10 confirms every UNSUBSCRIBE, but unbinds only filters of the current connection.
  * <p>
  * MQTT 3.1.1 does not reveal the broker, and its SUBSCRIBE fetches retained messages or,
- * if forbidden, may end the connection. So this happens only on evidence, and once.
+ * if forbidden, may end the connection. So a filter is repaired only after it has
+ * delivered a message, and only once.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class UnsubscribeRepair {
@@ -38,7 +39,10 @@ final class UnsubscribeRepair {
 		this.book = book;
 	}
 
-	/** Called when the broker confirms a removal again, a grace window later. */
+	/**
+	 * Notes that the broker has confirmed a repeated UNSUBSCRIBE of the filter, a grace
+	 * window after the first. Only such a filter is repaired.
+	 */
 	void confirmed(TopicFilter filter) {
 		if (!filter.isShared()) {
 			this.confirmed.add(filter.value());
@@ -62,8 +66,9 @@ final class UnsubscribeRepair {
 				"Session '{}': removed filter '{}' still delivers. Subscribing and unsubscribing it, as RabbitMQ 3.10 "
 						+ "requires. If its dead letters continue, delete the subscription at the broker",
 				this.session, name);
-		// Back to back, so that a route registered meanwhile subscribes after both.
-		// Only RabbitMQ's QoS 1 queue outlives a connection.
+		// Both packets are sent back to back, so that a route registered meanwhile
+		// subscribes after them. The QoS is 1 because only RabbitMQ's QoS 1 queue
+		// outlives a connection.
 		epoch.connection().subscribe(List.of(new SubscriptionRequest(name, 1, false, false, 0)), 0);
 		epoch.connection().unsubscribe(List.of(name));
 	}
