@@ -11,18 +11,23 @@ import io.gobridge.mqtt.transaction.UnreadableFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one attempt gives its handler. That of any attempt settles the message, but a
- * failure belongs to one attempt, so that a straggler cannot fail the next. The monitor
- * guards the fields, and no other lock is taken under it.
+ * The acknowledgment that a handler gets for one attempt at a message. The acknowledgment
+ * of any attempt can settle the message. A reported failure applies only to its own
+ * attempt, so that a late report cannot fail the next attempt.
+ * <p>
+ * The monitor guards the fields, and no other lock is taken under it.
  */
 final class AttemptAcknowledgment implements SourcedAcknowledgment {
 
 	private final RoutedDelivery delivery;
 
-	/** What the attempt has failed with, although its handler has not thrown. */
+	/** A failure that the handler has not thrown: it was reported, or is a rollback. */
 	private @Nullable Throwable failure;
 
-	/** Whether the handler has said so itself, after which it cannot settle. */
+	/**
+	 * Whether the handler has called {@link #fail}, after which it cannot settle the
+	 * message.
+	 */
 	private boolean reported;
 
 	private boolean ended;
@@ -65,7 +70,10 @@ final class AttemptAcknowledgment implements SourcedAcknowledgment {
 		return true;
 	}
 
-	/** The handler may still acknowledge in another transaction, or name the cause. */
+	/**
+	 * Notes that the acknowledging transaction was rolled back. The handler may still
+	 * acknowledge in another transaction, or report the cause with {@link #fail}.
+	 */
 	synchronized void rolledBack() {
 		if (this.failure == null) {
 			this.failure = new DeferredAcknowledgment.RolledBackException();
@@ -80,7 +88,10 @@ final class AttemptAcknowledgment implements SourcedAcknowledgment {
 		return this.failure;
 	}
 
-	/** Refuses further reports, and returns whether there was one. */
+	/**
+	 * Ends the attempt, so that {@link #fail} is refused from now on.
+	 * @return whether the handler has reported a failure
+	 */
 	synchronized boolean end() {
 		this.ended = true;
 		return this.reported;

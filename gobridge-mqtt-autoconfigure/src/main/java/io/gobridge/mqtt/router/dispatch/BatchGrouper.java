@@ -8,8 +8,8 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Brings the messages of each group together, so that groups that arrive interleaved
- * still make large batches.
+ * Reorders messages by the group that the interceptors have given them. A batch has only
+ * one group, so interleaved groups would otherwise make small batches.
  */
 final class BatchGrouper {
 
@@ -17,8 +17,8 @@ final class BatchGrouper {
 	}
 
 	/**
-	 * Orders messages into runs of one group. Each joins the first run of its group that
-	 * does not overtake an earlier message with its order key.
+	 * Orders messages into runs of one group. Each message joins the first run of its
+	 * group that does not overtake an earlier message with its order key.
 	 */
 	static List<RoutedDelivery> arrange(List<RoutedDelivery> deliveries) {
 		List<List<RoutedDelivery>> runs = new ArrayList<>();

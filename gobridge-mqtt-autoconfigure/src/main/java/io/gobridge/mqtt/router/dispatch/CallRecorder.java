@@ -4,11 +4,12 @@ import java.util.List;
 
 /**
  * Records which messages of a route are in its handler, so that the next process knows
- * them after a crash. They are its <i>suspects</i>. Called on the threads of handlers.
+ * them after a crash. Those messages are <i>suspects</i>, since one of them may have
+ * caused the crash. Called on the threads of handlers.
  */
 public interface CallRecorder {
 
-	/** For a source that keeps no such record. */
+	/** Records nothing, for a route without an inbox. */
 	CallRecorder NONE = new CallRecorder() {
 	};
 
@@ -23,29 +24,34 @@ public interface CallRecorder {
 	}
 
 	/**
-	 * Code of the application is about to get messages. A suspect waits for its turn.
+	 * Records that application code is about to get messages. Blocks for a suspect while
+	 * another suspect is in a handler.
 	 * @throws java.util.concurrent.CancellationException if the session stops first
 	 */
 	default void called(List<RoutedDelivery> deliveries) {
 	}
 
 	/**
-	 * Waits until handlers may work, which a replica's lease can suspend.
+	 * Blocks until handlers may run. On a replica, they must wait while its lease has
+	 * lapsed.
 	 * @throws java.util.concurrent.CancellationException if the session stops first
 	 */
 	default void admit() {
 	}
 
-	/** That call has ended. Recorded with the next call or {@link #flush()}. */
+	/**
+	 * Notes that the call with these messages has ended. The note is written with the
+	 * next call or {@link #flush()}.
+	 */
 	default void returned(List<RoutedDelivery> deliveries) {
 	}
 
-	/** That call has thrown, and is about to be treated as a failure. */
+	/** Called when a handler has thrown, before its failure is handled. */
 	default void threw() {
 		flush();
 	}
 
-	/** No call follows at once. */
+	/** Writes the pending notes, for when no further call follows at once. */
 	default void flush() {
 	}
 

@@ -33,13 +33,15 @@ import io.gobridge.mqtt.transaction.UnreadableFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the handler of one route, and nothing else does. From the outside in, a call is
- * journalled, made abandonable, watched for ignored publishes, observed and intercepted.
+ * Makes every call to the handler of one route. From the outside in, a call is recorded
+ * in the crash journal ({@link CallRecorder}), prepared so that an operator can abandon
+ * it, watched for durable publishes whose result the handler ignores, observed and
+ * intercepted.
  * <p>
  * A method that takes an {@link Outcome} must be the last thing that a step of a
  * {@link Worker} does. The outcome is reported exactly once: on the same thread, or on
- * its successor if an operator abandons the call. Nothing that the application throws
- * leaves this class, not even an {@link Error}.
+ * the thread that replaces it if an operator abandons the call. Nothing that the
+ * application throws leaves this class, not even an {@link Error}.
  */
 public final class CallRunner {
 
@@ -104,8 +106,8 @@ public final class CallRunner {
 	}
 
 	/**
-	 * One attempt with one message. It includes the work that the return value stands
-	 * for, sending the replies, and storing ignored durable publishes.
+	 * Makes one attempt with one message. The attempt includes the asynchronous work that
+	 * the handler returns, sending the replies, and storing ignored durable publishes.
 	 * @param awaits whether the outcome waits for a stage that the handler returns
 	 */
 	void callSingle(RoutedDelivery delivery, CallScope scope, boolean awaits, Outcome outcome) {
@@ -122,11 +124,12 @@ public final class CallRunner {
 		try {
 			CompletionStage<?> stage = intercepted(List.of(delivery), () -> invoke(delivery, acknowledgment));
 			if (stage == null) {
-				// The transaction of an interceptor may have rolled back too.
+				// Checked after the interceptors, since their transaction may have rolled
+				// the acknowledgement back too.
 				throwIfFailed(delivery);
 			}
 			else {
-				// It may fail on any thread.
+				// Keeps the logging context, since the stage may fail on any thread.
 				delivery.keepDiagnosticContext();
 			}
 			return stage;
@@ -156,8 +159,8 @@ public final class CallRunner {
 	}
 
 	/**
-	 * Makes a failure known that has come after the end of its call. The observation of
-	 * that call has ended too, so it gets one of its own.
+	 * Reports a failure that has come after the handler returned. The call's observation
+	 * has ended by then, so the failure gets a new observation.
 	 */
 	void failedLate(RoutedDelivery delivery, Throwable failure) {
 		try {
@@ -176,8 +179,8 @@ public final class CallRunner {
 
 	/**
 	 * Prepares one attempt with a batch.
-	 * @param values reads the messages; converters need the context of the interceptors
-	 * as much as the handler does
+	 * @param values converts the messages. It runs inside the interceptors, whose context
+	 * the converters need as much as the handler does
 	 */
 	HandlerCall batch(List<RoutedDelivery> deliveries, Callable<List<Object>> values, RollbackWatch watch) {
 		return new HandlerCall(deliveries, deliveries.get(0).attempts(), (call) -> {
@@ -186,7 +189,10 @@ public final class CallRunner {
 		});
 	}
 
-	/** Makes that attempt, and waits for a stage that the handler returns. */
+	/**
+	 * Makes an attempt that {@link #batch} has prepared, and waits for a stage that the
+	 * handler returns.
+	 */
 	void callBatch(HandlerCall batch, CallScope scope, Outcome outcome) {
 		List<RoutedDelivery> deliveries = batch.received();
 		run(deliveries, this.recorder, scope, true, outcome, (running) -> {
@@ -198,7 +204,8 @@ public final class CallRunner {
 	private @Nullable CompletionStage<?> invoke(HandlerCall call, List<Object> values, RollbackWatch watch)
 			throws Exception {
 		if (this.transactional != null) {
-			// The transaction is ours, and its outcome is known.
+			// No watch for a rollback is needed: we begin this transaction, and know its
+			// outcome.
 			TransactionalHandler.Committed committed = this.transactional
 				.handle(values.stream().map(TransactedMessage.class::cast).toList(), false);
 			call.committed(committed.verdicts());
@@ -213,14 +220,15 @@ public final class CallRunner {
 			return stage;
 		}
 		finally {
-			// The transactions of interceptors say nothing about the handler's work.
+			// Stops watching here, since a rollback of an interceptor's transaction says
+			// nothing about the handler's work.
 			watch.stop();
 		}
 	}
 
 	/**
-	 * Runs a shared transaction as one call. Its messages join the call when their turn
-	 * comes, and are observed singly in {@link #callShared}.
+	 * Runs a {@link SharedTransaction} as one call. Each message joins the call just
+	 * before the handler gets it, and has its own observation in {@link #callShared}.
 	 * @param outcome its stage completes when the ignored durable publishes are stored
 	 */
 	void share(List<RoutedDelivery> deliveries, Work transaction, CallScope scope, Outcome outcome) {
@@ -255,12 +263,14 @@ public final class CallRunner {
 				}
 				return null;
 			}));
-		// As the lane does between two messages.
+		// An interrupt must not reach the next message, just as between the tasks of a
+		// lane.
 		this.life.clearInterrupt();
 	}
 
 	/**
-	 * Sends such a reply. No code of the application runs, so the journal is not told.
+	 * Sends the reply of a message whose shared transaction has committed. No application
+	 * code runs, so the crash journal is not told.
 	 */
 	void reply(RoutedDelivery delivery, CompletionStage<?> returned, Outcome outcome) {
 		List<RoutedDelivery> deliveries = List.of(delivery);
@@ -270,7 +280,10 @@ public final class CallRunner {
 		});
 	}
 
-	/** Runs interceptors or converters ahead of a batch. They may hang or crash too. */
+	/**
+	 * Runs interceptors or converters ahead of a batch. This counts as a call, since they
+	 * can hang or crash the process like a handler.
+	 */
 	void prepare(List<RoutedDelivery> deliveries, Runnable work, CallScope scope, Outcome outcome) {
 		run(deliveries, this.recorder, scope, false, outcome, (running) -> {
 			if (running != null) {
@@ -289,7 +302,8 @@ public final class CallRunner {
 		Throwable failure = null;
 		deliveries.forEach(RoutedDelivery::enterCall);
 		try (scope) {
-			// Only an inbox or the dead-letter store can take a message back.
+			// A call can be abandoned only if the inbox or the dead-letter store has its
+			// message.
 			boolean abandonable = this.recorder != CallRecorder.NONE
 					|| (!deliveries.isEmpty() && deliveries.get(0).isRedriven());
 			stage = abandonable ? runAbandonable(deliveries, journal, worker, outcome, work) : work.run(null);
@@ -343,7 +357,10 @@ public final class CallRunner {
 		}
 	}
 
-	/** Fails if an operator has withdrawn one of the messages just now. */
+	/**
+	 * Attaches messages to a call. Throws if an operator has just skipped or discarded
+	 * one of them.
+	 */
 	private static void join(@Nullable AbandonableCall running, List<RoutedDelivery> deliveries) {
 		boolean all = true;
 		for (int i = 0; running != null && i < deliveries.size(); i++) {
@@ -357,7 +374,8 @@ public final class CallRunner {
 
 	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work) throws Exception {
-		// Outside the interceptors, whose transactions may time out too.
+		// After a socket timeout, this waits for the statements that were left running.
+		// It encloses the interceptors, whose transactions may time out too.
 		return this.context.ports().pools().call(this.route.id(), () -> betweenInterceptors(deliveries, work));
 	}
 
@@ -434,20 +452,25 @@ public final class CallRunner {
 		return stage;
 	}
 
-	/** Learns how a call has ended. It may make the next call, as a step may. */
+	/**
+	 * Receives the outcome of a call. Like a step of a {@link Worker}, it may make the
+	 * next call as its last action.
+	 */
 	@FunctionalInterface
 	public interface Outcome {
 
 		/**
-		 * The call has ended.
+		 * Called once when the call has ended.
 		 * @param stage the handler's unfinished work, if it has not failed
-		 * @param failure what it has thrown
+		 * @param failure the exception of the call, or {@code null}
 		 */
 		void ended(@Nullable CompletionStage<?> stage, @Nullable Throwable failure);
 
 	}
 
-	/** Gets its call, or {@code null} if that cannot be abandoned. */
+	/**
+	 * The body of a call. Its argument is {@code null} if the call cannot be abandoned.
+	 */
 	@FunctionalInterface
 	interface Work {
 

@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.router.dispatch;
 
-/** Ends with the call of a handler. */
+/**
+ * A resource that is opened before a handler is called, and closed when the call ends.
+ */
 public interface CallScope extends AutoCloseable {
 
 	CallScope NONE = () -> {

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** Decides and carries out what follows when a delivery of one route is not handled. */
 public interface FailureHandling extends Recovery {
 
-	/** Whether the settings follow a failure with a retry or a probe. */
+	/**
+	 * Whether the settings treat a failure as temporary, so that it is retried or waited
+	 * out as an outage.
+	 */
 	boolean mayPass(Throwable failure);
 
 	/**
@@ -21,21 +24,25 @@ public interface FailureHandling extends Recovery {
 	boolean exceedsHourlyLimit(MqttDelivery message, DeadLetterCode code, @Nullable Throwable failure);
 
 	/**
-	 * The session stops before the next attempt. The broker keeps what has not been
-	 * acknowledged; a QoS 0 message exists nowhere else.
+	 * Ends a failed delivery because the session stops before its next attempt. The
+	 * broker or the inbox keeps the message. A QoS 0 message that exists nowhere else is
+	 * given up.
 	 */
 	void leave(RoutedDelivery delivery, Throwable failure);
 
 	/**
-	 * Leaves a message without calling the handler if the route has ended in an outage.
-	 * Otherwise each message would delay the end with an attempt that fails.
-	 * @return whether it did
+	 * Gives a message back to the broker or inbox without calling the handler, if the
+	 * route is being stopped or removed during an outage. Otherwise each message would
+	 * delay the stop with an attempt that fails.
+	 * @return whether the message was turned away
 	 */
 	boolean turnsAway(RoutedDelivery delivery);
 
 	KeyWaits waits();
 
-	/** The message has crashed earlier processes, and is given up without a call. */
+	/**
+	 * Gives up a message that has crashed earlier processes, without calling the handler.
+	 */
 	void crashed(RoutedDelivery delivery);
 
 	/**
@@ -46,7 +53,7 @@ public interface FailureHandling extends Recovery {
 	 */
 	void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then);
 
-	/** A QoS 0 message found no room in its lane. */
+	/** Reports that a QoS 0 message was dropped because its lane's queue was full. */
 	void shed();
 
 }

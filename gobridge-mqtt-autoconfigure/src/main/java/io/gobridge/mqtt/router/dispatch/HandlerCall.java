@@ -14,8 +14,8 @@ import io.gobridge.mqtt.router.AttemptContext;
 import io.gobridge.mqtt.router.HandlerAttempt;
 
 /**
- * One attempt of a handler, with one message or a batch. It is observed as one, in the
- * trace of its first message.
+ * One attempt of a handler, with one message or a batch. A batch gets a single
+ * observation, in the trace of its first message.
  */
 public final class HandlerCall implements HandlerAttempt {
 
@@ -25,7 +25,10 @@ public final class HandlerCall implements HandlerAttempt {
 
 	private final Body body;
 
-	/** One for each message of a batch once their keys have committed, otherwise none. */
+	/**
+	 * The de-duplication verdict for each message of a batch. Empty until the transaction
+	 * has committed.
+	 */
 	private List<MessageKeys.Verdict> verdicts = List.of();
 
 	HandlerCall(List<RoutedDelivery> deliveries, int earlierAttempts, Body body) {
@@ -42,7 +45,10 @@ public final class HandlerCall implements HandlerAttempt {
 		this.verdicts = verdicts;
 	}
 
-	/** The messages with a verdict. All count as new unless their keys have committed. */
+	/**
+	 * The messages that have the given de-duplication verdict. All count as new until the
+	 * transaction has committed.
+	 */
 	List<RoutedDelivery> deliveries(MessageKeys.Verdict verdict) {
 		if (this.verdicts.isEmpty()) {
 			return (verdict == MessageKeys.Verdict.NEW) ? this.deliveries : List.of();
@@ -53,7 +59,10 @@ public final class HandlerCall implements HandlerAttempt {
 			.toList();
 	}
 
-	/** The messages of this attempt that came from the broker. */
+	/**
+	 * The messages of this attempt that came from the broker, and not from a store.
+	 * Messages that de-duplication has filtered out are omitted.
+	 */
 	public List<RoutedDelivery> received() {
 		return isRedriven() ? List.of() : deliveries(MessageKeys.Verdict.NEW);
 	}
@@ -98,7 +107,7 @@ public final class HandlerCall implements HandlerAttempt {
 		return this.body.run(this);
 	}
 
-	/** What runs inside the observation. */
+	/** The work that runs inside the observation. */
 	@FunctionalInterface
 	interface Body {
 

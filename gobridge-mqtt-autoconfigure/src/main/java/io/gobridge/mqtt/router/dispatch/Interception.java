@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the interceptors have said about a message. Runs its attempts between their
- * callbacks.
+ * The answers of the application's interceptors about one message: whether they accept
+ * it, and its group. Also runs the message's attempts between their callbacks.
  */
 final class Interception {
 
@@ -35,10 +35,10 @@ final class Interception {
 
 	private final List<MqttHandlerInterceptor> interceptors;
 
-	/** One for each interceptor. */
+	/** The group that each interceptor has given the message. */
 	private final List<@Nullable String> groups;
 
-	/** What an interceptor threw instead of answering. */
+	/** The exception that an interceptor threw instead of answering. */
 	private final @Nullable Throwable failure;
 
 	private Interception(List<MqttHandlerInterceptor> interceptors, List<@Nullable String> groups,
@@ -49,7 +49,7 @@ final class Interception {
 	}
 
 	/**
-	 * Asks the interceptors about a message. What they throw is kept for {@link #around},
+	 * Asks the interceptors about a message. Their exception is kept for {@link #around},
 	 * so that it is counted and observed like any failed attempt.
 	 */
 	static Interception of(RouteRegistration route, MqttDelivery delivery) {
@@ -78,7 +78,10 @@ final class Interception {
 		return this.failure != null;
 	}
 
-	/** Equal for messages that may share a batch. After a failure, no other may. */
+	/**
+	 * Returns a value that is equal for messages that may share a batch. If an
+	 * interceptor has thrown, the value equals no other.
+	 */
 	Object group() {
 		return hasFailed() ? this : this.groups;
 	}
@@ -86,7 +89,7 @@ final class Interception {
 	/**
 	 * Runs an attempt with messages of this group.
 	 * @param work converts the messages and calls the handler
-	 * @return completes when the handler has, or {@code null} if it has already
+	 * @return the handler's unfinished work, or {@code null} if it has finished
 	 */
 	@Nullable CompletionStage<?> around(String route, List<MqttDelivery> deliveries, Callable<@Nullable CompletionStage<?>> work)
 			throws Exception {
@@ -115,8 +118,9 @@ final class Interception {
 	}
 
 	/**
-	 * The same for work that ends its own transaction. A failure of an interceptor after
-	 * that is only logged, since another attempt would double what has committed.
+	 * Like {@link #around}, for work that ends its own transaction. If an interceptor
+	 * fails after the transaction, that is only logged, since another attempt would
+	 * repeat committed work.
 	 */
 	@Nullable CompletionStage<?> aroundTransaction(String route, List<MqttDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work) throws Exception {
@@ -139,7 +143,10 @@ final class Interception {
 		return replies.get();
 	}
 
-	/** Returns the failure of an interceptor, which still counts as entered. */
+	/**
+	 * Calls {@code beforeAttempt} on each interceptor until one throws, and returns its
+	 * exception. That interceptor still gets {@code afterAttempt}.
+	 */
 	private @Nullable Throwable before(String route, List<MqttDelivery> deliveries, List<MqttAttempt> entered) {
 		try {
 			for (int i = 0; i < this.interceptors.size(); i++) {
@@ -155,8 +162,9 @@ final class Interception {
 	}
 
 	/**
-	 * Returns the failure of the attempt. An interceptor may finish the handler's work,
-	 * so nothing counts as handled if it throws, not even the start of a batch.
+	 * Calls {@code afterAttempt} in reverse order, and returns the failure of the
+	 * attempt. An interceptor may finish the handler's work, so if it throws, no message
+	 * of a batch counts as handled.
 	 */
 	private @Nullable Throwable after(List<MqttAttempt> entered, @Nullable Throwable thrown) {
 		Throwable outcome = thrown;
@@ -183,14 +191,20 @@ final class Interception {
 		return failure;
 	}
 
-	/** The index would acknowledge messages that the handler may never have seen. */
+	/**
+	 * Wraps an interceptor's {@link MqttBatchException}, whose index would acknowledge
+	 * messages that the handler may never have seen.
+	 */
 	private static Throwable withoutIndex(Throwable failure) {
 		return (failure instanceof MqttBatchException) ? new IllegalStateException(
 				"An interceptor threw MqttBatchException, which only a handler may. Throw its cause instead", failure)
 				: failure;
 	}
 
-	/** A retry must not begin while the work of this attempt still runs. */
+	/**
+	 * Returns a stage that fails only once the handler's work has ended, so that no retry
+	 * overlaps that work.
+	 */
 	private static CompletionStage<?> failWhenDone(CompletionStage<?> stage, Throwable failure) {
 		CompletableFuture<?> failed = new CompletableFuture<>();
 		ReturnValues.resolve(stage)

@@ -9,13 +9,18 @@ import io.gobridge.mqtt.router.support.HeldKey;
 import io.gobridge.mqtt.router.support.InferredOutage;
 import org.jspecify.annotations.Nullable;
 
-/** The keys and lanes of one route that wait, for its calls and for an operator. */
+/**
+ * Tells dispatch and operators which order keys and lanes of one route wait because of
+ * failures. The messages of a <i>held</i> key wait in the inbox while other keys
+ * continue. An outage is <i>inferred</i> if most keys fail with an exception that is not
+ * known to mean an outage.
+ */
 public interface KeyWaits {
 
 	/**
-	 * Holds the key of a message that is not to be attempted yet. No earlier message of
-	 * the key may still wait for its call.
-	 * @return whether it did
+	 * Holds the key of a message, if the message is not to be attempted yet. Must not be
+	 * called while an earlier message of the key still waits for its call.
+	 * @return whether the key was held
 	 */
 	boolean holdsBack(RoutedDelivery delivery);
 
@@ -24,7 +29,8 @@ public interface KeyWaits {
 
 	/**
 	 * Runs the rest of a batch later if a message of its lane waits out an outage.
-	 * @return {@code false} if none waits, so that the caller has to continue
+	 * @return {@code false} if no message waits, so that the caller has to run the rest
+	 * itself
 	 */
 	boolean postpones(Lane lane, Runnable rest);
 
@@ -33,18 +39,22 @@ public interface KeyWaits {
 	/** The held keys that have waited longest. */
 	List<HeldKey> heldKeys(int limit);
 
-	/** What keys wait for, if their outage is only inferred. */
+	/** The current inferred outage, or {@code null} if there is none. */
 	@Nullable InferredOutage inferredOutage();
 
 	List<BlamedCause> blamedCauses();
 
 	/**
-	 * Lets no message that has arrived so far wait for a cause any more.
-	 * @return {@code false}, without any effect, unless it is that of the inferred outage
+	 * Ends the inferred outage at an operator's request. Messages that have arrived so
+	 * far are given up if they fail with this cause again.
+	 * @return {@code false}, without any effect, if no inferred outage has this cause
 	 */
 	boolean giveUp(FailureCause cause);
 
-	/** Whether a message that is given up is lost, by the route's settings. */
+	/**
+	 * Whether the route drops the messages that it gives up, instead of keeping dead
+	 * letters.
+	 */
 	boolean dropsFailures();
 
 }

@@ -9,8 +9,9 @@ import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Keeps the messages that a lane has taken, to handle them together. It can put itself
- * into the lane as a task, behind everything that waits there.
+ * Collects the messages of a lane, to handle them together as a batch or shared
+ * transaction. The collector can queue itself in the lane as a task, to run after the
+ * tasks that already wait there.
  */
 abstract class LaneCollector implements LaneTask {
 
@@ -18,10 +19,10 @@ abstract class LaneCollector implements LaneTask {
 
 	final Mutex lock = new Mutex();
 
-	/** Guarded by the lock. */
+	/** The collected messages. Guarded by the lock. */
 	final List<RoutedDelivery> waiting = new ArrayList<>();
 
-	/** Whether this is in the lane, as a task. */
+	/** Whether this collector is queued in the lane as a task. */
 	private final AtomicBoolean asked = new AtomicBoolean();
 
 	LaneCollector(Lane lane) {
@@ -31,12 +32,15 @@ abstract class LaneCollector implements LaneTask {
 	/** Takes a message that the interceptors have been asked about. */
 	abstract void add(RoutedDelivery delivery);
 
-	/** The lane has reached this task. */
+	/** Called when the lane runs this collector as a task. */
 	abstract void reached();
 
-	/** Makes the lane check whether there is anything left to wait for. */
+	/**
+	 * Queues this collector in the lane, unless it is queued, so that {@link #reached}
+	 * runs after the waiting tasks.
+	 */
 	final void ask() {
-		// A lane that was stopped refuses; then it never hands anything over.
+		// A stopped lane refuses the task, so run() would never reset the flag.
 		if (this.asked.compareAndSet(false, true) && !this.lane.offer(this)) {
 			this.asked.set(false);
 		}
@@ -44,8 +48,8 @@ abstract class LaneCollector implements LaneTask {
 
 	@Override
 	public final void run() {
-		// In this order: a thread that finds this in the lane has made its change before
-		// it is read here.
+		// The flag is reset first, so that reached() sees the changes of any thread that
+		// found it set in ask().
 		this.asked.set(false);
 		reached();
 	}
@@ -54,12 +58,18 @@ abstract class LaneCollector implements LaneTask {
 		return this.lock.get(this.waiting::size);
 	}
 
-	/** What it adds to the length of its lane, where it is a task but no message. */
+	/**
+	 * The number to add to the lane's size to get its waiting messages: the collected
+	 * messages, minus this collector if it is queued as a task.
+	 */
 	final int queued() {
 		return size() - (this.asked.get() ? 1 : 0);
 	}
 
-	/** The connection of some of them has ended. */
+	/**
+	 * Removes the messages that their source has taken back, as when their connection has
+	 * ended.
+	 */
 	void purge() {
 		this.lock.run(() -> this.waiting.removeIf(RoutedDelivery::stale));
 	}

@@ -5,8 +5,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The redrives and stored retries that the routes of a session have now. Neither a
- * connection nor the inbox knows of them. Safe for any thread.
+ * The redrives of dead letters and the stored retries that are in progress on the routes
+ * of a session. They are tracked here because neither a connection nor the inbox knows of
+ * them. Safe for any thread.
  */
 public final class OpenRedeliveries {
 

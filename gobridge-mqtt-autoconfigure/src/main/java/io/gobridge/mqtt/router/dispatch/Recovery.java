@@ -5,36 +5,44 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.SettlementResult;
 
-/** What follows the outcomes of one delivery. */
+/** Reacts to the outcome of a handler's call, for example by retrying the delivery. */
 public interface Recovery {
 
 	/**
-	 * A handler threw. Its retries become the next steps of the calling worker, so that
-	 * the lane keeps its order. In an outage the lane is held until the message is done,
-	 * or the message's key if failures are isolated.
+	 * Called when a handler has thrown. The retries run next on the calling thread, so
+	 * that the lane keeps its order. In an outage the whole lane waits for the message,
+	 * or only its order key if failures are isolated.
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);
 
 	/**
-	 * The stage that a handler returned has failed. Its lane has moved on, so the retries
-	 * run beside it.
+	 * Called when the stage that a handler returned has failed. The lane has moved on, so
+	 * the retries run on another thread.
 	 * @param place what {@link #nextPlace()} returned when the handler returned
 	 * @param ended runs after the last retry
 	 */
 	void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended);
 
-	/** Numbers the stages of a route, which resumes in this order after an outage. */
+	/**
+	 * Returns the next sequence number for a stage that a handler has returned. After an
+	 * outage, failed stages are retried in this order.
+	 */
 	default long nextPlace() {
 		return 0;
 	}
 
-	/** The calling thread calls the handler, until it closes the result. */
+	/**
+	 * Called on the handler's thread before a call. The caller closes the result when the
+	 * call ends.
+	 */
 	default CallScope beginCall(RoutedDelivery delivery) {
 		return CallScope.NONE;
 	}
 
-	/** The handler has succeeded. Duplicates and skipped messages do not count. */
+	/**
+	 * Called when the handler has succeeded, but not for duplicates or skipped messages.
+	 */
 	default void succeeded(RoutedDelivery delivery) {
 	}
 
@@ -44,7 +52,10 @@ public interface Recovery {
 	/** The handler wants the message delivered again. */
 	CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery);
 
-	/** The route has handled a message or given it up, so earlier failures are void. */
+	/**
+	 * Called when the route has handled a message or given it up, so that its earlier
+	 * failures can be forgotten.
+	 */
 	default void released(RoutedDelivery delivery) {
 	}
 

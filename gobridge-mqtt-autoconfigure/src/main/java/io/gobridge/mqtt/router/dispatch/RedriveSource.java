@@ -24,15 +24,15 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The source of a dead letter or stored retry that goes through a route again. The broker
- * knows nothing of it: settling it means saying whether it was handled. It gets one
- * attempt, and its store decides what follows a failure.
+ * Sends a dead letter (a <i>redrive</i>) or a stored retry through a route again, taking
+ * the broker's place as the source of the message. Settling the message only completes a
+ * future. The message gets one attempt, and its store decides what follows a failure.
  */
 public final class RedriveSource implements Settlement, Recovery {
 
 	private final OpenRedeliveries open;
 
-	/** That of the dead letter or the stored retry. */
+	/** The id of the dead letter or the stored retry. */
 	private final String id;
 
 	private final CallRunner runner;
@@ -58,10 +58,10 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	/**
-	 * Hands a message to the lanes of routes.
+	 * Redrives a dead letter to the matching routes.
 	 * @param route the id of the one route that may have it, or {@code null}
 	 * @param matching the routes that run and whose filters match
-	 * @return completes when all of them have succeeded
+	 * @return completes when all routes that got the message have succeeded
 	 */
 	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery,
 			@Nullable String route, List<RouteDispatch> matching) {
@@ -82,7 +82,10 @@ public final class RedriveSource implements Settlement, Recovery {
 			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(abandonmentOr(failure, all)));
 	}
 
-	/** An abandoned call matters more than the failure of another route. */
+	/**
+	 * Chooses the failure to report for a redrive to several routes. A call that an
+	 * operator has abandoned takes precedence over the failure of another route.
+	 */
 	private static Throwable abandonmentOr(Throwable failure, List<RedriveSource> all) {
 		Throwable reported = failure;
 		for (RedriveSource redelivery : all) {
@@ -95,8 +98,8 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	/**
-	 * Hands a message to a lane of one route.
-	 * @param attempts how often it was handled before
+	 * Hands a stored retry to one route.
+	 * @param attempts how many attempts the message has had before
 	 * @return completes when it was handled
 	 */
 	public static CompletableFuture<Void> begin(OpenRedeliveries open, String id, MqttDelivery delivery, int attempts,
@@ -133,7 +136,10 @@ public final class RedriveSource implements Settlement, Recovery {
 		return this.handled;
 	}
 
-	/** A handler that has acknowledged by hand may still hang. */
+	/**
+	 * Unregisters this redelivery, but not before its call ends: a handler that has
+	 * acknowledged manually may still hang.
+	 */
 	private void close() {
 		AbandonableCall call = this.routed.call();
 		if (call == null || call.isAbandoned()) {
@@ -153,15 +159,20 @@ public final class RedriveSource implements Settlement, Recovery {
 		return this.origin == Origin.STORED_RETRY;
 	}
 
-	/** Whether a handler has it, in a session that has not been stopped since. */
+	/**
+	 * Whether the message is in a handler, and the session has not been stopped since the
+	 * call began.
+	 */
 	public boolean isWithHandler() {
 		return this.routed.call() != null && this.abandonment == null && !this.runner.life().isStopped();
 	}
 
 	/**
-	 * Takes it away from its route, which continues. Never blocks.
+	 * Takes the message away from its route, which continues with the next message. Never
+	 * blocks.
 	 * @param watcher gets the call, if it has begun, before anybody learns of the failure
-	 * @return what it fails with, or {@code null} if it was settled
+	 * @return the exception with which the redelivery fails, or {@code null} if the
+	 * message was already settled
 	 */
 	public @Nullable AbandonedRedriveException abandon(BiConsumer<AbandonableCall, AbandonedRedriveException> watcher) {
 		if (!this.routed.takeSettlement()) {
@@ -190,14 +201,16 @@ public final class RedriveSource implements Settlement, Recovery {
 					"The session is exclusive or replicated, and another instance leads it: ask that one"));
 			return;
 		}
-		// It is not journalled, and its crash is not that of the message before it.
+		// This call is not in the crash journal. Records the end of the previous call, so
+		// that a crash now is not blamed on the previous message.
 		this.runner.recorder().flush();
 		delivery.handle();
 	}
 
 	/**
-	 * The text of any other {@link RedriveException} than a rejection is taken for the
-	 * engine's, and shown to everybody.
+	 * Fails the redelivery. A {@link RedriveException} from the handler becomes a
+	 * rejection: with any other reason, its text would be taken for our own and shown to
+	 * everybody.
 	 */
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {

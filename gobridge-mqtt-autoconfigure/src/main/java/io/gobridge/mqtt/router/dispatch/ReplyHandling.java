@@ -11,15 +11,16 @@ public interface ReplyHandling {
 	/**
 	 * Sends the replies in a handler's result.
 	 * @param running the call, if it can be abandoned
-	 * @return completes when the requests may be acknowledged, and fails only once the
-	 * session has stopped or the call was abandoned, if the route ends in an outage, or
-	 * if a stream of replies fails; {@code null} for no replies
+	 * @return completes when the requests may be acknowledged, or {@code null} if there
+	 * are no replies. It fails only if the session has stopped, the call was abandoned,
+	 * the route ends during an outage, or a stream of replies fails
 	 */
 	@Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call, @Nullable AbandonableCall running);
 
 	/**
-	 * Keeps a lane from producing more replies while earlier ones wait for memory. The
-	 * end of its own call frees it, so that the acknowledgement is not delayed.
+	 * Blocks the handler's thread while earlier replies wait for memory, so that it
+	 * produces no further replies. Returns as soon as {@code call} completes, so that the
+	 * acknowledgement is not delayed.
 	 */
 	void awaitBacklog(CompletableFuture<?> call) throws Exception;
 

@@ -25,11 +25,12 @@ import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 
 /**
- * One transaction for several messages of one group. To interceptors, the crash journal
- * and an operator who skips a message, it is one call, like a batch.
+ * One database transaction in which the handler is called for several messages of one
+ * interceptor group. To interceptors, the crash journal and an operator who skips a
+ * message, it is one call, like a batch.
  * <p>
- * It judges no failure: the messages that it has called are repeated singly, and only
- * those attempts count.
+ * A failure here counts against no message. The messages that the handler got are
+ * repeated, each in its own transaction, and only those attempts count.
  */
 final class SharedTransaction implements TransactionalHandler.Caller {
 
@@ -41,7 +42,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private final TransactionalHandler handler;
 
-	/** The first has begun; each other one begins when its turn comes. */
+	/**
+	 * The messages offered to this transaction. The first has already begun, and each
+	 * later message begins in {@link #admits}.
+	 */
 	private final List<RoutedDelivery> deliveries;
 
 	private final Lane lane;
@@ -50,7 +54,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private final Consumer<List<RoutedDelivery>> putBack;
 
-	/** The converted messages: those before the first that cannot take part. */
+	/**
+	 * The converted messages, up to the first that is unreadable or cannot share the
+	 * transaction.
+	 */
 	private final List<TransactedMessage> messages = new ArrayList<>();
 
 	private final @Nullable CompletionStage<?>[] replies;
@@ -61,16 +68,22 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	private long callNanos;
 
-	/** Read by the thread that relieves this one, like the two fields below. */
+	/**
+	 * How many messages have joined the transaction. Volatile, like the next two fields,
+	 * since another thread takes over if the call is abandoned.
+	 */
 	private volatile int admitted = 1;
 
-	/** One for each message that has committed. */
+	/** The de-duplication verdict of each message. Empty until the commit. */
 	private volatile List<Verdict> verdicts = List.of();
 
-	/** The index of a message that was refused its begin, and so has left the lane. */
+	/**
+	 * The index of a message that was not allowed to begin, and so must not be put back
+	 * into the lane; otherwise -1.
+	 */
 	private volatile int refused = -1;
 
-	/** Taken by whoever finds the transaction stuck. */
+	/** Rolls the transaction back. {@link #stuck} takes it, so it runs at most once. */
 	private final AtomicReference<@Nullable Runnable> rollBack = new AtomicReference<>();
 
 	SharedTransaction(CallRunner runner, FailureHandling failures, TransactionalHandler handler,
@@ -87,7 +100,8 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void run() {
-		// From here on, a connection or a lock that never comes counts as a stuck call.
+		// From here on, an endless wait for a database connection or lock counts as a
+		// stuck call.
 		first().beginSharedCall(this::stuck);
 		this.runner.share(this.deliveries, this::transact, this.failures.beginCall(first()), this::ended);
 	}
@@ -127,8 +141,8 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * An unreadable message ends the transaction ahead of it, and costs no rollback. It
-	 * also ends once its payloads have inflated to the limit of the route.
+	 * Converts the messages. Stops at an unreadable message, so that it causes no
+	 * rollback, and once the decompressed payloads reach the route's size limit.
 	 */
 	private void read() {
 		RouteContent content = this.runner.route().registration().content();
@@ -158,8 +172,9 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * The current call may wait for a lock of an earlier one, on another connection,
-	 * where the database sees no deadlock. It is repeated with them once it has returned.
+	 * Rolls back when a call is stuck. On another connection, the call may wait for a
+	 * lock that an earlier message holds, which the database does not see as a deadlock.
+	 * The messages are repeated once the call has returned.
 	 */
 	private void stuck() {
 		Runnable rollBack = (this.admitted > 1) ? this.rollBack.getAndSet(null) : null;
@@ -268,9 +283,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * Giving a message back only rolls back, and counts when the message is repeated
-	 * alone. Here another message may be the cause, and a redelivery would take the
-	 * earlier ones of its topic with it.
+	 * The acknowledgment within a shared transaction, which settles nothing. Giving a
+	 * message back only rolls back, and takes effect when the message is repeated alone.
+	 * The cause may be another message, and a redelivery would include the earlier
+	 * messages of the topic.
 	 */
 	private enum Postponed implements Acknowledgment {
 

@@ -13,9 +13,10 @@ import io.gobridge.mqtt.router.lane.Worker;
 /**
  * Forms the shared transactions of one lane, from the messages that already wait in it.
  * <p>
- * Each task of the lane runs at most one transaction, and what is left waits here for the
- * next task. So a pause, an outage or a stop takes effect between two transactions. A
- * message that gets a transaction of its own is treated as on any other route.
+ * Each task of the lane runs at most one transaction, and the remaining messages wait
+ * here for the next task. So a pause, an outage or a stop takes effect between two
+ * transactions. A message that gets a transaction of its own is treated as on any other
+ * route.
  */
 final class TransactionCollector extends LaneCollector {
 
@@ -73,7 +74,10 @@ final class TransactionCollector extends LaneCollector {
 		});
 	}
 
-	/** Takes the messages of the next transaction, of which the first has begun. */
+	/**
+	 * Takes the messages of the next transaction. Only the first has passed
+	 * {@link RoutedDelivery#begins}.
+	 */
 	private List<RoutedDelivery> takeNext() {
 		while (size() > 0) {
 			RoutedDelivery first = this.lock.get(() -> this.waiting.isEmpty() ? null : this.waiting.remove(0));

@@ -3,20 +3,29 @@ package io.gobridge.mqtt.router.dispatch;
 import java.time.Duration;
 
 /**
- * How many messages a lane offers to its next shared transaction. Below the maximum, it
- * only avoids wasted work. Used by one thread at a time.
+ * Adapts how many messages a lane puts into its next {@link SharedTransaction}. Staying
+ * below the configured maximum only serves to avoid wasted work. Used by one thread at a
+ * time.
  */
 final class TransactionLimit {
 
-	/** No call begins later than this after the first one of its transaction. */
+	/**
+	 * How long after its first handler call a transaction may still begin further calls.
+	 */
 	static final Duration DURATION = Duration.ofMillis(50);
 
 	private final int maximum;
 
-	/** Shrinks with each rollback, since that repeats the messages before the bad one. */
+	/**
+	 * A limit that each rollback halves, since a rollback repeats all messages before the
+	 * failed message.
+	 */
 	private int byFailures;
 
-	/** Messages that do not fit in time are converted and claimed to no effect. */
+	/**
+	 * How many messages are expected to fit into {@link #DURATION}. Further messages
+	 * would be converted, and their de-duplication keys claimed, to no effect.
+	 */
 	private int byTime;
 
 	TransactionLimit(int maximum) {
@@ -33,7 +42,9 @@ final class TransactionLimit {
 		return Math.min(this.byFailures, this.byTime);
 	}
 
-	/** A transaction has committed, whose calls took so many nanoseconds. */
+	/**
+	 * Adjusts the limit after a commit, given how long the handler calls took in total.
+	 */
 	void committed(int messages, long nanos) {
 		this.byFailures = bounded(this.byFailures + 1L + this.byFailures / 8);
 		this.byTime = bounded(1 + messages * DURATION.toNanos() / Math.max(1, nanos));
@@ -43,7 +54,10 @@ final class TransactionLimit {
 		this.byFailures = bounded(this.byFailures / 2);
 	}
 
-	/** With one message, no shared transaction would follow to raise the limit. */
+	/**
+	 * Keeps a limit between 2 and the maximum. At 1, no shared transaction would follow
+	 * to raise it again.
+	 */
 	private int bounded(long size) {
 		return (int) Math.min(this.maximum, Math.max(2, size));
 	}
