@@ -16,15 +16,20 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the messages are to blame for an inferred outage, by a test or from
- * an operator. Not thread-safe.
+ * Finds out whether an <i>inferred outage</i>, in which most order keys of a route fail,
+ * is really caused by bad messages.
+ * <p>
+ * A <i>test</i> gives up a few messages of one key. If the next message then succeeds at
+ * once, the cause of their failures is <i>blamed</i>: messages that fail with it no
+ * longer wait for an outage to end. An operator can also give up the messages of a cause.
+ * A <i>run</i> is the messages of one key that were given up in a row. Not thread-safe.
  */
 final class Blame {
 
 	/** How long a cause stays blamed after it has last prevented a needless wait. */
 	private static final Duration MEMORY = Duration.ofHours(1);
 
-	/** How many messages in a row are given up on a mere suspicion. */
+	/** How many messages in a row a test or a blamed cause may give up. */
 	private final int runLimit;
 
 	private final long interval;
@@ -38,16 +43,21 @@ final class Blame {
 	/** When an operator last gave up the messages of each cause. */
 	private final Map<FailureCause, Instant> requests = new HashMap<>();
 
-	/** The messages of the key that a test has chosen, until one waits or succeeds. */
+	/** The messages of the key under test, or {@code null} if no test is running. */
 	private @Nullable ParkedMessages tested;
 
-	/** How many of those that waited then have not been given up. */
+	/**
+	 * How many of the messages that waited when the test began have not been given up.
+	 */
 	private long left;
 
 	/** How many more messages the latest test may give up. */
 	private int budget;
 
-	/** Whether it continues the longest run, as every second one does. */
+	/**
+	 * Whether the latest test chooses the key that was tested most, as every second test
+	 * does.
+	 */
 	private boolean continues = true;
 
 	private long lastTest;
@@ -60,11 +70,13 @@ final class Blame {
 	}
 
 	/**
-	 * Notes a failure, and judges it by the run of messages that its key has given up.
+	 * Notes a failure, and decides whether the message is exempt from waiting for an
+	 * inferred outage.
 	 */
 	Verdict judge(String key, FailureHistory message, Instant arrival, boolean ownFault) {
 		boolean shortRun = this.runs.of(key).length() < this.runLimit;
-		// In a longer run, the pauses are all that slows an outage of a single topic.
+		// Retry delays are not shortened in a long run, since nothing else slows the dead
+		// letters when an outage hits a single topic.
 		this.runs.failed(key, message, arrival, this.clock.now(), ownFault || shortRun);
 		FailureCause cause = message.cause;
 		if (cause == null) {
@@ -72,14 +84,16 @@ final class Blame {
 		}
 		List<Entry> known = entries().filter((one) -> one.cause.matches(cause)).toList();
 		known.forEach((one) -> one.lastSeen = this.clock.now());
-		// An arrival in the future was before the clock was set back.
+		// An arrival time in the future means that the clock was set back, so the message
+		// is old.
 		Instant arrived = arrival.isAfter(this.clock.now()) ? Instant.MIN : arrival;
 		if (this.requests.keySet()
 			.stream()
 			.anyMatch((one) -> one.matches(cause) && !arrived.isAfter(this.requests.get(one)))) {
 			return Verdict.GIVEN_UP;
 		}
-		// The last message of a key is spared, since no success could follow it.
+		// A test never gives up the last message of a key, since no success could follow
+		// it.
 		if (tests(key) && this.budget > 0 && this.left > 1) {
 			return Verdict.TESTED;
 		}
@@ -91,10 +105,11 @@ final class Blame {
 	}
 
 	/**
-	 * A message waits for an inferred outage. In a backlog, all keys at times run into
-	 * their next bad message together, so a cause that was cured there is tested at once.
+	 * Chooses a key to test, when a message begins to wait for an inferred outage. In a
+	 * backlog, all keys at times reach a bad message together. So the test comes early if
+	 * giving up a message with the same cause has helped this key before.
 	 * @param failing for how many nanoseconds the oldest waiting message has failed
-	 * @return the gate to open for a test, if it is time for one
+	 * @return the gate of the key to test, if a test is due
 	 */
 	Optional<KeyGate> test(FailureHistory message, long failing, Stream<KeyGate> closed) {
 		boolean early = message.ahead != null && message.ahead.hasCured(message.cause);
@@ -107,7 +122,8 @@ final class Blame {
 		if (!ripe || this.budget <= 0) {
 			return Optional.empty();
 		}
-		// Long runs need several tests, but a device that is all bad must not get each.
+		// Alternates between the most and the least tested key. Long runs need several
+		// tests, but a device with only bad messages must not get every test.
 		int order = this.continues ? -1 : 1;
 		Optional<KeyGate> chosen = closed.filter((gate) -> gate.messages.waiting() > 1)
 			.min(Comparator
@@ -124,12 +140,17 @@ final class Blame {
 		this.left -= tests(key) ? 1 : 0;
 	}
 
-	/** A key waits or has recovered, so a test of it is over. */
+	/**
+	 * Ends the test of a key, if it has one, because the key waits again or has
+	 * recovered.
+	 */
 	void endTest(String key) {
 		this.tested = tests(key) ? null : this.tested;
 	}
 
-	/** A message of a key has succeeded. Returns the causes that this has blamed. */
+	/**
+	 * Notes the success of a message, and returns the causes that are blamed as a result.
+	 */
 	List<FailureCause> succeeded(String key, FailureHistory message, Instant arrival) {
 		if (!this.blamed.isEmpty() && message.attempts == 0) {
 			renew(this.runs.of(key).spared());
@@ -140,15 +161,17 @@ final class Blame {
 		}
 		for (FailureCause cause : cured) {
 			this.blamed.put(cause, new Entry(cause, this.clock.now()));
-			// Messages of another cause may have waited just as long.
+			// Allows the next test at once, since messages of another cause may have
+			// waited just as long.
 			this.lastTest = this.clock.nanoTime() - this.interval;
 		}
 		return cured;
 	}
 
 	/**
-	 * Any failure would renew it for good, since some device always sends a bad message,
-	 * and the next outage at the same line would cost the messages of every key.
+	 * Extends the blame of a cause that has prevented a needless wait. If any failure
+	 * extended it, occasional bad messages would keep it blamed forever, and the next
+	 * outage at the same line of code would cost messages of every key.
 	 */
 	private void renew(@Nullable FailureCause spared) {
 		if (spared != null) {

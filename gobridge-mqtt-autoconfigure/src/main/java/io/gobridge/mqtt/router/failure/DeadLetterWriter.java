@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the dead letters of a session. A record that the store refuses is cut down to
- * what it accepts. If that does not help, the whole record goes to the reserve store. If
- * there is none, or it refuses too, the message is left to the broker.
+ * what it accepts. If that does not help, the whole record goes to the reserve store,
+ * which is the embedded store. If there is none, or it refuses too, the message is left
+ * to the broker.
  * <p>
  * With an inbox, a record is durable there first, and the inbox writes it to the store.
  * So a store that is full or down holds up neither a route nor the acknowledgements. A
@@ -43,7 +44,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	private static final Logger logger = LoggerFactory.getLogger(DeadLetterWriter.class);
 
-	/** After this many refusals in a row, the reserve is used at once for a while. */
+	/**
+	 * After the store has refused this many records in a row, records go straight to the
+	 * reserve store for a while.
+	 */
 	private static final int REFUSALS = 3;
 
 	private static final Duration AVOIDED = Duration.ofMinutes(1);
@@ -62,7 +66,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 	/** Whether a message was left to the broker, and needs a new connection. */
 	private final AtomicBoolean left = new AtomicBoolean();
 
-	/** Since the store last took a record. */
+	/** How many records the store has refused since it last worked. */
 	private int refusals;
 
 	private long avoidedUntil;
@@ -71,7 +75,7 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	private OnlyCopyTracker onlyCopies = new OnlyCopyTracker();
 
-	/** Who waits for a record to reach the store, by its id. */
+	/** The futures of {@link #whenStored}, by the id of the dead letter. */
 	private final Map<String, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
 
 	public DeadLetterWriter(RouterContext context, DeadLetterStore store,
@@ -84,8 +88,9 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	/**
-	 * Begins a life of the session.
-	 * @param buffer where a record waits on its way to the store, unless it is of QoS 0
+	 * Resets the writer when the session starts.
+	 * @param buffer the inbox, where records wait on their way to the store, except those
+	 * of QoS 0 messages that bypass it
 	 */
 	public synchronized void start(@Nullable Buffer buffer) {
 		start();
@@ -93,23 +98,31 @@ public final class DeadLetterWriter extends RetryingWriter {
 		this.onlyCopies = new OnlyCopyTracker();
 	}
 
-	/** Continues the life of the session with an inbox that was opened again. */
+	/** Switches to an inbox that was reopened while the session runs. */
 	public synchronized void replace(Buffer buffer) {
 		this.buffer = buffer;
 	}
 
-	/** The tracker of the current life of the session. */
+	/**
+	 * The tracker of replies that no redelivery would repeat. Each start creates a new
+	 * tracker.
+	 */
 	synchronized OnlyCopyTracker onlyCopies() {
 		return this.onlyCopies;
 	}
 
-	/** Includes the replies that are still being sent, and may become such a record. */
+	/**
+	 * Also true while replies that no redelivery would repeat are being sent, since they
+	 * may yet become dead letters.
+	 */
 	@Override
 	public boolean holdsOnlyCopies() {
 		return !onlyCopies().isIdle() || super.holdsOnlyCopies();
 	}
 
-	/** The stores are about to close, so no write is retried. */
+	/**
+	 * Stops retrying the dead letters of replies, since the stores are about to close.
+	 */
 	public void stop() {
 		onlyCopies().close();
 	}
@@ -122,7 +135,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
 			@Nullable AttemptContext context) {
 		Buffer buffer = buffer();
-		// The inbox takes only what is owed. Anything else gets one attempt at the store.
+		// The inbox takes a record only while the message's source still waits for the
+		// outcome. Otherwise the record gets one attempt at the store.
 		if (buffer == null || !owed.getAsBoolean()) {
 			return writeToStore(letter, owed, context);
 		}
@@ -131,8 +145,9 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	/**
-	 * Only settled messages free a full volume, so a record must not wait for the inbox
-	 * for good. The inbox and the store take turns: both at once would write it twice.
+	 * Writes a record to the inbox, and tries the store whenever the inbox takes too
+	 * long. Waiting for a full inbox could last forever, since only settled messages free
+	 * space. Trying both at once would write the record twice.
 	 */
 	private CompletableFuture<DeadLetterMetadata> writeBuffered(Buffer buffer, DeadLetter record, BooleanSupplier owed,
 			@Nullable AttemptContext handler) {
@@ -169,7 +184,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 		return "";
 	}
 
-	/** Completes when a store has the record that is about to be written. */
+	/**
+	 * Returns a future that completes when a store has the dead letter. Call this before
+	 * writing it.
+	 */
 	public CompletableFuture<Void> whenStored(String id) {
 		CompletableFuture<Void> stored = new CompletableFuture<>();
 		this.awaited.put(id, stored);
@@ -177,7 +195,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 		return stored;
 	}
 
-	/** Notes on a stored record how an abandoned call has ended. Never blocks. */
+	/**
+	 * Notes on the dead letter of a skipped message how its abandoned handler call has
+	 * ended. Never blocks.
+	 */
 	public void noteLateEnd(String id, String text) {
 		FailedRedrive note = new FailedRedrive(this.context.clock().now(), text, null, null, false);
 		((this.reserve != null) ? List.of(this.store, this.reserve) : List.of(this.store))
@@ -190,7 +211,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 				}));
 	}
 
-	/** Reports a store that neither takes nor refuses a record, until it takes one. */
+	/**
+	 * Marks the session as degraded because the store does not answer. The next
+	 * successful write ends that.
+	 */
 	public void unanswered(Duration time) {
 		if (!isFailing()) {
 			degraded("the store has not answered for " + time.toSeconds() + " s",
@@ -294,10 +318,12 @@ public final class DeadLetterWriter extends RetryingWriter {
 		}
 	}
 
-	/** Keeps records durably, and has them written later. */
+	/** Keeps records durably until they are written to the store. This is the inbox. */
 	public interface Buffer {
 
-		/** Completes when the record is durable; fails once it is no longer owed. */
+		/**
+		 * Completes when the record is durable, or fails once {@code owed} returns false.
+		 */
 		CompletableFuture<Void> keep(DeadLetter record, BooleanSupplier owed);
 
 	}

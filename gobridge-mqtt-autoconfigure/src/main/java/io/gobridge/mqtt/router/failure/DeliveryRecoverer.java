@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Settles the deliveries that a route has given up. The caller must have taken the
- * settlement. The lane continues during a write; the acknowledgement follows in its turn.
+ * Carries out the decision about a delivery that a route has given up: dead letter, drop,
+ * redelivery or stored retry. The caller must have the right to settle, from
+ * {@link RoutedDelivery#takeSettlement}. The lane continues while a record is written,
+ * and the acknowledgement follows the write.
  */
 public final class DeliveryRecoverer {
 
@@ -61,7 +63,8 @@ public final class DeliveryRecoverer {
 	}
 
 	/**
-	 * Creates the limit of a route. Without a store, all its failures are dropped anyway.
+	 * Creates a route's hourly limit on dead letters. Without a store there is no limit,
+	 * since all failed messages are dropped anyway.
 	 */
 	HourlyLimit newHourlyLimit() {
 		return new HourlyLimit((this.deadLetters != null) ? this.context.settings().hourlyLimit() : null,
@@ -108,7 +111,10 @@ public final class DeliveryRecoverer {
 		return delivery.releaseAndTell(outcome);
 	}
 
-	/** A message that the store will not take becomes a dead letter. */
+	/**
+	 * Stores a message for a later retry. If the retry store does not take it, it becomes
+	 * a dead letter.
+	 */
 	private CompletableFuture<SettlementResult> retryLater(RoutedDelivery delivery, HandlingFailure failure) {
 		if (this.retries == null || !this.retries.hasRoom()) {
 			return deadLetter(delivery, failure);
@@ -127,8 +133,9 @@ public final class DeliveryRecoverer {
 	}
 
 	/**
-	 * A broker redelivers only on a new connection (MQTT 5, section 4.4), and neither at
-	 * QoS 0 nor to an ephemeral session. A message that returns too often is given up.
+	 * Has the message delivered again, or drops it if that is impossible. A broker
+	 * redelivers only on a new connection (MQTT 5, section 4.4), and neither at QoS 0 nor
+	 * to an ephemeral session. A message that returns too often is given up.
 	 */
 	private CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery, HandlingFailure failure) {
 		Settlement settlement = delivery.settlement();

@@ -25,9 +25,11 @@ import org.slf4j.event.Level;
  * <li>At a {@link KeyGate}, if failures are isolated. This object ends there, and only
  * its history reaches the next delivery of the message.
  * <li>Otherwise on its thread, for a retry.
- * <li>At a {@link LaneGate}, for a probe. The gate resumes it on another thread.
+ * <li>At a {@link LaneGate}, for its turn to <i>probe</i>, which is to call the handler
+ * to see whether an outage is over. The gate resumes it on another thread.
  * </ul>
- * A stop ends each of these waits, and the message is left to its source.
+ * A stop ends each of these waits, and the message is left to its source, the broker or
+ * the inbox.
  */
 final class FailedDelivery {
 
@@ -51,15 +53,18 @@ final class FailedDelivery {
 
 	private boolean held;
 
-	/** How far its latest attempts have brought it. */
+	/** The outcome of the attempts since this delivery was last begun or resumed. */
 	private Outcome outcome = Outcome.ENDED;
 
-	/** Whether the timeout of an outage starts anew if the message is held. */
+	/**
+	 * Whether the outage timeout starts only with the next failure, because a failed
+	 * future may first be held behind other messages.
+	 */
 	private boolean awaitsTurn;
 
 	/**
-	 * Missing until a failed future has its first turn, or a whole window would time out
-	 * at once.
+	 * The outage timeout and the probe delays. For a failed future, they start only with
+	 * its first turn, or all queued futures would time out at once.
 	 */
 	private Outages.@Nullable Wait wait;
 
@@ -71,17 +76,19 @@ final class FailedDelivery {
 		this.failure = failure;
 		this.ended = ended;
 		this.history = FailureHistory.of(delivery);
-		// Each failure after the return of a manual handler enters here anew.
+		// Keeps the history with the message, since each failure that a manual handler
+		// reports after returning creates a new FailedDelivery.
 		delivery.progress().heldWith(this.history);
 		this.attempt = this.history.attempts + 1;
 	}
 
 	/**
-	 * Handles a failure that has just happened. It joins the gate of its lane if it has
-	 * to wait there.
+	 * Handles a failure that has just happened, and queues the delivery at the
+	 * {@link LaneGate} if it has to wait there.
 	 */
 	void begin(boolean onLane) {
-		// A future may be held behind others that have failed.
+		// A failed future may be held behind other failed futures, which must not use up
+		// its outage timeout.
 		this.awaitsTurn = !onLane && this.history.attempts == 0;
 		this.history.tookLane = onLane;
 		proceed(false, (outcome) -> {
@@ -92,7 +99,8 @@ final class FailedDelivery {
 	}
 
 	/**
-	 * Probes if it may, and continues on the calling worker until it has to wait again.
+	 * Resumes the attempts on the calling worker, with a probe if that is allowed, until
+	 * the message ends or has to wait again.
 	 */
 	void resume(Consumer<Outcome> then) {
 		proceed(true, then);
@@ -100,7 +108,8 @@ final class FailedDelivery {
 
 	private void proceed(boolean hasTurn, Consumer<Outcome> then) {
 		this.outcome = Outcome.ENDED;
-		// Follows the retries, however they end.
+		// Steps run last in, first out, so this step runs after all retries, however they
+		// end.
 		Worker.then(() -> {
 			try {
 				conclude(this.outcome);
@@ -127,11 +136,13 @@ final class FailedDelivery {
 			failedAfterSettling();
 		}
 		else if (this.policy.stoppedInProbe) {
-			// Our interrupt may have caused it.
+			// The stop's interrupt may have caused the failure, so it does not count
+			// against the message.
 			this.policy.abandon(this.delivery, this.failure);
 		}
 		else {
-			// By its first turn, the outage of a failed future may be over.
+			// On its first turn, a failed future always counts as being in an outage,
+			// although that may have ended meanwhile.
 			follow(decision(hasTurn), hasTurn);
 		}
 	}
@@ -170,7 +181,8 @@ final class FailedDelivery {
 		this.failure = (thrown != null) ? thrown
 				: new CancellationException("The session stopped before the handler completed");
 		if (probed && this.policy.life.isStopping()) {
-			// Our interrupt may have caused it.
+			// The stop's interrupt may have caused the failure, so it does not count
+			// against the message.
 			this.policy.abandon(this.delivery, this.failure);
 			return;
 		}
@@ -189,7 +201,8 @@ final class FailedDelivery {
 			if (this.wait != null) {
 				this.scheduler.endWait(this.wait);
 			}
-			// Beside its lane, no next call would record the settlement.
+			// Writes the settlement to the inbox's journal now. Outside the lane's own
+			// thread, no next call would do so.
 			this.delivery.flushProgress();
 		}
 		finally {
@@ -207,7 +220,8 @@ final class FailedDelivery {
 	private MqttFailureDecision review(MqttFailureDecision bySettings) {
 		boolean floods = bySettings == MqttFailureDecision.RETRY && this.policy.isFlood(this.delivery, this.failure);
 		MqttFailureDecision proposed = floods ? this.policy.decisions.end() : bySettings;
-		// Under contention, any number of retries is used up now and then.
+		// A lock conflict is retried beyond the last retry, since contention now and then
+		// uses up any number of retries.
 		boolean outlasts = proposed != MqttFailureDecision.DEFAULT && outage().outlasts(this.failure)
 				&& this.policy.decisions.retries(this.failure);
 		if (!this.scheduler.isolates(this.delivery)) {
@@ -216,7 +230,8 @@ final class FailedDelivery {
 		MqttFailureDecision decision = this.scheduler.review(this.delivery, this.history, this.failure, proposed,
 				outage().mayInfer(this.failure), outlasts);
 		if (this.history.inferred) {
-			// It gets back the retries that it made before the outage was inferred.
+			// The message gets back the retries that it used before the outage was
+			// inferred.
 			this.history.uncounted += counted() - 1;
 
 			this.history.timeoutStart = null;
@@ -238,7 +253,11 @@ final class FailedDelivery {
 		return this.wait;
 	}
 
-	/** Returns {@code null} if the handler is to be called now. */
+	/**
+	 * Ends the message, holds its key, or waits out the retry delay, as the decision
+	 * requires.
+	 * @return {@code null} if the handler is to be called now
+	 */
 	private @Nullable Outcome insteadOfRetry(MqttFailureDecision decision) {
 		this.scheduler.endWait(outage());
 		if (decision != MqttFailureDecision.RETRY) {
@@ -256,9 +275,11 @@ final class FailedDelivery {
 		return (!this.held && awaitRetry(delay)) ? null : Outcome.ENDED;
 	}
 
-	/** Returns whether the handler is to be called again. */
+	/**
+	 * Waits out the retry delay, and returns whether the handler is to be called again.
+	 */
 	private boolean awaitRetry(Duration delay) {
-		// Returns at once if the session is stopping.
+		// The wait ends at once if the session is stopping.
 		if (!isForNextVersion() && !this.policy.life.waitBeforeRetry(delay, this.delivery.withdrawal())) {
 			this.policy.leave(this.delivery, this.failure);
 			return false;
@@ -267,7 +288,7 @@ final class FailedDelivery {
 			this.policy.leave(this.delivery, this.failure, "its route was edited");
 			return false;
 		}
-		// Settled by hand in the meantime: the handler does not begin again.
+		// No retry if the handler has settled the message manually during the wait.
 		return !this.delivery.isSettled();
 	}
 
@@ -287,14 +308,18 @@ final class FailedDelivery {
 	}
 
 	/**
-	 * A broker does not redeliver to an ephemeral session, whose message keeps waiting.
+	 * Whether the message's connection has ended and the broker will redeliver it. In an
+	 * ephemeral session it will not, so the message keeps waiting here.
 	 */
 	private boolean comesAgain() {
 		Settlement settlement = this.delivery.settlement();
 		return settlement != null && !settlement.isOwed() && settlement.canRedeliver();
 	}
 
-	/** Returns {@code null} if the handler is to be called now. */
+	/**
+	 * Ends the message or has it wait for the outage, unless it may probe now.
+	 * @return {@code null} if the handler is to be called now
+	 */
 	private @Nullable Outcome insteadOfProbe(boolean due) {
 		if (this.delivery.isSettled()) {
 			return Outcome.ENDED;
@@ -325,22 +350,26 @@ final class FailedDelivery {
 	}
 
 	boolean mayProbe() {
-		// A failed future needs its first turn to be decided and reported.
+		// A failed future always gets its first turn, since only then is its failure
+		// judged and reported.
 		return this.wait == null
 				|| !(this.delivery.route().isPaused() || this.wait.postponement(this.failure).getAsBoolean());
 	}
 
 	Duration nextDelay() {
-		// Futures fail in any order: gives the earlier ones time to join.
+		// Futures fail in any order, so the first delay gives older messages time to
+		// reach the gate.
 		return (this.wait != null) ? this.wait.nextDelay() : Outages.FIRST_DELAY;
 	}
 
-	/** Names its last failure. */
+	/**
+	 * Describes the last failure, in a way that is equal for failures of one dependency.
+	 */
 	String cause() {
 		return OutageFailures.describe(this.failure);
 	}
 
-	/** Lower for older messages. */
+	/** The position in the queue of the {@link LaneGate}, lower for older messages. */
 	long place() {
 		return this.place;
 	}

@@ -7,29 +7,35 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a failure means a broken key or an outage: the majority of a route's keys
- * decides. Outcomes are ordered by sequence numbers, since a clock may give several the
- * same time. Not thread-safe.
+ * Decides by the majority of a route's order keys whether a failure means an outage. If
+ * most keys fail, an outage is <i>inferred</i>. A key that uses up its retries while
+ * other keys succeed is <i>broken</i>, and its further failures do not count. A key that
+ * succeeds while other keys fail is <i>served</i>.
+ * <p>
+ * Outcomes are ordered by sequence numbers, since a clock may give several the same time.
+ * Not thread-safe.
  */
 final class FailureEvidence {
 
-	/** Fewer failing keys are never an outage. */
+	/** The least number of failing keys from which an outage is inferred. */
 	static final int OUTAGE_KEYS = 5;
 
 	/**
-	 * So many keys that fail in a row are tried without delay. Broken devices may be
-	 * neighbors, and the keys behind them should not wait for a probe.
+	 * How many keys may fail in a row before further keys have to wait for their first
+	 * attempt. Broken devices may be neighbors, and should not delay the keys behind
+	 * them.
 	 */
 	static final int UNDELAYED_KEYS = 64;
 
 	private final LongSupplier nanoTime;
 
-	/** The keys that wait and are not broken. */
+	/** The keys that wait for an outage to end, except broken keys. */
 	private final KeyLog waiting = new KeyLog();
 
 	/**
-	 * The other keys that have not succeeded since they failed. A broken key stays at the
-	 * failure that broke it, or known bad devices would add up to an outage.
+	 * The keys that do not wait, and have not succeeded since they failed. A broken key
+	 * keeps the sequence number of the failure that broke it, or known bad devices would
+	 * add up to an outage.
 	 */
 	private final KeyLog failures = new KeyLog();
 
@@ -38,17 +44,20 @@ final class FailureEvidence {
 	/** The keys with a message that has begun to fail since the last success. */
 	private final Set<String> failedInARow = new HashSet<>();
 
-	/** The keys whose messages get one attempt each. */
+	/** The broken keys, whose messages get one attempt each. */
 	private final KeyLog broken = new KeyLog();
 
 	private long sequence;
 
 	private long lastSuccess;
 
-	/** The message that failed first of those that wait for an inferred outage. */
+	/** Among the messages that wait for an inferred outage, the first to have failed. */
 	private @Nullable FailureHistory oldest;
 
-	/** Keys that have succeeded after this are not affected by the current failures. */
+	/**
+	 * Keys that have succeeded after this sequence number are not affected by the current
+	 * failures.
+	 */
 	private long servedSince;
 
 	FailureEvidence(LongSupplier nanoTime) {
@@ -68,7 +77,7 @@ final class FailureEvidence {
 	}
 
 	/**
-	 * An attempt has failed.
+	 * Records a failed attempt.
 	 * @param mayBeOutage whether a dependency may have caused it
 	 */
 	void failed(String key, FailureHistory message, boolean mayBeOutage) {
@@ -89,19 +98,21 @@ final class FailureEvidence {
 			this.failures.put(key, this.sequence);
 		}
 		if (first && isServed(key)) {
-			// The outage has spread, or this is another one.
+			// A served key fails now, so the outage has spread or is new. Earlier
+			// successes no longer mark a key as served.
 			this.servedSince = this.sequence;
 		}
-		// Only first failures, since the retries of bad messages fall due together.
+		// Only a message's first failure counts, since the retries of bad messages fall
+		// due together.
 		if (first && message.verdict == Blame.Verdict.NONE && this.failedInARow.size() < UNDELAYED_KEYS) {
 			this.failedInARow.add(KeyLog.id(key));
 		}
 	}
 
 	/**
-	 * Looks for a period with a majority that began no later than the first failure of a
-	 * message. It may be of any length, since keys that send rarely show an outage only
-	 * one after the other.
+	 * Whether failing keys are the majority in some period from before the message's
+	 * first failure until now. The period may be of any length, since keys that send
+	 * rarely show an outage only one after the other.
 	 */
 	boolean isOutage(FailureHistory message) {
 		int failing = this.waiting.size();
@@ -111,7 +122,7 @@ final class FailureEvidence {
 		long failure = failures.getAsLong();
 		long start = Long.MAX_VALUE;
 		for (int served = 0; 2 * served < mostFailing && start > 0; served++) {
-			// Extends the period back to just after the next success.
+			// Extends the period back to just after the next older success.
 			start = successes.getAsLong();
 			for (; failure > start; failure = failures.getAsLong()) {
 				failing++;
@@ -127,7 +138,10 @@ final class FailureEvidence {
 		return failing >= OUTAGE_KEYS && failing > 2 * served;
 	}
 
-	/** A key that waits for a recognized outage counts too: the exception may change. */
+	/**
+	 * Counts a key as waiting for an outage to end. This includes outages that are
+	 * recognized by their exception, since the exception may change.
+	 */
 	void beginWait(String key, FailureHistory message) {
 		if (message.inferred
 				&& (this.oldest == null || this.waiting.isEmpty() || message.firstFailure < this.oldest.firstFailure)) {
@@ -135,13 +149,14 @@ final class FailureEvidence {
 		}
 		if (!isBroken(key)) {
 			this.failures.remove(key);
-			// Otherwise the lucky calls of a long outage would add up to a majority.
+			// Forgets the key's last success, or the lucky calls of a long outage would
+			// add up to a majority.
 			this.successes.remove(key);
 			this.waiting.put(key, this.sequence);
 		}
 	}
 
-	/** A key no longer waits, if it did, and counts like any that has just failed. */
+	/** Ends the wait of a key, if it waits. The key then counts as having just failed. */
 	void endWait(String key) {
 		if (this.waiting.remove(key)) {
 			this.failures.put(key, ++this.sequence);
@@ -151,7 +166,7 @@ final class FailureEvidence {
 	/**
 	 * Ends the outage if it has lost its majority. The keys that waited count as failing
 	 * until their next attempt, which is then due.
-	 * @param anyway whether it ends with a majority too
+	 * @param anyway whether to end the outage even if most keys still fail
 	 * @return whether it has ended just now
 	 */
 	boolean endOutage(boolean anyway) {
@@ -177,7 +192,10 @@ final class FailureEvidence {
 		return !this.failedInARow.isEmpty() || hasOutage();
 	}
 
-	/** Whether keys that are not served have to wait for a turn to be tried. */
+	/**
+	 * Whether so many keys have failed in a row that keys which are not served have to
+	 * wait for their first attempt.
+	 */
 	boolean delays() {
 		return this.failedInARow.size() >= UNDELAYED_KEYS;
 	}
@@ -191,13 +209,17 @@ final class FailureEvidence {
 		return this.successes.isAfter(key, this.servedSince);
 	}
 
-	/** A message is given up, which breaks its key if another has succeeded meanwhile. */
+	/**
+	 * Marks the key of a message that is given up as broken, if any key has succeeded
+	 * since the message first failed.
+	 */
 	void retriesUsedUp(String key, FailureHistory message) {
 		if (this.lastSuccess < message.firstFailure) {
 			return;
 		}
 		if (this.failures.contains(key)) {
-			// From before the successes that have decided, so that these keep counting.
+			// Dates the key's failure back to before those successes, so that they keep
+			// counting against an outage.
 			this.failures.put(key, message.firstFailure);
 		}
 		this.broken.put(key, ++this.sequence);

@@ -8,16 +8,23 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about the failures of one message. It stays in memory while the message
- * is held on disk, so it refers to neither the message nor an exception. Attempts run one
- * after the other, each seen by the next.
+ * The record of one message's failures. It stays in memory while the message is
+ * <i>held</i>, which means waiting on disk, so it refers to neither the message nor an
+ * exception. Attempts run one after the other, and each sees the changes of the previous
+ * attempt.
+ * <p>
+ * An outage is either <i>recognized</i> by its exception, or <i>inferred</i> because most
+ * order keys of the route fail. {@link Blame} explains tests and blamed causes.
  */
 final class FailureHistory {
 
-	/** How many attempts had failed when the message was last held. */
+	/** How many attempts have failed so far. */
 	int attempts;
 
-	/** How many attempts use up no retry, besides the probes that ran in place. */
+	/**
+	 * How many attempts do not count as retries, in addition to
+	 * {@link RoutedDelivery#probes}.
+	 */
 	int uncounted;
 
 	/**
@@ -25,56 +32,82 @@ final class FailureHistory {
 	 */
 	@Nullable Long timeoutStart;
 
-	/** The sequence number that {@link FailureEvidence} gave its first failure, or 0. */
+	/** The sequence number that {@link FailureEvidence} gave the first failure, or 0. */
 	long firstFailure;
 
-	/** When that was, in nanoseconds and by the wall clock. */
+	/**
+	 * When the message first failed, in nanoseconds. The next field has the wall-clock
+	 * time.
+	 */
 	long firstFailureTime;
 
 	Instant firstFailed = Instant.EPOCH;
 
-	/** The cause of its last failure, if that may be put down to an inferred outage. */
+	/**
+	 * The cause of the last failure, or {@code null} if no outage may be inferred from
+	 * it.
+	 */
 	@Nullable FailureCause cause;
 
-	/** The messages of its key that were given up while it waited behind them. */
+	/**
+	 * The earlier messages of the same key that were given up while this message waited
+	 * behind them.
+	 */
 	FailureRuns.@Nullable Run ahead;
 
-	/** How much of its back-off has passed while it was held behind another message. */
+	/**
+	 * The time that the message has already waited, as behind another message. It is
+	 * deducted from the retry delays.
+	 */
 	Duration overlap = Duration.ZERO;
 
-	/** Whether its last call took its lane until it failed, unlike a future. */
+	/**
+	 * Whether the last call blocked its lane until it failed. A returned future does not.
+	 */
 	boolean tookLane;
 
-	/** Whether the majority put its last failure down to an outage. */
+	/** Whether most keys were failing at the last failure, which suggests an outage. */
 	boolean suspectsOutage;
 
-	/** How many of its failures in a row were put down to an outage. */
+	/** How many failures in a row were attributed to an outage. */
 	int outageFailures;
 
-	/** Whether the last of those was inferred from other keys, and not recognized. */
+	/** Whether the last failure made the message wait for an inferred outage. */
 	boolean inferred;
 
-	/** Whether no dependency can have caused its last failure. */
+	/**
+	 * Whether the last failure lies in the message itself, so that no dependency can have
+	 * caused it.
+	 */
 	boolean ownFault;
 
 	Blame.Verdict verdict = Blame.Verdict.NONE;
 
-	/** Whether only a blamed cause has kept it from waiting for an inferred outage. */
+	/**
+	 * Whether the message would have waited for an inferred outage, had its cause not
+	 * been blamed.
+	 */
 	boolean spared;
 
-	/** Whether a test, its blame or an operator has ended or spared it a wait. */
+	/**
+	 * Whether the message would have waited for an inferred outage, but for a test, a
+	 * blamed cause or an operator.
+	 */
 	boolean wouldHaveWaited() {
 		return this.spared || this.verdict == Blame.Verdict.TESTED || this.verdict == Blame.Verdict.GIVEN_UP;
 	}
 
-	/** Returns what is left of a pause, and uses up as much of the overlap. */
+	/**
+	 * Returns a retry delay shortened by {@link #overlap}, which shrinks by the same
+	 * amount.
+	 */
 	Duration shorten(Duration pause) {
 		Duration used = (this.overlap.compareTo(pause) < 0) ? this.overlap : pause;
 		this.overlap = this.overlap.minus(used);
 		return pause.minus(used);
 	}
 
-	/** What a message was held with, or an empty history. */
+	/** The history that is kept with a message, or an empty history. */
 	static FailureHistory of(RoutedDelivery delivery) {
 		return (delivery.progress().heldWith() instanceof FailureHistory history) ? history : new FailureHistory();
 	}

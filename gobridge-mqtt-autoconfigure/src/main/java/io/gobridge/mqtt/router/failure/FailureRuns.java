@@ -11,10 +11,10 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that each key has given up in a row. The time that a message was held
- * behind them counts towards its own back-off, or a topic that carries one bad meter
- * among many would fall ever further behind. Times are those of the wall clock, like a
- * message's arrival. Not thread-safe.
+ * Tracks each order key's <i>run</i>: its messages that were given up in a row. The time
+ * that a message waited behind a run is deducted from its own retry delays, or a topic
+ * that carries one bad device among many would fall ever further behind. Times are
+ * wall-clock times, like a message's arrival. Not thread-safe.
  */
 final class FailureRuns {
 
@@ -25,8 +25,9 @@ final class FailureRuns {
 	}
 
 	/**
-	 * Notes how long a message was held. A future may have failed before that too.
-	 * @param overlaps whether that time shortens its pauses
+	 * Notes how long a failed message has waited behind its key's run. This is checked at
+	 * each failure, since a future may have failed before that wait too.
+	 * @param overlaps whether that time shortens its retry delays
 	 */
 	void failed(String key, FailureHistory message, Instant arrival, Instant now, boolean overlaps) {
 		Run run = of(key);
@@ -47,7 +48,8 @@ final class FailureRuns {
 		if (message.verdict == Blame.Verdict.TESTED) {
 			tested.add(message.cause);
 		}
-		// The wall clock may have been set back.
+		// The run must not start in the future, although the wall clock may have been set
+		// back.
 		this.runs.put(KeyLog.id(key), new Run(start.isBefore(now) ? start : now, now, last.length + (ownFault ? 0 : 1),
 				ownFault ? null : message.cause, tested, message.spared ? message.cause : last.spared));
 		if (this.runs.size() > KeyLog.MAX_KEYS) {
@@ -56,9 +58,11 @@ final class FailureRuns {
 	}
 
 	/**
-	 * Ends the run of a key. Giving it up has <i>cured</i> the key if the message behind
-	 * it has succeeded at once, since time cannot have made the difference then.
-	 * @return the causes that a test has cured, after which all runs count from now
+	 * Ends the run of a key. Giving up the run has <i>cured</i> the key if the message
+	 * that waited behind it succeeds at its first attempt, since time cannot have made
+	 * the difference then.
+	 * @return the causes of the messages that a test of {@link Blame} gave up, if that
+	 * has cured the key. The runs of all keys then start again
 	 */
 	List<FailureCause> succeeded(String key, FailureHistory message, Instant arrival) {
 		Run run = this.runs.isEmpty() ? Run.NONE : of(key);
@@ -74,9 +78,11 @@ final class FailureRuns {
 	}
 
 	/**
-	 * The bad messages of a key since its last success. Own faults add only time.
+	 * The messages of a key that were given up since its last success. A failure that no
+	 * dependency can have caused extends the run's time, but not its length.
 	 *
-	 * @param spared the blamed cause without which one of them would have waited
+	 * @param spared a cause whose {@link Blame} has kept one of the messages from waiting
+	 * for an outage
 	 */
 	record Run(Instant start, Instant end, int length, @Nullable FailureCause cause, List<FailureCause> tested,
 			@Nullable FailureCause spared) {

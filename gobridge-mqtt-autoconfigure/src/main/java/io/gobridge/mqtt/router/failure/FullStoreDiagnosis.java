@@ -24,10 +24,15 @@ final class FullStoreDiagnosis {
 
 	private static final Logger logger = LoggerFactory.getLogger(FullStoreDiagnosis.class);
 
-	/** Counting reads every record, and each waiting record fails again and again. */
+	/**
+	 * How long a count is reused. Counting reads every record, and each waiting write
+	 * fails again and again.
+	 */
 	private static final Duration COUNT_INTERVAL = Duration.ofMinutes(1);
 
-	/** After this, the failure is reported without the topic. */
+	/**
+	 * How long to wait for the count before the failure is reported without the topic.
+	 */
 	private static final Duration PATIENCE = Duration.ofSeconds(5);
 
 	private final RouterContext context;
@@ -43,7 +48,10 @@ final class FullStoreDiagnosis {
 		this.store = store;
 	}
 
-	/** Never fails, and completes at once unless the store is full. */
+	/**
+	 * Adds the largest topic to the failure of a full store. Other failures are returned
+	 * at once. The future never fails.
+	 */
 	CompletableFuture<WriteFailure> explain(WriteFailure failure) {
 		if (!failure.isFull() && !DatabaseFailures.isFull(failure.cause())) {
 			return CompletableFuture.completedFuture(failure);

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Decides which failed messages of one route {@code dead-letter.hourly-limit-per-topic}
  * drops. Thread-safe.
  * <p>
- * A flood and a bug that hits the whole fleet begin alike, so a drop needs evidence that
- * the route still works. It has handled a message since a topic last began to fail, and
- * among the topics of the last hour, those that fail have no {@link FailureEvidence
- * majority}. A topic beyond its limit counts as failing, whatever its last outcome.
+ * A flood of bad messages from one device and a bug that hits the whole fleet begin
+ * alike, so a drop needs evidence that the route still works. The route must have handled
+ * a message since a topic last began to fail, and among the topics of the last hour, the
+ * failing topics must have no {@link FailureEvidence majority}. A topic beyond its limit
+ * counts as failing, whatever its last outcome.
  * <p>
  * Only a cause that has exceeded the limit by itself is dropped, so that a good message
  * within a flood survives a passing failure.
@@ -37,10 +38,13 @@ final class HourlyLimit {
 
 	private static final Duration HOUR = Duration.ofHours(1);
 
-	/** Several hours of a topic are in use at once, since stored retries fail late. */
+	/**
+	 * How many hours of counts a topic keeps. Several are in use at once, since stored
+	 * retries fail long after their arrival.
+	 */
 	private static final int HOURS_KEPT = 8;
 
-	/** Bounds the memory of one topic and hour. */
+	/** How many causes are counted for one topic and hour, to bound the memory. */
 	private static final int CAUSES_KEPT = 16;
 
 	private final @Nullable Integer limit;
@@ -49,7 +53,7 @@ final class HourlyLimit {
 
 	private final Mutex lock = new Mutex();
 
-	/** Those with an outcome in the last hour, the least recent first. */
+	/** The topics with a success or failure in the last hour, the least recent first. */
 	private final Map<String, Topic> topics = new LinkedHashMap<>();
 
 	private int healthy;
@@ -57,8 +61,9 @@ final class HourlyLimit {
 	private boolean handledSinceNewFailure;
 
 	/**
-	 * Creates it without counts.
-	 * @param limit {@code null} to drop nothing
+	 * Creates the limit of one route.
+	 * @param limit the dead letters for each topic and hour, or {@code null} to drop
+	 * nothing
 	 */
 	HourlyLimit(@Nullable Integer limit, LongSupplier nanoTime) {
 		this.limit = limit;
@@ -76,14 +81,19 @@ final class HourlyLimit {
 		}
 	}
 
-	/** An attempt has failed, whatever becomes of its message. */
+	/**
+	 * Marks the topic as failing after a failed attempt, even if the message is retried.
+	 */
 	void failed(MqttDelivery message) {
 		if (this.limit != null) {
 			this.lock.run(() -> noteFailure(message));
 		}
 	}
 
-	/** Counts a message that is about to become a dead letter. */
+	/**
+	 * Counts a message that is about to become a dead letter, and returns whether to drop
+	 * it instead.
+	 */
 	boolean drops(MqttDelivery message, DeadLetterCode code, @Nullable Throwable failure) {
 		if (this.limit == null) {
 			return false;
@@ -106,8 +116,9 @@ final class HourlyLimit {
 	}
 
 	/**
-	 * Takes no text, which may differ for each message. The chain of exceptions counts,
-	 * since one wrapper at one line can stand for bad data as well as for a timeout.
+	 * Identifies a cause without the exception's text, which may differ for each message.
+	 * The whole chain of exceptions counts, since one wrapper at one line can stand for
+	 * bad data as well as for a timeout.
 	 */
 	private static String causeOf(DeadLetterCode code, @Nullable Throwable failure) {
 		return (code == DeadLetterCode.HANDLER_FAILED && failure != null)
@@ -170,7 +181,7 @@ final class HourlyLimit {
 
 		private long seen;
 
-		/** Whether its last attempt has failed. */
+		/** Whether the last attempt on this topic has failed. */
 		private boolean failing;
 
 		private boolean healthy;
@@ -191,9 +202,12 @@ final class HourlyLimit {
 			causes.merge(cause, 1L, Long::sum);
 		}
 
-		/** An hour begins with the first message that is in no other. */
+		/**
+		 * The start of the hour in which a message counts. A message outside all known
+		 * hours starts a new hour at its arrival.
+		 */
 		private Instant hourOf(MqttDelivery message) {
-			// The inbox keeps a time of arrival no finer than this.
+			// The inbox stores arrival times only to the millisecond.
 			Instant arrival = message.receivedAt().truncatedTo(ChronoUnit.MILLIS);
 			Instant start = this.counts.floorKey(arrival);
 			return (start != null && arrival.isBefore(start.plus(HOUR))) ? start : arrival;

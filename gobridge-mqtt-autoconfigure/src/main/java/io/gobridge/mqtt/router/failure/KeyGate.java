@@ -10,10 +10,10 @@ import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gate of an order key. Its messages are parked in the inbox, so the lane continues
- * with other keys. An opened gate stays until its oldest message has an outcome, and a
- * new one replaces it if that fails again. The lock of the {@link RouteScheduler} guards
- * it.
+ * Makes the messages of one order key wait in the inbox, while the lane continues with
+ * other keys. Opening the gate gives the oldest message an attempt. The gate stays until
+ * that attempt has an outcome, and a new gate replaces it after a failure. The lock of
+ * the {@link RouteScheduler} guards it.
  */
 final class KeyGate {
 
@@ -21,13 +21,22 @@ final class KeyGate {
 
 	final Cause cause;
 
-	/** See {@link KeyProbeOrder#branches}. */
+	/**
+	 * The key's interceptor group and topic prefixes, as hashes from
+	 * {@link KeyProbeOrder#branches}.
+	 */
 	final int[] branches;
 
-	/** How many failures of its message in a row were put down to an outage. */
+	/**
+	 * How many failures in a row of the key's oldest message were attributed to an
+	 * outage.
+	 */
 	int outageFailures;
 
-	/** Set for an inferred outage. */
+	/**
+	 * The cause of the failure if the key waits for an inferred outage, otherwise
+	 * {@code null}.
+	 */
 	final @Nullable FailureCause failureCause;
 
 	/** Whether its key has met a failure that a dependency may have caused. */
@@ -37,16 +46,19 @@ final class KeyGate {
 
 	private final int attempts;
 
-	/** Whether a probe makes no sense for now. */
+	/**
+	 * Whether another attempt is useless for now, as while the handler's durable publish
+	 * still waits in the outbox.
+	 */
 	BooleanSupplier postponed = () -> false;
 
-	/** When the first of the key's gates in a row was closed. */
+	/** When the key began to wait, including the gates that this gate has replaced. */
 	Instant since = Instant.EPOCH;
 
-	/** When this one was closed, in the nanoseconds of the session's clock. */
+	/** When this gate was closed, in the nanoseconds of the session's clock. */
 	long begun;
 
-	/** How long the call took that met an outage, in nanoseconds. */
+	/** How long the failed call took, in nanoseconds, or 0 if there was no call. */
 	long callLength;
 
 	boolean opened;
@@ -66,7 +78,7 @@ final class KeyGate {
 		return this.messages.key();
 	}
 
-	/** Whether a probe or a success opens it, and not a delay. */
+	/** Whether the key waits for an outage to end, and not for a fixed delay. */
 	boolean isForOutage() {
 		return this.cause != Cause.RETRY && this.cause != Cause.THROTTLED;
 	}

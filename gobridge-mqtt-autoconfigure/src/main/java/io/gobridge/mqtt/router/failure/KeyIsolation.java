@@ -11,9 +11,13 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@code route.isolate-failures}, by which the other keys of a route have a
- * say in what follows a failure. It only answers: the {@link RouteScheduler} asks under
- * its lock, and makes keys wait.
+ * The rules of {@code route.isolate-failures}, which judge a failure by how the other
+ * order keys of the route fare. They combine {@link FailureEvidence}, which infers an
+ * outage if most keys fail and calls a key that fails alone <i>broken</i>, with
+ * {@link Blame}, which finds the causes that lie in bad messages.
+ * <p>
+ * This class only decides. The {@link RouteScheduler} calls it under its lock, and makes
+ * the keys wait.
  */
 final class KeyIsolation {
 
@@ -60,8 +64,8 @@ final class KeyIsolation {
 		if (recognized ? message.outageFailures == 0 : first && failure.slow && message.verdict == Verdict.NONE) {
 			this.branches.failed(key, failure.callLength);
 		}
-		// Blamed failures vote too, or a busy key could lose its backlog before the
-		// others show an outage.
+		// Failures with a blamed cause also count towards an outage, or a busy key could
+		// lose its backlog before other keys show the outage.
 		this.evidence.failed(key, message, recognized || failure.cause != null);
 		if (recognized) {
 			message.firstFailureTime = this.clock.nanoTime();
@@ -71,7 +75,8 @@ final class KeyIsolation {
 		}
 		boolean mayWait = message.verdict == Verdict.NONE || message.verdict == Verdict.BLAMED;
 		boolean majority = failure.cause != null && mayWait && this.evidence.isOutage(message);
-		// Quick retries come first, since many a majority ends before they do.
+		// A message that fails quickly first uses up its retries, since the apparent
+		// outage often ends before they do.
 		boolean waits = majority && (failure.proposed != MqttFailureDecision.RETRY || message.inferred || failure.slow);
 		message.suspectsOutage = majority && message.verdict == Verdict.NONE;
 		message.inferred = waits && message.verdict == Verdict.NONE;
@@ -87,12 +92,14 @@ final class KeyIsolation {
 			return MqttFailureDecision.RETRY;
 		}
 		if (this.evidence.isBroken(key)) {
-			// It may have broken as an outage began, which other keys now show.
+			// A broken key keeps its retries while other keys fail too, since it may have
+			// been marked broken just as an outage began.
 			boolean excused = failure.conflict || message.suspectsOutage
 					|| (failure.cause != null && this.evidence.isFailing());
 			return (failure.proposed == MqttFailureDecision.RETRY && !excused) ? failure.end : failure.proposed;
 		}
-		// A broken key gives no evidence, so a wrong verdict must not break it.
+		// A verdict of Blame may be wrong, so it must not mark the key as broken: the
+		// failures of a broken key no longer count towards an outage.
 		if (failure.proposed != MqttFailureDecision.RETRY && !failure.conflict && failure.retryable
 				&& message.verdict == Verdict.NONE) {
 			this.evidence.retriesUsedUp(key, message);
@@ -100,7 +107,10 @@ final class KeyIsolation {
 		return failure.proposed;
 	}
 
-	/** A message of a key has succeeded. See {@link SlowBranchTracker#succeeded}. */
+	/**
+	 * Notes a success, and returns whether it ends a delay of the key's topic branch. See
+	 * {@link SlowBranchTracker#succeeded}.
+	 */
 	boolean succeeded(String key, BooleanSupplier calm) {
 		this.evidence.succeeded(key);
 		return this.branches.succeeded(key, calm);
@@ -112,7 +122,7 @@ final class KeyIsolation {
 		this.branches.clear();
 	}
 
-	/** The failures for which keys had to wait for a turn are all over. */
+	/** Lets all keys have their first attempt without delay again. */
 	void endDelays() {
 		this.evidence.endDelays();
 		this.branches.clear();
@@ -127,9 +137,9 @@ final class KeyIsolation {
 	/**
 	 * What the rules need to know of a failed attempt.
 	 *
-	 * @param proposed what the settings say; {@link MqttFailureDecision#DEFAULT} for a
-	 * recognized outage
-	 * @param end what follows if it is to get no retry
+	 * @param proposed the decision by the settings; {@link MqttFailureDecision#DEFAULT}
+	 * for an exception that means an outage
+	 * @param end the decision if the message gets no retry
 	 * @param ownFault whether no dependency can have caused it
 	 * @param conflict whether another transaction may have caused it, so that it says
 	 * nothing about the key
@@ -137,7 +147,7 @@ final class KeyIsolation {
 	 * @param retryable whether the settings ever retry it
 	 * @param cause {@code null} unless the message would wait out an inferred outage
 	 * @param arrival when the message arrived
-	 * @param callLength how long the attempt took its lane
+	 * @param callLength how long the attempt blocked its lane
 	 * @param slow whether it took over a second, alone or with other failures of its
 	 * lane. Never set for an own fault
 	 */

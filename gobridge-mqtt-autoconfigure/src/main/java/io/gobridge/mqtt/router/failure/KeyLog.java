@@ -10,12 +10,12 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * The keys to which something has happened, each with the sequence number of the last
- * time. Not thread-safe.
+ * A bounded set of order keys, each with the sequence number of its latest event, such as
+ * a failure. Not thread-safe.
  */
 final class KeyLog {
 
-	/** Beyond this, a route forgets the key that it has seen least recently. */
+	/** Beyond this many keys, a route forgets the key that it has seen least recently. */
 	static final int MAX_KEYS = 10_000;
 
 	private static final int MAX_KEY_LENGTH = 128;
@@ -24,7 +24,9 @@ final class KeyLog {
 
 	private final NavigableMap<Long, String> keys = new TreeMap<>();
 
-	/** What stands for a key in memory, since a topic may have 64 KB. */
+	/**
+	 * Returns the key, or a hash in place of a long key, since a topic may have 64 KB.
+	 */
 	static String id(String key) {
 		return (key.length() <= MAX_KEY_LENGTH) ? key
 				: UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).toString();

@@ -16,25 +16,38 @@ import io.gobridge.mqtt.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of a route's keys probes an outage next, and when. One probes at a time, however
- * many wait. Interceptor groups take turns, and within each the branches of the topic
- * tree, so that a small tenant is found beside a large one. Not thread-safe.
+ * Chooses which waiting order key of a route <i>probes</i> next, and when. A probe is a
+ * handler call that shows whether an outage is over, and one key probes at a time. An
+ * <i>untried</i> key waits for its first attempt.
+ * <p>
+ * Interceptor groups take turns, and within each group the branches of the topic tree do,
+ * so that a small tenant's recovery is found beside a large tenant's outage. Not
+ * thread-safe.
  */
 final class KeyProbeOrder {
 
 	/** The least time between two probes. */
 	static final Duration SPACING = Duration.ofMillis(200);
 
-	/** How many more keys are tried for each whose recognized outage has ended. */
+	/** How many more keys are tried at once for each key that recovers from an outage. */
 	static final int SPREAD = 4;
 
-	/** After this, a success is no sign of service, and no probe delays the next. */
+	/**
+	 * How long a success shows that some keys still work, and how long a probe may delay
+	 * the next probe.
+	 */
 	private static final Duration MEMORY = Duration.ofMinutes(1);
 
-	/** While others are served, the pause after a probe is so many times its length. */
+	/**
+	 * While other keys succeed, the pause after a probe is this many times the probe's
+	 * duration.
+	 */
 	private static final int PAUSE_FACTOR = 10;
 
-	/** Beyond this, the turns of all branches begin anew. */
+	/**
+	 * With more branches than this, their order of turns is forgotten, to bound the
+	 * memory.
+	 */
 	private static final int MAX_BRANCHES = 16_384;
 
 	private final LongSupplier nanoTime;
@@ -43,7 +56,8 @@ final class KeyProbeOrder {
 	private final Set<KeyGate> waiting = new LinkedHashSet<>();
 
 	/**
-	 * Those that recoveries release next. Sorted once for a probe, not for each of them.
+	 * The keys to try next when other keys recover. They are sorted once for each probe,
+	 * and not for each recovery.
 	 */
 	private final Set<KeyGate> spread = new LinkedHashSet<>();
 
@@ -62,7 +76,10 @@ final class KeyProbeOrder {
 
 	private long probeLength;
 
-	/** While nothing succeeds, all keys that have failed share one back-off. */
+	/**
+	 * When the next probe is due by the back-off that all failed keys share while no key
+	 * succeeds.
+	 */
 	private long sharedDue;
 
 	private @Nullable Long lastSuccess;
@@ -83,7 +100,7 @@ final class KeyProbeOrder {
 			.toArray();
 	}
 
-	/** An outage begins. */
+	/** Resets the back-off and the turns when an outage begins. */
 	void reset() {
 		long now = this.nanoTime.getAsLong();
 		this.delays.reset();
@@ -96,7 +113,8 @@ final class KeyProbeOrder {
 
 	void add(KeyGate gate) {
 		if (this.probe == null && gate.callLength > this.probeLength) {
-			// A first attempt takes the lane for as long as a probe.
+			// A failed first attempt blocks the lane as long as a probe does, so it earns
+			// the same pause.
 			this.probeLength = gate.callLength;
 			this.probeEnded = gate.begun;
 		}
@@ -141,8 +159,9 @@ final class KeyProbeOrder {
 	}
 
 	/**
-	 * A key has succeeded.
-	 * @param recovered whether it, or its branch, had waited for a recognized outage
+	 * Notes that a key has succeeded.
+	 * @param recovered whether the key or its branch had waited for an outage that was
+	 * recognized by its exception
 	 * @return the keys to try at once
 	 */
 	List<KeyGate> succeeded(boolean recovered) {
@@ -160,7 +179,7 @@ final class KeyProbeOrder {
 		return take(this.spread.stream().limit(SPREAD));
 	}
 
-	/** The branches of a key that has succeeded are next. */
+	/** Gives the next turns to the branches of a key that has succeeded. */
 	void served(Object group, String key) {
 		for (int branch : branches(group, key)) {
 			this.turns.remove(branch);
@@ -171,14 +190,20 @@ final class KeyProbeOrder {
 		return take(this.waiting.stream().filter((gate) -> gate.cause == cause));
 	}
 
-	/** In the order of their turns, since failures may hold the rest again. */
+	/**
+	 * Removes keys from the waiting set, and returns them in the order of their turns.
+	 * The order matters, since failures of the first keys may hold the rest again.
+	 */
 	private List<KeyGate> take(Stream<KeyGate> gates) {
 		List<KeyGate> taken = gates.sorted(this::compareTurns).toList();
 		taken.forEach(this::remove);
 		return taken;
 	}
 
-	/** Where two keys part, the branch whose last failure is older comes first. */
+	/**
+	 * Compares two keys at the level where their branches differ. The branch whose last
+	 * failure is older comes first.
+	 */
 	private int compareTurns(KeyGate one, KeyGate other) {
 		int order = 0;
 		for (int level = 0; order == 0 && level < Math.max(one.branches.length, other.branches.length); level++) {
@@ -191,7 +216,10 @@ final class KeyProbeOrder {
 		return (level < gate.branches.length) ? this.turns.getOrDefault(gate.branches[level], 0L) : 0;
 	}
 
-	/** Makes the next key that is due the probe. */
+	/**
+	 * Chooses and removes the key that probes now, or returns {@code null} if no key is
+	 * due.
+	 */
 	@Nullable KeyGate takeProbe() {
 		List<KeyGate> due = due().toList();
 		if (due.isEmpty()) {
@@ -206,8 +234,8 @@ final class KeyProbeOrder {
 	}
 
 	/**
-	 * Untried keys take turns with those that have failed. Of those, the longest wait
-	 * alternates with the branch whose turn it is.
+	 * Alternates between untried and failed keys. Among failed keys, the key that has
+	 * waited longest alternates with a key of the branch whose turn it is.
 	 */
 	private KeyGate choose(List<KeyGate> due) {
 		List<KeyGate> untried = due.stream().filter((gate) -> gate.cause == Cause.UNTRIED).toList();
@@ -220,7 +248,10 @@ final class KeyProbeOrder {
 		return this.longestFirst ? failed.get(0) : nextInTurn(failed);
 	}
 
-	/** Within a branch, the newest of the keys that have failed least. */
+	/**
+	 * Chooses from the branch whose turn it is: the key with the fewest failures, and on
+	 * a tie the newest.
+	 */
 	private KeyGate nextInTurn(List<KeyGate> gates) {
 		Comparator<KeyGate> byTurn = this::compareTurns;
 		Comparator<KeyGate> order = byTurn.thenComparingInt((gate) -> gate.outageFailures);
@@ -238,7 +269,10 @@ final class KeyProbeOrder {
 		return this.waiting.stream().filter((gate) -> isDue(gate, now, serving) && !gate.postponed.getAsBoolean());
 	}
 
-	/** A probe takes a lane from the keys that are served, perhaps for a long timeout. */
+	/**
+	 * The pause between probes while other keys succeed. It grows with the probe's
+	 * duration, since a probe blocks their lane, perhaps for a long timeout.
+	 */
 	private long pauseWhileServing() {
 		long pause = Math.min(PAUSE_FACTOR * this.probeLength, Outages.LONGEST_DELAY.toNanos());
 		return Math.max(SPACING.toNanos(), Math.max(pause, Math.min(this.probeLength, MEMORY.toNanos())));

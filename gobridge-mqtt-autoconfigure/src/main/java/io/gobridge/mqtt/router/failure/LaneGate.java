@@ -12,14 +12,17 @@ import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gate of a lane whose messages or replies wait out an outage in memory, because
- * failures are not isolated or the inbox does not have the message. A whole window of
- * futures can fail at once, so only the oldest message probes, and the others follow it
- * one at a time. Replies need no turn, since the publisher sends them again.
+ * Holds up a lane whose messages or replies wait out an outage in memory, because
+ * failures are not isolated or the inbox does not have the message.
+ * <p>
+ * Many returned futures can fail at once. So only the oldest message <i>probes</i>: it
+ * calls the handler again when the {@link ProbeScheduler} gives it a turn. The other
+ * messages follow one at a time. Replies need no turn, since the publisher sends them
+ * again.
  */
 final class LaneGate implements ProbeScheduler.Waiter {
 
-	/** The waits that have degraded the session. */
+	/** The waits for which the session is reported as degraded. */
 	final Set<Outages.Wait> reported = new HashSet<>();
 
 	private final RouteScheduler scheduler;
@@ -28,17 +31,23 @@ final class LaneGate implements ProbeScheduler.Waiter {
 
 	final Lane lane;
 
-	/** Includes the one that probes. */
+	/** The failed messages, oldest first, including the message that is probing. */
 	private final PriorityQueue<FailedDelivery> entries = new PriorityQueue<>(1,
 			Comparator.comparingLong(FailedDelivery::place));
 
-	/** What the lane's task has left to do after the entries. */
+	/**
+	 * The rest of the lane's current task, such as a batch, to run after the failed
+	 * messages.
+	 */
 	private @Nullable Runnable rest;
 
-	/** From the first entry until the last one and the rest have ended. */
+	/**
+	 * True from the first failed message until all {@link #entries} and the {@link #rest}
+	 * have ended.
+	 */
 	private boolean busy;
 
-	/** Ends with the outcome of the probe. */
+	/** The turn of the running probe, which is ended when the probe has an outcome. */
 	private ProbeScheduler.@Nullable Turn turn;
 
 	LaneGate(RouteScheduler scheduler, Mutex lock, Lane lane) {
@@ -47,7 +56,10 @@ final class LaneGate implements ProbeScheduler.Waiter {
 		this.lane = lane;
 	}
 
-	/** Returns whether the message is the first, and so has to ask for a turn. */
+	/**
+	 * Adds a failed message, and returns whether the gate was idle, so that the caller
+	 * has to ask for a turn.
+	 */
 	boolean add(FailedDelivery entry) {
 		this.entries.add(entry);
 		boolean first = !this.busy;
@@ -56,7 +68,8 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	}
 
 	/**
-	 * Keeps the rest of the lane's task, and returns whether a message is ahead of it.
+	 * Keeps the rest of the lane's task for later if a failed message waits, and returns
+	 * whether it was kept.
 	 */
 	boolean postpone(Runnable rest) {
 		if (this.entries.isEmpty()) {
@@ -71,7 +84,9 @@ final class LaneGate implements ProbeScheduler.Waiter {
 		return !this.busy && this.reported.isEmpty();
 	}
 
-	/** Missing only if another thread has resumed the gate just now. */
+	/**
+	 * The oldest failed message. Empty only if another thread has just resumed the gate.
+	 */
 	private Optional<FailedDelivery> oldest() {
 		return this.lock.get(() -> Optional.ofNullable(this.entries.peek()));
 	}
@@ -137,16 +152,16 @@ final class LaneGate implements ProbeScheduler.Waiter {
 		}).run();
 	}
 
-	/** How far a message has come. */
+	/** The state of a failed message after its latest attempts. */
 	enum Outcome {
 
-		/** It needs another turn. */
+		/** The message has to wait for another turn to probe. */
 		WAITS,
 
-		/** Its handler has succeeded. */
+		/** The handler has succeeded. */
 		HANDLED,
 
-		/** It was given up, left to its source, or settled by hand. */
+		/** The message was given up, left to the broker or inbox, or settled manually. */
 		ENDED
 
 	}

@@ -5,12 +5,13 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * Times the calls of each lane, and gives keys that fail slowly at most half of its time
- * while others wait. Not thread-safe.
+ * Times the calls of each lane, so that order keys that fail slowly get at most half of
+ * the lane's time while other keys wait. Each slow failure adds its duration to a
+ * <i>rest</i>, in which the lane's slow keys get no call. Not thread-safe.
  */
 final class LaneRests {
 
-	/** A key whose failures are quicker never rests behind the slow ones. */
+	/** A failed call that takes at least this long marks its key as slow. */
 	private static final long SLOW = Duration.ofMillis(100).toNanos();
 
 	private static final long LONGEST_REST = Duration.ofMinutes(1).toNanos();
@@ -37,7 +38,10 @@ final class LaneRests {
 		this.callsBegun[lane] = this.nanoTime.getAsLong();
 	}
 
-	/** For a future, only the time since the lane's last call. */
+	/**
+	 * The time since the lane's latest call began. For a failed future, that may be a
+	 * later call than its own.
+	 */
 	long callLength(int lane) {
 		return this.nanoTime.getAsLong() - this.callsBegun[lane];
 	}
@@ -55,7 +59,10 @@ final class LaneRests {
 		}
 	}
 
-	/** A key's call has succeeded or met an own fault, so its length does not matter. */
+	/**
+	 * Stops treating a key as slow, after a success or a failure that lies in the message
+	 * itself.
+	 */
 	void excuse(String key) {
 		this.slowKeys.remove(key);
 	}
@@ -64,7 +71,10 @@ final class LaneRests {
 		return this.slowKeys.contains(key);
 	}
 
-	/** Short rests add up first, since each makes the keys read their messages anew. */
+	/**
+	 * Whether the lane's slow keys have to rest. Short rests first add up, since each
+	 * rest makes the keys read their messages from the inbox again.
+	 */
 	boolean isResting(int lane) {
 		return this.restEnds[lane] - this.nanoTime.getAsLong() > SlowBranchTracker.BUDGET.toNanos();
 	}

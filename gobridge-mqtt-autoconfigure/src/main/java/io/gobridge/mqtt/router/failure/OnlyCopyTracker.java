@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
- * Counts the replies that no handler would repeat, until they are sent or kept as dead
- * letters. Lives from a start until the stop closes the stores, which is after the
- * handlers and the publishes have ended. Thread-safe.
+ * Counts the replies whose handler will not be called again, so that a stop can wait
+ * until they are sent or kept as dead letters. An instance lives from a start until the
+ * stop closes the stores, which is after the handlers and the publishes have ended.
+ * Thread-safe.
  */
 final class OnlyCopyTracker {
 
@@ -26,7 +27,10 @@ final class OnlyCopyTracker {
 		return this.unfinished.get() == 0;
 	}
 
-	/** Runs a task after a delay, or at the close: the loop's timers end soon after. */
+	/**
+	 * Runs a task after a delay, or at {@link #close} if that comes first, since the
+	 * loop's timers end soon after the close.
+	 */
 	void scheduleUntilClosed(SessionLoop loop, Runnable task, Duration delay) {
 		CompletableFuture<Void> due = new CompletableFuture<>();
 		CompletableFuture.anyOf(due, this.closed).thenRun(task);

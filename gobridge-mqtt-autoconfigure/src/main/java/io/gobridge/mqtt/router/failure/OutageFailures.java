@@ -30,7 +30,8 @@ final class OutageFailures {
 	}
 
 	boolean contains(Throwable failure) {
-		// A configured class such as IOException would also match a bad payload.
+		// Configured classes are not matched against a converter's exception, since a
+		// class such as IOException would also match a bad payload.
 		return isInTable(reasonOf(failure))
 				|| (this.http && DatabaseFailures.causes(reasonOf(failure)).stream().anyMatch(HttpRefusals::contains))
 				|| DatabaseFailures.causes(failure)
@@ -39,7 +40,8 @@ final class OutageFailures {
 	}
 
 	/**
-	 * A converter may depend on a database too. Its exception is kept out of the causes.
+	 * Returns the converter's exception of a failed conversion, which is not among its
+	 * causes, and otherwise the failure itself. A converter may depend on a database too.
 	 */
 	private static Throwable reasonOf(Throwable failure) {
 		Throwable reason = (Futures.unwrap(failure) instanceof MqttConversionException conversion) ? conversion.reason()
@@ -55,28 +57,33 @@ final class OutageFailures {
 	}
 
 	private boolean isConfigured(Throwable failure) {
-		// The JDK's HTTP client has another exception for an unknown host.
+		// A configured UnknownHostException also matches the exception that the JDK's
+		// HTTP client throws for an unknown host.
 		boolean unknownHost = OutageTable.signOf(failure) == Sign.UNKNOWN_HOST;
 		return this.configured.stream()
 			.anyMatch((type) -> type.isInstance(failure) || (unknownHost && type == UnknownHostException.class));
 	}
 
 	/**
-	 * Names a failure so that those of one dependency are equal. Only messages that name
-	 * an address are included.
+	 * Describes a failure so that failures of one dependency get the same text. An
+	 * exception's message is included only if it names an address.
 	 */
 	static String describe(Throwable failure) {
 		return describe(failure, true);
 	}
 
-	/** Names a failure for health and endpoints: any message may quote values. */
+	/**
+	 * Describes a failure for health and endpoints, without exception messages, which may
+	 * quote application data.
+	 */
 	static String describeWithoutText(Throwable failure) {
 		return describe(failure, false);
 	}
 
 	/**
-	 * What the exceptions say, for the log and for those who may see values. Of a
-	 * converter's, which quote the payload, only the address is taken.
+	 * Joins the exception messages, for the log and for users who may see application
+	 * data. A converter's messages quote the payload, so they are included only if they
+	 * name an address.
 	 */
 	static @Nullable String text(Throwable failure) {
 		Throwable reason = reasonOf(failure);

@@ -34,17 +34,24 @@ import io.gobridge.mqtt.transaction.TransactionRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether one route waits for a dependency that is unavailable, and for how long. The
- * {@link RouteScheduler} does the waiting.
+ * Decides whether one route waits out an <i>outage</i>, in which a dependency is
+ * unavailable, and for how long. The {@link RouteScheduler} does the waiting. A
+ * <i>probe</i> is a handler call that shows whether the outage is over.
  */
 public final class Outages {
 
 	static final Duration FIRST_DELAY = Duration.ofMillis(100);
 
-	/** Also how long a route may take to notice that its dependency is back. */
+	/**
+	 * The longest delay between probes, and so how long a route may take to notice that
+	 * its dependency is back.
+	 */
 	static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
 
-	/** Far more than a route has lanes, each of which has one message that waits. */
+	/**
+	 * Bounds {@link #firstFailures}. Each lane has one waiting message, and a route has
+	 * far fewer lanes than this.
+	 */
 	private static final int MAX_FIRST_FAILURES = 1024;
 
 	private final Route route;
@@ -74,13 +81,14 @@ public final class Outages {
 	private final ClockSteps ages;
 
 	/**
-	 * What the report adds once a failed call has kept a healthy key waiting for long.
+	 * Advice for the outage report, set once a slow failed call has delayed a healthy
+	 * key.
 	 */
 	private volatile String delayRemedy = "";
 
 	/**
-	 * Creates it for one route.
-	 * @param end what follows the route's last retry
+	 * Reads the outage settings of one route.
+	 * @param end the decision that follows the route's last retry
 	 */
 	public Outages(RouterContext context, Route route, MqttFailureDecision end, HandlerLife life, FailureLog log) {
 		this.route = route;
@@ -103,7 +111,10 @@ public final class Outages {
 		return this.waitsWithoutInbox || (this.waitsWithInbox && readsInbox());
 	}
 
-	/** An inbox that was switched off still feeds the routes that have a backlog. */
+	/**
+	 * Whether the route gets messages from the inbox. An inbox that was switched off
+	 * still feeds the routes that have a backlog.
+	 */
 	private boolean readsInbox() {
 		return this.settings.inbox().enabled() || this.route.hasBacklog();
 	}
@@ -119,15 +130,16 @@ public final class Outages {
 
 	/** Whether a failure is an outage, on a route that waits them out. */
 	boolean isOutage(Throwable failure) {
-		// It has committed. With a key, a probe would find a duplicate and hide the loss;
-		// without, it would repeat every message of a shared transaction.
+		// A durable publish that fails after our transaction has committed is no outage.
+		// With de-duplication, a probe would find a duplicate and hide the loss. Without
+		// it, a probe would repeat every message of a shared transaction.
 		boolean committed = deduplicates() || this.route.definition().transactionSize() > 0;
 		return waits() && recognizes(failure) && !(failure instanceof IgnoredPublishes.NotStoredException && committed);
 	}
 
 	/**
 	 * Whether a stored retry waits for the end of an outage. Its record does not say when
-	 * it first failed, so its arrival counts.
+	 * it first failed, so the timeout runs from its arrival.
 	 */
 	boolean excuses(DeadLetter stored, Throwable failure) {
 		return isOutage(failure) && isWithinTimeout(this.ages.since(stored.metadata().receivedAt()));
@@ -158,7 +170,10 @@ public final class Outages {
 		return new Wait(message, comesAgain ? Fingerprint.of(message) : null, delivery.isAtMostOnce(), since);
 	}
 
-	/** The message is settled, so an equal one gets a timeout of its own. */
+	/**
+	 * Forgets a settled message, so that a later message with equal content gets its own
+	 * timeout.
+	 */
 	void released(MqttDelivery message) {
 		if (!this.firstFailures.isEmpty()) {
 			this.firstFailures.remove(Fingerprint.of(message));
@@ -175,7 +190,10 @@ public final class Outages {
 		}
 	}
 
-	/** Returns what degrades the session. Reads the exception now, outside any lock. */
+	/**
+	 * Returns an action that reports the session as degraded. The exception is read now,
+	 * so that its methods are not called under a lock.
+	 */
 	Runnable prepareReport(Throwable failure, boolean inInbox, @Nullable FailureCause inferred) {
 		String exception = OutageFailures.describeWithoutText(failure);
 		String line = (inferred != null && inferred.line() != null) ? " at " + inferred.line() : "";
@@ -191,7 +209,10 @@ public final class Outages {
 				remedy + this.delayRemedy + Runbook.OUTAGE, text);
 	}
 
-	/** A healthy key has waited for its lane behind a failed call of this length. */
+	/**
+	 * Adds advice to the outage report, after a failed call of this length has delayed a
+	 * healthy key on the same lane.
+	 */
 	void delayedOthers(Duration call) {
 		this.delayRemedy = "A failed call has held its lane for " + call.toSeconds() + " s, which delays the keys that "
 				+ "still work: shorten the pool's timeout (HikariCP's connectionTimeout), or that of the client. ";
@@ -247,7 +268,8 @@ public final class Outages {
 		}
 
 		/**
-		 * Whether a failure that is not recognized is waited out if other keys fail too.
+		 * Whether an exception that is not known to mean an outage may still be waited
+		 * out, if most other order keys fail too.
 		 */
 		boolean mayInfer(Throwable failure) {
 			return waits() && !isOutage(failure) && mayWait();
@@ -259,14 +281,17 @@ public final class Outages {
 		}
 
 		/**
-		 * A removed route has to finish, and only an inbox keeps the message for its
-		 * return.
+		 * Whether a failure may be treated as an outage. A removed route has to finish,
+		 * so it may do that only if the message can go back to its source.
 		 */
 		private boolean mayWait() {
 			return !isRouteGone() || mustLeave();
 		}
 
-		/** A reply outlasts an edit, or the next version would repeat its handler. */
+		/**
+		 * Whether the route was removed. For a reply, an edit of the route does not
+		 * count, or the new version would call the handler again.
+		 */
 		private boolean isRouteGone() {
 			return Outages.this.route.isRemoved() && !(this.reply && Outages.this.route.isReplaced());
 		}
@@ -276,15 +301,18 @@ public final class Outages {
 		}
 
 		/**
-		 * Whether a probe would only store another copy of a durable publish. It does not
-		 * refer to the message, which must not stay in memory while it is held.
+		 * Returns a test for whether a probe would only store another copy of a durable
+		 * publish that still waits in the outbox. The test does not refer to the message,
+		 * which must not stay in memory while it waits on disk.
 		 */
 		BooleanSupplier postponement(Throwable failure) {
 			return Outages.this.postponement(this.since,
 					DatabaseFailures.causes(failure).stream().filter(OfflineFailures::waitsInOutbox).toList());
 		}
 
-		/** Whether the message goes back to its source instead of waiting here. */
+		/**
+		 * Whether the message goes back to the broker or inbox instead of waiting here.
+		 */
 		boolean mustLeave() {
 			return Outages.this.life.isStopping() || (isRouteGone() && readsInbox() && !this.atMostOnce);
 		}

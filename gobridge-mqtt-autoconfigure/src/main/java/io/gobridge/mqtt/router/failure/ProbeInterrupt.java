@@ -7,12 +7,16 @@ import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Interrupts a probe that outlasts the beginning of a stop. A probe spends most of an
- * outage waiting for a connection, often for longer than the drain may take.
+ * Interrupts a probe, a handler call during an outage, shortly after the session begins
+ * to stop. Such a call mostly waits for a connection, often for longer than
+ * {@code shutdown.drain-timeout}.
  */
 final class ProbeInterrupt implements AutoCloseable {
 
-	/** Lets a probe finish that has found its dependency back. */
+	/**
+	 * The delay before the interrupt, so that a probe can finish if its dependency is
+	 * back.
+	 */
 	private static final long GRACE_SECONDS = 2;
 
 	private final Thread thread = Thread.currentThread();
@@ -25,7 +29,7 @@ final class ProbeInterrupt implements AutoCloseable {
 
 	private boolean closed;
 
-	/** Watches the calling thread until it closes this. */
+	/** Makes the calling thread the target of the interrupt, until {@link #close}. */
 	ProbeInterrupt(HandlerLife life) {
 		this.life = life;
 		this.withdraw = life

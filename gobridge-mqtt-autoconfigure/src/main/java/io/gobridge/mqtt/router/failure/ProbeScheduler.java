@@ -20,9 +20,10 @@ import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Gives out the turns to probe in one life of a session, so that neither threads nor
- * probes grow with the number of lanes in an outage. One thread watches all that wait,
- * and only while there are any.
+ * Schedules a session's <i>probes</i>, the handler calls that show whether an outage is
+ * over, from a start to the next stop. Waiters take turns, so that neither threads nor
+ * probes grow with the number of lanes. One thread watches all waiters, and only while
+ * there are any.
  * <p>
  * Causes take turns, so a small outage does not queue behind a large one. Each success
  * starts two more probes of its cause beyond the limits, so the end of an outage spreads
@@ -30,7 +31,10 @@ import io.gobridge.mqtt.runtime.Mutex;
  */
 public final class ProbeScheduler {
 
-	/** How soon a wait notices a pause, a removal or the end of the connection. */
+	/**
+	 * The interval between checks of the waiters, and so how soon they notice a paused or
+	 * removed route, or the end of the connection.
+	 */
 	static final Duration TICK = Duration.ofMillis(100);
 
 	static final int MAX_RUNNING = 16;
@@ -48,7 +52,10 @@ public final class ProbeScheduler {
 
 	private final Mutex lock = new Mutex();
 
-	/** By cause, whose turn is next first. Guarded by the lock, like what follows. */
+	/**
+	 * The waiting turns by cause, starting with the cause that is served next. Guarded by
+	 * the lock, like the next three fields.
+	 */
 	private final Map<String, Set<Turn>> waiting = new LinkedHashMap<>();
 
 	/** The probes that count against the limit, oldest first. */
@@ -72,7 +79,8 @@ public final class ProbeScheduler {
 	 */
 	void schedule(Waiter waiter, String cause, Duration delay) {
 		this.lock.run(() -> {
-			// A tick that has begun is shorter.
+			// Adds a tick if the watching thread runs, since its current tick is partly
+			// over.
 			long ticks = delay.dividedBy(TICK) + (this.watching ? 1 : 0);
 			enqueue(new Turn(waiter, cause, ticks));
 		});
@@ -88,7 +96,7 @@ public final class ProbeScheduler {
 		if (turns == null || !turns.remove(turn)) {
 			return false;
 		}
-		// To the end of the order.
+		// Moves the cause to the end of the map, so that other causes go first.
 		this.waiting.remove(turn.cause);
 		if (!turns.isEmpty()) {
 			this.waiting.put(turn.cause, turns);
@@ -136,7 +144,10 @@ public final class ProbeScheduler {
 		}
 	}
 
-	/** Outside the lock, since waiters take others. */
+	/**
+	 * Finds the waiters that are due or must end. They are asked outside the lock, since
+	 * they take other locks.
+	 */
 	private void checkWaiters() {
 		for (Turn turn : this.lock.get(() -> this.waiting.values().stream().flatMap(Set::stream).toList())) {
 			if (!turn.waiter.mustEnd()) {
@@ -149,11 +160,14 @@ public final class ProbeScheduler {
 		}
 	}
 
-	/** Most end at once, so a few threads serve all. If they block, more follow. */
+	/**
+	 * Resumes the waiters that end without a probe. Most return at once, so a few threads
+	 * serve all. If those threads block, the next tick adds more.
+	 */
 	private void resumeEnding() {
 		for (int i = Math.min(this.ending.size(), MAX_RUNNING); i > 0; i--) {
 			if (!execute(this::drainEnding) && this.life.isStopping()) {
-				// The executor may have closed for good.
+				// Runs on this thread, since the executor may have shut down.
 				drainEnding();
 			}
 		}
@@ -220,7 +234,7 @@ public final class ProbeScheduler {
 		}
 	}
 
-	/** What waits for a turn. */
+	/** A lane, or the order keys of a route, waiting for a turn to probe. */
 	interface Waiter {
 
 		/** Whether the wait is over without a probe. Must not block. */
@@ -229,7 +243,10 @@ public final class ProbeScheduler {
 		/** Whether a probe that is due makes sense now. Must not block. */
 		boolean mayProbe();
 
-		/** Continues on a thread that may block, and ends the turn. */
+		/**
+		 * Probes or ends the wait, on a thread that may block. The waiter must end the
+		 * turn afterwards.
+		 */
 		void resume(Turn turn);
 
 	}
@@ -241,7 +258,7 @@ public final class ProbeScheduler {
 
 		private final String cause;
 
-		/** Counted down by the watching thread. */
+		/** The ticks until the probe is due, counted down by the watching thread. */
 		private long ticks;
 
 		private boolean due;

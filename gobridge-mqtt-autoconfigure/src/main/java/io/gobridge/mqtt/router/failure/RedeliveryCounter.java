@@ -19,11 +19,11 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 
 /**
- * Counts on how many connections a route has left a message to the broker, so that one
- * that fails forever is given up. In memory: a restart starts from zero. A message is
- * identified by what it carries, as a broker may give it another packet identifier;
- * messages with the same content count as one. Costs nothing as long as no message is
- * left.
+ * Counts on how many connections a route has left a message unacknowledged for the broker
+ * to redeliver, so that a message that fails forever is given up. In memory: a restart
+ * starts from zero. A message is identified by what it carries, as a broker may give it
+ * another packet identifier; messages with the same content count as one. Costs nothing
+ * as long as no message is left.
  */
 public final class RedeliveryCounter {
 
@@ -44,7 +44,10 @@ public final class RedeliveryCounter {
 
 	private final Mutex lock = new Mutex();
 
-	/** In the order of the last access; guarded by the lock, like the map below. */
+	/**
+	 * The count of each message, least recently updated first. Guarded by the lock, like
+	 * the next two maps.
+	 */
 	private final Map<Key, Count> counts = new LinkedHashMap<>();
 
 	/**
@@ -58,7 +61,8 @@ public final class RedeliveryCounter {
 	private final Map<String, Integer> repeating = new HashMap<>();
 
 	/**
-	 * How many messages by topic hash, so that each success can check without the lock.
+	 * The number of counted messages for each topic hash, so that a success on another
+	 * topic needs no lock.
 	 */
 	private final Map<Integer, Integer> topics = new ConcurrentHashMap<>();
 
@@ -69,8 +73,8 @@ public final class RedeliveryCounter {
 	}
 
 	/**
-	 * A route wants to leave a message to the broker.
-	 * @return whether it may; otherwise it has done so too often
+	 * Counts that a route wants the broker to redeliver a message.
+	 * @return {@code false} if the message has used up its redeliveries
 	 */
 	boolean mayLeave(RoutedDelivery delivery, long epoch) {
 		Key key = Key.of(delivery);
@@ -90,8 +94,8 @@ public final class RedeliveryCounter {
 				remove(this.counts.keySet().iterator().next());
 			}
 			if (connections > 1) {
-				// Before the one that it replaces goes, or the problem would end and
-				// begin again.
+				// Reported before the old count is removed, or the session's problem
+				// would end and begin again.
 				repeats(key, delivery.delivery().topic(), connections);
 			}
 			remove(key);
@@ -101,7 +105,10 @@ public final class RedeliveryCounter {
 		});
 	}
 
-	/** A newly published message with equal content starts a new count. */
+	/**
+	 * Whether this is a repeat of a message that has used up its redeliveries. A newly
+	 * published message with equal content starts a new count.
+	 */
 	private boolean isExhausted(Key key, MqttDelivery message) {
 		Long at = this.exhausted.remove(key);
 		return at != null && (message.retained() || message.duplicate())
@@ -119,7 +126,7 @@ public final class RedeliveryCounter {
 	}
 
 	/**
-	 * A route has handled a message, or given it up.
+	 * Stops counting a message that its route has handled or given up.
 	 */
 	void ended(RoutedDelivery delivery) {
 		if (this.topics.isEmpty() || !this.topics.containsKey(delivery.delivery().topic().hashCode())) {

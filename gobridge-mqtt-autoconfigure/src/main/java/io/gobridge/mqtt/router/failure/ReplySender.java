@@ -51,10 +51,16 @@ import io.gobridge.mqtt.session.OutboundPublish;
  */
 public final class ReplySender implements ReplyHandling {
 
-	/** Keeps a long result from overflowing the publish buffer. */
+	/**
+	 * How many replies are published at a time, so that a long result does not overflow
+	 * the publish buffer.
+	 */
 	private static final int CHUNK_SIZE = 128;
 
-	/** A route may wait for its database indefinitely, but not for an ACL to change. */
+	/**
+	 * Caps the retries of a refused reply. A route may be set to retry indefinitely for
+	 * its database, but must not wait that long for the broker's ACL to change.
+	 */
 	private static final int MAX_REFUSAL_RETRIES = 10;
 
 	private final Route route;
@@ -90,7 +96,9 @@ public final class ReplySender implements ReplyHandling {
 	private final AtomicReference<CompletableFuture<Void>> backlog = new AtomicReference<>(
 			CompletableFuture.completedFuture(null));
 
-	/** Wakes the first reply of the backlog. */
+	/**
+	 * Completes when memory is released, to wake the first reply that waits for memory.
+	 */
 	private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
 	public ReplySender(RouterContext context, Route route, RouterSettings.Retry retry, Outages outages,
@@ -105,7 +113,8 @@ public final class ReplySender implements ReplyHandling {
 		this.life = life;
 		this.executor = executor;
 		this.writes = writes;
-		// Without a store, a stop has nothing to wait for.
+		// Without a dead-letter store, a stop does not wait for the replies, so nobody
+		// reads this tracker.
 		this.onlyCopies = (writes != null) ? writes.onlyCopies() : new OnlyCopyTracker();
 		this.errorReplies = context.ports().errorReplies();
 		this.clock = context.clock();
@@ -119,7 +128,8 @@ public final class ReplySender implements ReplyHandling {
 			return null;
 		}
 		if (this.outages.waits()) {
-			// The replies may wait for an outage of their own.
+			// The handler has succeeded, so its outage probe ends now. The replies may
+			// still wait for another outage.
 			call.received().forEach(RoutedDelivery::endProbe);
 		}
 		boolean stored = call.received()
@@ -130,9 +140,12 @@ public final class ReplySender implements ReplyHandling {
 				new Origin(call.context(), stored, isLastCall(call), manual ? call.received() : List.of(), running));
 	}
 
-	/** A handler that has committed a key or acknowledged is never called again. */
+	/**
+	 * Whether the handler will not get the request again, because it has committed a
+	 * de-duplication key or acknowledged.
+	 */
 	private boolean isLastCall(HandlerCall call) {
-		// The stop settles too, by leaving the request to its source.
+		// After a stop, "settled" may only mean that the request was left for redelivery.
 		return this.outages.deduplicates()
 				|| (call.received().stream().anyMatch(RoutedDelivery::isSettled) && !this.life.isStopped());
 	}
@@ -182,7 +195,10 @@ public final class ReplySender implements ReplyHandling {
 		return Objects.requireNonNull(this.backlog.get());
 	}
 
-	/** One reply always fits, so a route never waits for the replies of another. */
+	/**
+	 * Whether there is memory for another reply. One reply always fits, so a route never
+	 * waits for the replies of another route.
+	 */
 	private boolean hasRoom() {
 		return this.heldBytes.get() == 0 || this.memory.hasRoomForReplies();
 	}
@@ -222,7 +238,10 @@ public final class ReplySender implements ReplyHandling {
 			return this.running != null && this.running.isAbandoned();
 		}
 
-		/** Whether leaving the request to its source would not repeat the reply. */
+		/**
+		 * Whether the handler will not get the request again, so that this reply is the
+		 * only copy.
+		 */
 		boolean onlyCopy() {
 			return this.lastCall || this.manual.stream().anyMatch(RoutedDelivery::isAcknowledged);
 		}
@@ -249,7 +268,10 @@ public final class ReplySender implements ReplyHandling {
 
 		private final Origin origin;
 
-		/** A stop can overtake an attempt, and both may want to keep the reply. */
+		/**
+		 * Prevents two dead letters for the reply, since a stop and a failed attempt may
+		 * both want to write one.
+		 */
 		private final AtomicBoolean kept = new AtomicBoolean();
 
 		private @Nullable PreparedPublish prepared;
@@ -259,7 +281,10 @@ public final class ReplySender implements ReplyHandling {
 		/** How many of the attempts failed in an outage, and count as no retry. */
 		private int excused;
 
-		/** Exists from the first failure on; the steps of a reply never overlap. */
+		/**
+		 * The outage timeout and delays, created at the first failure. Needs no lock,
+		 * since the steps of a reply never overlap.
+		 */
 		private Outages.@Nullable Wait wait;
 
 		Send(MqttTemplate template, Reply reply, Origin origin) {
@@ -331,7 +356,7 @@ public final class ReplySender implements ReplyHandling {
 					.thenRunAsync(() -> retry(failure), ReplySender.this.executor));
 			}
 			else if (isExcused(failure)) {
-				// The wait cannot continue.
+				// The outage continues, but the session stops or the route was removed.
 				leave(failure);
 			}
 			else if (life.isStopping() || this.attempts - this.excused > maxRetries(failure)) {
@@ -346,7 +371,10 @@ public final class ReplySender implements ReplyHandling {
 			}
 		}
 
-		/** Leaves the request to its source, if the handler would then reply again. */
+		/**
+		 * Leaves the request for redelivery if the handler would then reply again.
+		 * Otherwise keeps the reply as a dead letter.
+		 */
 		private void leave(Throwable failure) {
 			if (this.origin.onlyCopy()) {
 				keep(failure);
@@ -360,7 +388,10 @@ public final class ReplySender implements ReplyHandling {
 			return ReplySender.this.outages.waits() && !isAtMostOnce();
 		}
 
-		/** An expired reply is meant to be late for good. */
+		/**
+		 * Whether a failure is an outage to wait out. The expiry of a reply never is,
+		 * since the reply is not meant to arrive later.
+		 */
 		private boolean isExcused(Throwable failure) {
 			return waitsOutOutages() && !(failure instanceof MqttPublishException ex
 					&& ex.getKind() == MqttPublishException.Kind.EXPIRED) && outage().excuses(failure);
@@ -373,8 +404,8 @@ public final class ReplySender implements ReplyHandling {
 			}
 			Outages.Wait wait = outage();
 			if (ReplySender.this.scheduler.reportWait(wait, failure)) {
-				// A session that stops does not reconnect, so the reply would only delay
-				// it.
+				// Ends the wait at a stop. A stopping session does not reconnect, so the
+				// reply would only delay the stop.
 				Runnable withdraw = ReplySender.this.life.whenStopping(() -> leave(failure));
 				this.done.whenComplete((result, ended) -> {
 					withdraw.run();
@@ -401,8 +432,8 @@ public final class ReplySender implements ReplyHandling {
 		}
 
 		/**
-		 * No Receive Maximum limits the number of such requests, so their replies cannot
-		 * wait.
+		 * Whether the request has QoS 0 and has bypassed the inbox. No Receive Maximum
+		 * limits the number of such requests, so their replies cannot wait for retries.
 		 */
 		private boolean isAtMostOnce() {
 			return this.origin.isAtMostOnce(this.reply);
@@ -432,7 +463,8 @@ public final class ReplySender implements ReplyHandling {
 			}
 			else {
 				code = DeadLetterCode.CONVERSION_FAILED;
-				// The topic may be what is invalid, and the store has to accept it.
+				// An invalid topic may have caused the failure, so it is cleaned up for
+				// the store.
 				String topic = StringUtils.truncate(this.reply.topic(), 1000).replace('\0', '?');
 				message = new OutboundPublish(topic, describe(this.reply.payload()), request.qos(), false, false, null,
 						null, null, request.correlationData(), UserProperties.empty());
@@ -471,7 +503,8 @@ public final class ReplySender implements ReplyHandling {
 				giveUp(letter, failure, "is dropped. Set dead-letter.store to keep it", "was dropped");
 				return;
 			}
-			// Leaving the request to the broker would repeat the handler.
+			// Except at QoS 0, the write is retried until the stores close, since a
+			// redelivery of the request would repeat the handler.
 			CompletableFuture<DeadLetterMetadata> written = isAtMostOnce()
 					? writes.writeOnce(() -> letter, this.context)
 					: writes.writeUntilClosed(letter, ReplySender.this.onlyCopies, this.context);
@@ -503,7 +536,10 @@ public final class ReplySender implements ReplyHandling {
 			this.done.complete(null);
 		}
 
-		/** A step fails when the executor has been shut down. */
+		/**
+		 * Fails the reply if an asynchronous step fails, as when the executor has been
+		 * shut down.
+		 */
 		private void guard(CompletableFuture<?> step) {
 			step.whenComplete((result, failure) -> {
 				if (failure != null) {

@@ -23,15 +23,16 @@ import io.gobridge.mqtt.session.Degradation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the records of messages that may be acknowledged only once they are stored.
+ * Writes dead letters or stored retries, whose messages may be acknowledged only once the
+ * record is stored.
  * <p>
  * A store that fails may work again, so a write is retried at growing intervals as long
  * as the broker waits for the acknowledgement. Otherwise only the end of the connection
  * would bring the message again.
  * <p>
  * The session is degraded from the first failure until the store takes a record. Since
- * there may be no other record for a long time, an answer to a probe also ends that once
- * no write is being retried.
+ * there may be no other record for a long time, a successful {@link #probe} also ends
+ * that state once no write is being retried.
  */
 public abstract class RetryingWriter {
 
@@ -40,7 +41,9 @@ public abstract class RetryingWriter {
 	private static final String WAIT_IN_INBOX = "They wait in the inbox, and QoS 0 messages that bypass it are dropped; "
 			+ "the write is tried again.";
 
-	/** QoS 0 has no window to bound it. */
+	/**
+	 * Limits the concurrent writes for QoS 0 messages, which no Receive Maximum bounds.
+	 */
 	private static final int QOS0_AT_A_TIME = 256;
 
 	final RouterContext context;
@@ -51,7 +54,10 @@ public abstract class RetryingWriter {
 
 	private final AtomicBoolean probing = new AtomicBoolean();
 
-	/** A full database may answer a probe, and still refuse these. */
+	/**
+	 * The writes that are being retried. While there are any, a probe proves nothing: a
+	 * full database may answer it, and still refuse them.
+	 */
 	private final Set<Write> retried = ConcurrentHashMap.newKeySet();
 
 	/** The store has failed in a way that may pass, and no write has succeeded since. */
@@ -68,10 +74,13 @@ public abstract class RetryingWriter {
 	/** Completes if the store works. */
 	abstract CompletableFuture<?> probe();
 
-	/** Tells its problems from those of another store. */
+	/**
+	 * The subject under which this store's problems are reported, to tell them from those
+	 * of another store.
+	 */
 	abstract String subject();
 
-	/** Whether its records are durable in the inbox while they wait for the store. */
+	/** Whether the records are durable in the inbox while they wait for the store. */
 	boolean isBuffered() {
 		return false;
 	}
@@ -81,21 +90,28 @@ public abstract class RetryingWriter {
 		return this.failing;
 	}
 
-	/** Whether it is writing a record that no redelivery would bring again. */
+	/**
+	 * Whether a record is being written whose message would not be redelivered, as at QoS
+	 * 0.
+	 */
 	public boolean holdsOnlyCopies() {
 		return this.qos0.availablePermits() < QOS0_AT_A_TIME;
 	}
 
-	/** Begins a life of the session: the timers of the previous one are gone. */
+	/**
+	 * Resets the state when the session starts, since the last stop has cancelled all
+	 * timers.
+	 */
 	void start() {
 		this.probing.set(false);
 		this.retried.clear();
 	}
 
 	/**
-	 * Writes a record until it is written.
+	 * Writes a record, and retries after failures.
 	 * @param letter creates the record, once
-	 * @param owed whether it is worth trying further
+	 * @param owed whether the message's source still waits for the outcome; retries end
+	 * when it does not
 	 * @param context the context of the handler that had the message, if any
 	 * @return completes when the record is durable, on any thread; fails when it was
 	 * given up
@@ -105,7 +121,9 @@ public abstract class RetryingWriter {
 		return writeToStore(letter, owed, context);
 	}
 
-	/** The same as {@link #write}, never by way of the inbox. */
+	/**
+	 * Like {@link #write}, but straight to the store, without passing through the inbox.
+	 */
 	public final CompletableFuture<DeadLetterMetadata> writeToStore(Supplier<DeadLetter> letter, BooleanSupplier owed,
 			@Nullable AttemptContext context) {
 		try {
@@ -119,8 +137,8 @@ public abstract class RetryingWriter {
 	}
 
 	/**
-	 * Writes a record that no redelivery would bring again. It is retried on any
-	 * connection, and even if the store refuses it, until the stop closes the stores.
+	 * Writes a record that no redelivery would produce again. The write is retried across
+	 * reconnects, and even if the store refuses it, until the stop closes the stores.
 	 */
 	CompletableFuture<DeadLetterMetadata> writeUntilClosed(DeadLetter letter, OnlyCopyTracker tracker,
 			AttemptContext context) {
@@ -130,7 +148,8 @@ public abstract class RetryingWriter {
 	}
 
 	/**
-	 * Writes a record of a QoS 0 message: once, and not too many at a time.
+	 * Makes a single attempt to write the record of a QoS 0 message. Fails at once if too
+	 * many such writes are running.
 	 */
 	CompletableFuture<DeadLetterMetadata> writeOnce(Supplier<DeadLetter> letter, @Nullable AttemptContext context) {
 		DeadLetter record;
@@ -158,7 +177,10 @@ public abstract class RetryingWriter {
 		this.context.ports().degradations().end(Degradation.Reason.DEAD_LETTERS, subject());
 	}
 
-	/** Called when the store will never take a record, which shows that it works. */
+	/**
+	 * Called when the store has permanently refused a record, which shows that the store
+	 * is reachable.
+	 */
 	void refused() {
 		this.failing = false;
 	}
@@ -170,7 +192,8 @@ public abstract class RetryingWriter {
 			degraded(failure.problem(), remedy, null);
 		}
 		else {
-			// The exception of a custom store may quote the record.
+			// The exception's text is passed separately, since a custom store may quote
+			// the record in it.
 			degraded(cause.getClass().getName(), remedy, cause.getMessage());
 		}
 	}
@@ -194,7 +217,8 @@ public abstract class RetryingWriter {
 					return;
 				}
 				this.probing.set(false);
-				// A store that refuses a record is working, and will keep refusing.
+				// If the store has refused a record meanwhile, that problem stays: a
+				// probe does not show that the refusals have ended.
 				if (this.failing) {
 					succeeded();
 				}
@@ -202,14 +226,17 @@ public abstract class RetryingWriter {
 		}, backoff.next());
 	}
 
-	/** One record, across its attempts. */
+	/** The write of one record, across all its attempts. */
 	final class Write {
 
 		final DeadLetter record;
 
 		final BooleanSupplier owed;
 
-		/** Until it closes, the write is retried after any failure, owed or not. */
+		/**
+		 * If set, the write is retried after any failure until this tracker closes,
+		 * whatever {@link #owed} says.
+		 */
 		private final @Nullable OnlyCopyTracker tracker;
 
 		private final @Nullable AttemptContext handler;
@@ -226,7 +253,10 @@ public abstract class RetryingWriter {
 			this.handler = handler;
 		}
 
-		/** Hands a form of the record to a store, in the context of its handler. */
+		/**
+		 * Hands the record, or a shortened form of it, to a store, in the context of the
+		 * message's handler.
+		 */
 		void submit(Function<DeadLetter, CompletableFuture<Void>> store, DeadLetter form, Runnable onSuccess,
 				Consumer<WriteFailure> onFailure) {
 			AttemptContext handler = this.handler;
@@ -247,14 +277,20 @@ public abstract class RetryingWriter {
 			this.written.complete(metadata);
 		}
 
-		/** Ends a write that no store will take, so that other messages can continue. */
+		/**
+		 * Ends a write that no store will take, so that other messages can continue. A
+		 * write with an open {@link #tracker} is retried instead.
+		 */
 		void giveUp(WriteFailure failure) {
 			degraded(failure, isBuffered() ? WAIT_IN_INBOX
 					: "These messages are left to the broker, unacknowledged, and all others are handled.");
 			scheduleIf(insists(), failure);
 		}
 
-		/** Schedules another attempt, if the broker still waits. */
+		/**
+		 * Reports a temporary failure, and schedules another attempt if the record is
+		 * still needed.
+		 */
 		void retry(WriteFailure failure) {
 			degraded(failure,
 					isBuffered() ? WAIT_IN_INBOX

@@ -35,18 +35,26 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the keys and lanes of one route wait, and nothing else does. Each that waits has
- * a {@link KeyGate} or {@link LaneGate}, which opens after a delay, with a turn of the
- * {@link ProbeScheduler}, or because another key has succeeded. The session is degraded
- * while a gate waits out an outage.
+ * Makes the order keys and lanes of one route wait after failures. Each waiting key or
+ * lane has a {@link KeyGate} or {@link LaneGate}, which opens after a delay, with a turn
+ * of the {@link ProbeScheduler}, or because another key has succeeded. The session is
+ * degraded while a gate waits out an outage.
  * <p>
- * One lock guards the gates and the rules, and is taken before those of the feed and the
- * lanes. The scheduler never sleeps, and no handler, interceptor or failure handler runs
- * under its lock: a gate is opened only after the lock is released.
+ * A <i>probe</i> is a handler call that shows whether an outage is over. An outage is
+ * <i>recognized</i> by its exception, or <i>inferred</i> because most keys fail. An
+ * <i>untried</i> key waits for its first attempt, and an <i>own fault</i> is a failure
+ * that no dependency can have caused.
+ * <p>
+ * One lock guards the gates and the rules, and is taken before the locks of the route's
+ * inbox feed and the lanes. The scheduler never sleeps, and no handler, interceptor or
+ * failure handler runs under its lock: a gate is opened only after the lock is released.
  */
 public final class RouteScheduler implements KeyWaits {
 
-	/** How many messages in a row a test or a blamed cause may cost, if they are kept. */
+	/**
+	 * How many messages in a row {@link Blame} may give up, on a route that keeps dead
+	 * letters.
+	 */
 	private static final int RUN_LIMIT = 8;
 
 	final Route route;
@@ -90,10 +98,13 @@ public final class RouteScheduler implements KeyWaits {
 
 	private final LaneRests rests;
 
-	/** The inferred outage that operators see, and what reports it. */
+	/** The inferred outage that operators see, with the action that reports it. */
 	private @Nullable Shown shown;
 
-	/** The last one of this outage, until a healthy key is seen to have waited for it. */
+	/**
+	 * The last long call of this outage, kept until a healthy key is seen to have waited
+	 * behind it.
+	 */
 	private @Nullable LongCall longCall;
 
 	private int keysInOutage;
@@ -123,7 +134,10 @@ public final class RouteScheduler implements KeyWaits {
 		return this.life.isStopping() || this.route.isRemoved();
 	}
 
-	/** Whether a message waits at the gate of its key. That takes a copy in the inbox. */
+	/**
+	 * Whether a failed message holds up only its key, and not its lane. That requires a
+	 * copy in the inbox.
+	 */
 	boolean isolates(RoutedDelivery delivery) {
 		return this.isolates && !delivery.isAtMostOnce();
 	}
@@ -138,7 +152,10 @@ public final class RouteScheduler implements KeyWaits {
 			.get(() -> this.evidence.isBroken(key) || this.rules.needsTurn(key) || this.rests.isSlow(key));
 	}
 
-	/** Its key has to rest, or so many keys fail that it has to wait for a turn. */
+	/**
+	 * Holds a message if its key is throttled for failing slowly, or if so many keys fail
+	 * that its first attempt has to wait.
+	 */
 	@Override
 	public boolean holdsBack(RoutedDelivery delivery) {
 		if (!runsAlone(delivery)) {
@@ -147,7 +164,7 @@ public final class RouteScheduler implements KeyWaits {
 		String key = key(delivery);
 		FailureHistory history = FailureHistory.of(delivery);
 		return change(() -> {
-			// Probes, and the keys that they release, have the pauses of their order.
+			// Probes, and the keys that they release, are already paced by KeyProbeOrder.
 			if (isProbe(key) || (history.outageFailures > 0 && !history.inferred)) {
 				return false;
 			}
@@ -161,8 +178,8 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * A handler is called.
-	 * @return whether it is likely to meet a dependency that is unavailable
+	 * Notes that a handler call begins.
+	 * @return whether the call is likely to meet a dependency that is unavailable
 	 */
 	boolean callBegins(RoutedDelivery delivery) {
 		return this.isolates && this.lock.get(() -> {
@@ -171,7 +188,7 @@ public final class RouteScheduler implements KeyWaits {
 				return false;
 			}
 			if (isProbe(key(delivery))) {
-				// Times the call without its wait in the lane.
+				// Restarts the probe's timing, to exclude its wait in the lane's queue.
 				this.order.probeBegins();
 				return true;
 			}
@@ -179,12 +196,15 @@ public final class RouteScheduler implements KeyWaits {
 		});
 	}
 
-	/** Lets another key probe, although the message of this one has no outcome yet. */
+	/** Lets another key probe, although this delivery has no outcome yet. */
 	void passTurn(RoutedDelivery delivery) {
 		this.lock.run(() -> this.keyTurns.end(this.keyGates.get(key(delivery))));
 	}
 
-	/** See {@link KeyIsolation#review}. */
+	/**
+	 * Weighs the settings' decision about a failure against the outcomes of other keys.
+	 * See {@link KeyIsolation#review}.
+	 */
 	MqttFailureDecision review(RoutedDelivery delivery, FailureHistory history, Throwable thrown,
 			MqttFailureDecision proposed, boolean mayInfer, boolean outlasts) {
 		String key = key(delivery);
@@ -194,7 +214,7 @@ public final class RouteScheduler implements KeyWaits {
 		boolean conflict = DatabaseFailures.mayBeConflict(thrown);
 		boolean retryable = this.decisions.isRetryable(thrown);
 		FailureCause cause = (mayInfer && !recognized && !ownFault) ? FailureCause.of(thrown) : null;
-		// A stop may have caused the failure, so it keeps its retries.
+		// A stop may have caused the failure, so the message keeps its retries.
 		MqttFailureDecision end = this.life.isStopping() ? proposed : this.decisions.end();
 		AbandonableCall call = delivery.call();
 		boolean slow = call != null && call.since().plus(SlowBranchTracker.BUDGET).isBefore(this.clock.now());
@@ -221,8 +241,9 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Only a success releases the untried keys, and a backlog of own faults has none. So
-	 * a probe with an own fault releases them, unless another key still shows a failure.
+	 * Releases the untried keys if a probe ends in an own fault and no other key shows a
+	 * failure. Normally a success releases them, but a backlog of own faults has no
+	 * success.
 	 */
 	private void excuseOwnFault(String key) {
 		this.rests.excuse(key);
@@ -267,7 +288,7 @@ public final class RouteScheduler implements KeyWaits {
 			if (gate == null) {
 				return false;
 			}
-			// Its next attempt is a probe.
+			// The message's next attempt is a probe, which uses up no retry.
 			history.uncounted++;
 			if (gate.cause != cause) {
 				return true;
@@ -281,8 +302,8 @@ public final class RouteScheduler implements KeyWaits {
 				}
 			}
 			else if (this.evidence.hasOutage()) {
-				// In a backlog with bad messages, many a majority ends before its first
-				// probe.
+				// Reported only after a probe has failed too. In a backlog with bad
+				// messages, an inferred outage often ends before its first probe.
 				show(new Shown(inferred, failure, report), history.outageFailures > 1);
 				this.blame.test(history, this.evidence.outageLength(), inferredGates()).ifPresent((tested) -> {
 					this.log.outageTested(this.route, tested.owner());
@@ -290,7 +311,7 @@ public final class RouteScheduler implements KeyWaits {
 				});
 			}
 			else {
-				// A success on another lane has ended it since the review.
+				// A success on another lane has ended the outage since review() ran.
 				open(gate);
 			}
 			return true;
@@ -325,7 +346,7 @@ public final class RouteScheduler implements KeyWaits {
 		}
 	}
 
-	/** A key has succeeded, which may open the gates of others. */
+	/** Notes that a key has succeeded, which may open the gates of other keys. */
 	void succeeded(RoutedDelivery delivery) {
 		if (!this.isolates) {
 			return;
@@ -355,7 +376,10 @@ public final class RouteScheduler implements KeyWaits {
 		});
 	}
 
-	/** Where all keys fail, a long call harms none, so only a success shows the harm. */
+	/**
+	 * Reports the last long call if it has delayed this successful message. While all
+	 * keys fail, a long call harms none of them.
+	 */
 	private void reportLongCall(RoutedDelivery healthy) {
 		LongCall call = this.longCall;
 		if (call != null && call.lane == laneIndex(healthy) && healthy.delivery().receivedAt().isBefore(call.end)) {
@@ -368,7 +392,8 @@ public final class RouteScheduler implements KeyWaits {
 	@Override
 	public @Nullable InferredOutage inferredOutage() {
 		Shown now = this.lock.<@Nullable Shown>get(() -> this.shown);
-		// Outside the lock, since the application may override the exception's methods.
+		// The exception is read outside the lock, since the application may override its
+		// methods.
 		return (now != null) ? new InferredOutage(now.cause, CauseChain.of(now.failure)) : null;
 	}
 
@@ -394,7 +419,10 @@ public final class RouteScheduler implements KeyWaits {
 		return this.drops;
 	}
 
-	/** A message is done, left to the inbox, or waits in place. */
+	/**
+	 * Removes the opened gate of a message's key, once the message is done, left to the
+	 * inbox, or waits in memory.
+	 */
 	void ended(RoutedDelivery delivery) {
 		if (isolates(delivery)) {
 			this.lock.run(() -> {
@@ -409,7 +437,7 @@ public final class RouteScheduler implements KeyWaits {
 
 	/**
 	 * Has a message wait at the gate of its lane until it probes.
-	 * @param onLane whether it belongs to the task that the lane runs
+	 * @param onLane whether the message belongs to the task that the lane is running
 	 */
 	void holdInLane(Lane lane, FailedDelivery entry, boolean onLane) {
 		LaneGate idle = this.lock.<@Nullable LaneGate>get(() -> {
@@ -432,7 +460,7 @@ public final class RouteScheduler implements KeyWaits {
 	/**
 	 * Degrades the session for a message or reply that waits in memory, or updates the
 	 * cause. Its lane stays closed until {@link #endWait}.
-	 * @return whether the wait begins with this
+	 * @return whether this is the first report of the wait
 	 */
 	boolean reportWait(Outages.Wait wait, Throwable failure) {
 		Runnable report = wait.prepareReport(failure);
@@ -446,7 +474,7 @@ public final class RouteScheduler implements KeyWaits {
 		});
 	}
 
-	/** Does nothing unless the wait was reported. */
+	/** Ends a wait that {@link #reportWait} has begun, and otherwise does nothing. */
 	void endWait(Outages.Wait wait) {
 		LaneGate left = this.lock.<@Nullable LaneGate>get(() -> {
 			LaneGate gate = this.laneGates.get(wait.lane());
@@ -527,7 +555,8 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Parks a message and closes the gate of its key, in place of one that has opened.
+	 * Parks a message in the inbox behind a new gate for its key, which replaces an
+	 * opened gate.
 	 * @return an earlier gate if that is still closed, since the futures of a key may
 	 * fail together; {@code null} if the message cannot be parked
 	 */
@@ -544,7 +573,8 @@ public final class RouteScheduler implements KeyWaits {
 		KeyGate gate = new KeyGate(messages, delivery.group(), cause, history, exception);
 		gate.since = (last != null) ? last.since : this.clock.now();
 		gate.begun = this.clock.nanoTime();
-		// Keys that have shown no outcome yet are tried first.
+		// A key that is known to fail slowly ranks lower, so that keys without any
+		// outcome are tried first.
 		gate.outageFailures += (cause == Cause.UNTRIED && this.rests.isSlow(gate.owner())) ? 1 : 0;
 		gate.callLength = (exception != null) ? this.rests.callLength(laneIndex(delivery)) : 0;
 		if (gate.isForOutage()) {
@@ -553,7 +583,8 @@ public final class RouteScheduler implements KeyWaits {
 			}
 			this.order.add(gate);
 		}
-		// Only now, so that an outage does not end between two gates of its last key.
+		// The old gate goes only after the new gate is counted, or the outage could end
+		// between the two.
 		if (last != null) {
 			remove(last);
 		}
@@ -565,7 +596,9 @@ public final class RouteScheduler implements KeyWaits {
 		return gate;
 	}
 
-	/** Returns whether there is a gate. */
+	/**
+	 * Opens a gate after a delay, and returns {@code false} if the gate is {@code null}.
+	 */
 	private boolean openAfter(@Nullable KeyGate gate, Duration delay) {
 		if (gate != null && delay.isZero()) {
 			open(gate);
@@ -618,11 +651,17 @@ public final class RouteScheduler implements KeyWaits {
 
 	}
 
-	/** A call that has taken its lane for long before it met a recognized outage. */
+	/**
+	 * A call that has blocked its lane for a long time before it failed with a recognized
+	 * outage.
+	 */
 	private record LongCall(int lane, Duration length, Instant end, Runnable report) {
 	}
 
-	/** All keys that wait out an outage take one place among the session's probes. */
+	/**
+	 * Represents all keys that wait out an outage as a single waiter of the
+	 * {@link ProbeScheduler}.
+	 */
 	private final class KeyTurns implements ProbeScheduler.Waiter {
 
 		private boolean scheduled;
@@ -645,7 +684,8 @@ public final class RouteScheduler implements KeyWaits {
 			update(() -> {
 				this.scheduled = false;
 				if (routeEnds()) {
-					// The messages stay in the inbox.
+					// The gates are removed without being opened, so their messages stay
+					// in the inbox.
 					List.copyOf(RouteScheduler.this.keyGates.values()).forEach(RouteScheduler.this::remove);
 				}
 				KeyGate probe = mayProbe() ? RouteScheduler.this.order.takeProbe() : null;
@@ -659,7 +699,7 @@ public final class RouteScheduler implements KeyWaits {
 			});
 		}
 
-		/** Ends the turn if a gate has it. */
+		/** Ends the current turn if the gate's key is the one that probes. */
 		void end(@Nullable KeyGate gate) {
 			if (RouteScheduler.this.order.isProbe(gate)) {
 				RouteScheduler.this.order.probeEnded();

@@ -5,15 +5,18 @@ import java.util.List;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the route that gets a stored retry or a dead letter of a route id. */
+/**
+ * Finds the route that gets a stored retry or a dead letter, whose original route may
+ * have been renamed.
+ */
 public final class RouteSuccessor {
 
 	private RouteSuccessor() {
 	}
 
 	/**
-	 * The id of the only route that names an id in {@code formerly}, unless a route still
-	 * has that id. Otherwise the id itself.
+	 * Returns the id of the route that lists {@code id} in {@code formerly}. Returns
+	 * {@code id} itself if a route still has it, or unless exactly one route lists it.
 	 * @param matching the routes that subscribe to the topic of the message
 	 */
 	public static @Nullable String of(@Nullable String id, List<RouteDispatch> matching) {

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * The branches of the topic tree in which calls fail slowly, as with a pool's timeout.
- * Trying every device of such a tenant would take the lanes from the others for as many
- * timeouts, so the remaining keys of the branch wait for a turn. A wrong guess only
- * delays them until the first success in it. Not thread-safe.
+ * Finds the branches of the topic tree in which calls fail slowly, as when one tenant's
+ * connection pool times out. Trying every device of that tenant would block the lanes for
+ * one timeout each, so the remaining order keys of the branch are delayed. A wrong guess
+ * lasts only until the first success in the branch. Not thread-safe.
  */
 final class SlowBranchTracker {
 
@@ -25,7 +25,10 @@ final class SlowBranchTracker {
 	/** The branches without a success since a failure, by their prefix. */
 	private final Map<String, Branch> branches = new HashMap<>();
 
-	/** The first attempt of a key has met a recognized outage, or failed slowly. */
+	/**
+	 * Charges a call to all branches of its key, after a first attempt has met an outage
+	 * or failed slowly.
+	 */
 	void failed(String key, Duration call) {
 		List<String> prefixes = prefixes(key);
 		for (int i = 0; i < prefixes.size(); i++) {
@@ -41,7 +44,8 @@ final class SlowBranchTracker {
 	}
 
 	/**
-	 * Returns whether keys have waited for this.
+	 * Clears the branches of a key that has succeeded, and returns whether they were
+	 * delaying keys.
 	 * @param calm whether no failure holds up the route, so that no branch is slow
 	 */
 	boolean succeeded(String key, BooleanSupplier calm) {
@@ -77,7 +81,10 @@ final class SlowBranchTracker {
 
 		private final int firstChild;
 
-		/** Whether two children have failed. One says nothing about its siblings. */
+		/**
+		 * Whether two children of the branch have failed. A single failing child says
+		 * nothing about its siblings.
+		 */
 		private boolean forks;
 
 		private Duration spent = Duration.ZERO;

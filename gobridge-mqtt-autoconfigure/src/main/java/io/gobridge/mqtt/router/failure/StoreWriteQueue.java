@@ -38,8 +38,8 @@ public final class StoreWriteQueue {
 
 	/**
 	 * Starts a write now or, in order, when there is room.
-	 * @param owed whether the broker still waits for the acknowledgement; a write for
-	 * which that ceases to hold may be failed without an attempt
+	 * @param owed whether the broker still waits for the acknowledgement; once it does
+	 * not, a queued write may be failed without an attempt
 	 */
 	public CompletableFuture<Void> submit(int bytes, BooleanSupplier owed, Supplier<CompletableFuture<Void>> action) {
 		Write write = new Write(bytes, owed.getAsBoolean() ? owed : () -> true, action, new CompletableFuture<>());
