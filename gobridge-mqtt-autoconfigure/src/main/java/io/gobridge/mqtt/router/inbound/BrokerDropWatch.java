@@ -22,14 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows Mosquitto's packet identifiers on one connection. {@link SkippedMessages}
- * fetches the skipped messages that the broker still has, and this class reports the
- * others. It runs the checks that {@link IdentifierGaps} needs on the session's thread,
- * one at a time.
+ * Follows Mosquitto's packet identifiers on one connection, whose gaps show messages that
+ * were not delivered. {@link SkippedMessages} fetches the messages that the broker still
+ * has, and this class reports the rest as dropped.
+ * <p>
+ * A <i>check</i> confirms the gaps in {@link IdentifierGaps}: it waits until all received
+ * messages are acknowledged, and then for two PINGREQ round trips. Checks run on the
+ * session's thread, one at a time.
  */
 final class BrokerDropWatch {
 
-	/** How often a check looks at the acknowledgements. No result depends on it. */
+	/**
+	 * How often a check polls for the acknowledgements. The interval affects no result.
+	 */
 	static final Duration PERIOD = Duration.ofMillis(100);
 
 	private static final Logger logger = LoggerFactory.getLogger(BrokerDropWatch.class);
@@ -50,7 +55,10 @@ final class BrokerDropWatch {
 
 	private final LogLimit log;
 
-	/** Stays set once the connection allows no further check. */
+	/**
+	 * Whether a check is scheduled or running. Stays set once the connection allows no
+	 * further check.
+	 */
 	private final AtomicBoolean busy = new AtomicBoolean();
 
 	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
@@ -66,9 +74,9 @@ final class BrokerDropWatch {
 	}
 
 	/**
-	 * Returns {@code null} if there is nothing to count or fetch, and where Mosquitto
-	 * also skips identifiers for other reasons: over MQTT 3.1.1, and with a Maximum
-	 * Packet Size.
+	 * Creates the watch of a connection. Returns {@code null} if there is nothing to
+	 * count or fetch, and where Mosquitto also skips identifiers for other reasons: over
+	 * MQTT 3.1.1, and with a Maximum Packet Size.
 	 * @param counts whether the user has said that the broker is Mosquitto. A guess is
 	 * enough for a reconnect, but not for the report of a loss
 	 */
@@ -81,7 +89,10 @@ final class BrokerDropWatch {
 				? new BrokerDropWatch(context, tracker, skipped, losses, counts) : null;
 	}
 
-	/** Call it after the tracker has the packet, so that a check waits for it. */
+	/**
+	 * Notes a PUBLISH. The tracker must already have the packet, so that a check waits
+	 * for its acknowledgement.
+	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void arrived(MqttDelivery delivery, int packetId) {
 		this.skipped.arrived(delivery, packetId);
@@ -115,7 +126,8 @@ final class BrokerDropWatch {
 			open.remove();
 		}
 		if (open.isEmpty()) {
-			// QoS 2 frees its place only with the PUBCOMP, which is a round trip later.
+			// Two round trips, since a QoS 2 message leaves the broker's window only with
+			// its PUBCOMP.
 			afterRoundTrip(() -> afterRoundTrip(this::endCheck));
 		}
 		else if (canCheck()) {
@@ -129,7 +141,8 @@ final class BrokerDropWatch {
 		}
 		CompletableFuture<Void> answer = this.connection.ping();
 		if (answer.isDone()) {
-			// A connection that is closing returns this without having sent anything.
+			// A closing connection completes the ping without sending it, which is no
+			// round trip.
 			this.context.loop().schedule(() -> afterRoundTrip(next), PERIOD);
 		}
 		else {
@@ -148,7 +161,10 @@ final class BrokerDropWatch {
 		}
 	}
 
-	/** A message that stays unacknowledged may keep others in the broker's queue. */
+	/**
+	 * Whether the connection is open and will acknowledge all its messages. A message
+	 * that stays unacknowledged may keep other messages in the broker's queue.
+	 */
 	private boolean canCheck() {
 		return !this.connection.isOver() && !this.tracker.isEnding() && !this.tracker.hasLeftAny()
 				&& this.tracker.refused() == 0;

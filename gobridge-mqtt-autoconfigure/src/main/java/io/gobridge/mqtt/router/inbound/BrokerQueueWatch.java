@@ -27,15 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns when messages of a session have queued for five seconds. Its window may then be
- * full, and a broker silently drops what exceeds its own queue.
+ * Warns when messages of a session have queued for five seconds. The window of
+ * unacknowledged messages may then be full, and a broker silently drops the messages that
+ * exceed its own queue.
  * <p>
  * Few brokers disclose their window, so this watches the queues on our side: that of each
  * lane, and that of the connection as a whole. With an inbox, lanes hold up no
  * acknowledgement, and the queue in front of its disk takes their place.
  * <p>
- * A window in which the number of messages still reaches new highs is not full. That
- * holds the warning back, until half of it is used.
+ * A window in which the number of messages still reaches new highs is not full. So there
+ * is no warning in that case, until half of the window is used.
  * <p>
  * The session's thread owns the state, and publishes the warning to any thread.
  */
@@ -46,13 +47,17 @@ public final class BrokerQueueWatch {
 	private static final Duration LIMIT = Duration.ofSeconds(5);
 
 	/**
-	 * Not a divisor of a second, so that a publisher's rhythm does not bias the checks.
+	 * The time between checks. It is no divisor of a second, so that a publisher's rhythm
+	 * does not bias the checks.
 	 */
 	private static final Duration INTERVAL = Duration.ofMillis(170);
 
 	private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
-	/** A slow disk does not show at every check. */
+	/**
+	 * How long the disk counts as slow after a message has waited for it, since a slow
+	 * disk does not show at every check.
+	 */
 	private static final Duration SLOW_DISK_MEMORY = Duration.ofSeconds(1);
 
 	private final RouterContext context;
@@ -66,7 +71,10 @@ public final class BrokerQueueWatch {
 
 	private final LogLimit limit;
 
-	/** Set while the session is assembled, before another thread knows of it. */
+	/**
+	 * Not volatile: it is set while the session is assembled, before other threads see
+	 * this object.
+	 */
 	private boolean enabled;
 
 	private boolean warnedOfEmqx;
@@ -96,12 +104,15 @@ public final class BrokerQueueWatch {
 		});
 	}
 
-	/** Switches it on where it applies. Called before the session starts. */
+	/**
+	 * Enables the watch, unless the session only runs to be emptied. Called before the
+	 * session starts.
+	 */
 	public void enable() {
 		this.enabled = !this.context.settings().emptying();
 	}
 
-	/** Tells it the directory of the inbox, in which all messages are stored. */
+	/** Tells the watch that all messages go to the inbox in this directory. */
 	void storedIn(Path inbox) {
 		this.context.loop().execute(() -> this.inbox = inbox);
 	}
@@ -126,7 +137,8 @@ public final class BrokerQueueWatch {
 	}
 
 	/**
-	 * So small a window lets the broker's queue overflow without any queue on our side.
+	 * Warns once if the broker has the defaults of EMQX. Its window is so small that its
+	 * queue can overflow without any queue on our side.
 	 */
 	private void warnOfEmqxDefaults(ConnAck broker, int asked) {
 		if (!this.warnedOfEmqx && BrokerQuirks.hasEmqxDefaults(broker, asked)) {
@@ -139,7 +151,7 @@ public final class BrokerQueueWatch {
 		}
 	}
 
-	/** The session stops, and its timers with it. */
+	/** Clears the warning when the session stops, since no further check will run. */
 	void stop() {
 		this.warning = null;
 	}
@@ -189,14 +201,18 @@ public final class BrokerQueueWatch {
 		this.context.loop().scheduleCheck(() -> update(connection, queues), idle ? IDLE_INTERVAL : INTERVAL);
 	}
 
-	/** Messages that are turned away have met the limit of memory. */
+	/**
+	 * Whether over half of the window has been used, or messages were refused at the
+	 * memory limit.
+	 */
 	private boolean isShortOfRoom(AcknowledgmentTracker connection) {
 		return 2 * this.peak > connection.receiveMaximum() || connection.refused() > 0;
 	}
 
 	/**
-	 * Under load, some message always waits for the disk. That is a queue only while
-	 * messages keep waiting from one check to the next, and the disk never catches up.
+	 * Whether messages queue for the inbox's disk. Under load, some message always waits
+	 * for the disk. That is a queue only while messages keep waiting from one check to
+	 * the next, and the disk never catches up.
 	 */
 	private boolean waitsForDisk(boolean queued, long now) {
 		UnsettledDelivery oldest = this.oldest.get();

@@ -12,19 +12,23 @@ import io.gobridge.mqtt.topic.TopicTrie;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filters that edits have dropped. The broker may deliver their queue long after its
- * UNSUBACK, and those messages were wanted. Guarded by the lock of the dispatcher.
+ * Remembers the topic filters that edits of routes have removed. The broker may deliver a
+ * filter's queued messages long after its UNSUBACK, and they must still count as wanted.
+ * Guarded by the lock of the dispatcher.
  */
 final class DroppedFilters {
 
 	private static final int MAX_FILTERS = 10_000;
 
-	/** The oldest first. */
+	/** The removed filters, oldest first. */
 	private final Set<TopicFilter> filters = new LinkedHashSet<>();
 
 	private @Nullable TopicTrie<String> byTopic;
 
-	/** Compares the routes before a change with the plan after it. */
+	/**
+	 * Adds the filters of edited routes that the new plan lacks, and forgets the filters
+	 * that it has again.
+	 */
 	void planned(Collection<RouteRegistration> before, SubscriptionPlan plan) {
 		before.stream()
 			.filter(RouteRegistration::isEdited)
@@ -36,7 +40,7 @@ final class DroppedFilters {
 		this.byTopic = null;
 	}
 
-	/** One of the filters that match a topic. */
+	/** Returns a removed filter that matches the topic, or {@code null}. */
 	@Nullable String matching(String topic) {
 		if (this.byTopic == null) {
 			TopicTrie.Builder<String> trie = TopicTrie.builder();

@@ -3,10 +3,14 @@ package io.gobridge.mqtt.router.inbound;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 
 /**
- * Counts the packet identifiers that Mosquitto has left out on one connection, by the
- * rule in docs/adr/0024-gaps-count-what-mosquitto-drops.md. It measures from a
- * <em>base</em>: an identifier after which none was sent on an earlier connection.
+ * Counts the gaps in Mosquitto's consecutive packet identifiers on one connection, which
+ * show dropped messages. See docs/adr/0024-gaps-count-what-mosquitto-drops.md.
  * Thread-safe.
+ * <p>
+ * Gaps are measured from a <em>base</em>: an identifier after which none was sent on an
+ * earlier connection. A <em>repeat</em> is a PUBLISH with DUP. A <em>check</em> waits
+ * until all arrivals are acknowledged, to see whether the missing messages were only
+ * queued.
  */
 final class IdentifierGaps {
 
@@ -18,7 +22,10 @@ final class IdentifierGaps {
 
 	private final int window;
 
-	/** An identifier that is further ahead of the base may as well be behind it. */
+	/**
+	 * The greatest distance from the base that is trusted. Identifiers wrap, so an
+	 * identifier further ahead may as well be behind the base.
+	 */
 	private final int horizon;
 
 	private State state = State.NEW;
@@ -30,7 +37,9 @@ final class IdentifierGaps {
 	/** How far the newest identifier is ahead of the base. */
 	private int reach;
 
-	/** How many identifiers within that reach have not arrived. */
+	/**
+	 * How many identifiers between the base and the newest identifier have not arrived.
+	 */
 	private int missing;
 
 	/** Whether a check is under way that no arrival has refuted. */
@@ -43,7 +52,7 @@ final class IdentifierGaps {
 	private long arrivalsInCheck;
 
 	/**
-	 * Begins with a connection.
+	 * Starts counting for a new connection.
 	 * @param window the Receive Maximum of its CONNECT
 	 */
 	IdentifierGaps(int window) {
@@ -110,7 +119,8 @@ final class IdentifierGaps {
 			this.reach = distance;
 		}
 		else {
-			// It was overtaken, and others of its gap may still be queued.
+			// A newer message has overtaken this message, so more messages of its gap may
+			// still be queued.
 			this.missing--;
 			this.checking &= distance > this.checkedReach;
 		}
@@ -136,7 +146,7 @@ final class IdentifierGaps {
 		return this.state == State.UNSURE || this.missing > 0;
 	}
 
-	/** Begins a check of what has arrived so far. */
+	/** Begins a check of the gaps found so far. */
 	synchronized void beginCheck() {
 		this.checking = needsCheck();
 		this.checkedReach = this.reach;
@@ -145,8 +155,9 @@ final class IdentifierGaps {
 	}
 
 	/**
-	 * Ends the check. The broker must have read the acknowledgements of all that arrived
-	 * before it began, and what the broker sent in return must have arrived.
+	 * Ends the check. The broker must have read the acknowledgements of all messages that
+	 * arrived before the check began, and the messages that it sent in return must have
+	 * arrived.
 	 * @return how many messages will never come
 	 */
 	synchronized int endCheck() {
@@ -155,8 +166,9 @@ final class IdentifierGaps {
 		}
 		this.checking = false;
 		if (this.state == State.UNSURE) {
-			// A queue would have refilled the whole window, except for the few places
-			// whose acknowledgements were just being written.
+			// Few arrivals show that the broker's queue is empty. A queue would have
+			// refilled the whole window, except for the few places whose acknowledgements
+			// were just being written.
 			if (2 * this.arrivalsInCheck < this.window) {
 				this.state = State.DRAINED;
 			}
@@ -181,7 +193,7 @@ final class IdentifierGaps {
 		/** The queue has been empty, so the next message is the base. */
 		DRAINED,
 
-		/** There is a base. */
+		/** The base is known, and gaps are counted from it. */
 		COUNTING
 
 	}

@@ -38,10 +38,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands each delivery to the lanes of its routes. What the immutable {@link RouteTable}
- * alone decides needs no lock. One lock guards the rest: the routes, the deliveries that
- * wait for one, and the grace window. A route that is registered later gets the waiting
- * deliveries in order, before anything newer.
+ * Hands each delivery to the lanes of its routes. A delivery without a route waits: for
+ * the <i>grace window</i>, or longer if it is <i>covered</i>, which means that a known
+ * filter matches it. A route that is registered later gets the waiting deliveries in
+ * order, before newer deliveries. A route is <i>awaited</i> while a provider may still
+ * bring it.
+ * <p>
+ * A look-up in the immutable {@link RouteTable} needs no lock. One lock guards the
+ * routes, the waiting deliveries and the grace window.
  */
 final class InboundMessageDispatcher {
 
@@ -71,12 +75,12 @@ final class InboundMessageDispatcher {
 
 	private final MessageCopies copies = new MessageCopies();
 
-	/** What arrives while the inbox is opened again. */
+	/** The messages that arrive while the inbox is being reopened. */
 	private final PendingBuffer postponed;
 
 	private volatile boolean suspended;
 
-	/** The last routes and plan that it was given. */
+	/** The routes of the last change. The next field has their plan. */
 	private Set<RouteRegistration> wanted = Set.of();
 
 	private SubscriptionPlan plan = SubscriptionPlan.of(List.of());
@@ -89,7 +93,7 @@ final class InboundMessageDispatcher {
 
 	private volatile boolean quiesced;
 
-	/** A check of what is held is scheduled. */
+	/** Whether a check of the messages that {@link NamingEvidence} holds is scheduled. */
 	private boolean looking;
 
 	private boolean warned;
@@ -135,7 +139,10 @@ final class InboundMessageDispatcher {
 		return this.suspended;
 	}
 
-	/** Gives the routes another inbox, and that the messages which have waited. */
+	/**
+	 * Restarts the routes on a reopened inbox, and routes the messages that have waited
+	 * since {@link #suspend}.
+	 */
 	void continueWith(InboxRouting inbox) {
 		this.lock.run(() -> {
 			inbox.awaited().update(this.plan.awaited(), this.routes.registrations());
@@ -149,7 +156,9 @@ final class InboundMessageDispatcher {
 		});
 	}
 
-	/** Routes the postponed messages. After {@link #quiesce}, that refuses them. */
+	/**
+	 * Routes the postponed messages. After {@link #quiesce}, they are refused instead.
+	 */
 	void releasePostponed() {
 		this.lock.run(() -> this.postponed.takeIf((entry) -> true)
 			.forEach((entry) -> route(entry.delivery, entry.receipt, entry.identifiers)));
@@ -171,7 +180,8 @@ final class InboundMessageDispatcher {
 			this.wanted = new LinkedHashSet<>(routes);
 			this.plan = plan;
 			this.retained.planned(routes, plan, this.connection != null);
-			// A route is owed the postponed messages, so it leaves only after them.
+			// While suspended, a removed route stays, since it must still get the
+			// postponed messages.
 			Set<RouteRegistration> next = new LinkedHashSet<>(this.suspended ? this.routes.registrations() : List.of());
 			next.removeAll(RouteVersions.successors(next, routes).keySet());
 			RouteVersions.returned(next, routes).forEach(next::remove);
@@ -185,7 +195,8 @@ final class InboundMessageDispatcher {
 			next.forEach((route) -> route.backlogIs(() -> this.lock.get(() -> this.routes.hasBacklog(route))));
 			swap(this.routes.table(this.table, plan));
 			if (removed && this.connection != null) {
-				// Another handler may be about to take over.
+				// Restarts the grace window, since another route may be about to replace
+				// the removed route.
 				this.grace.restart(this::graceTick);
 			}
 			sortInbox();
@@ -204,13 +215,14 @@ final class InboundMessageDispatcher {
 		});
 	}
 
-	/** What waited for a route goes to it before anything newer. */
+	/** Resumes a paused route, which gets its waiting messages before newer messages. */
 	void resume(RouteRegistration route) {
 		this.lock.run(() -> {
 			RouteDispatch resumed = this.routes.unpause(route);
 			if (resumed != null) {
 				swap(this.routes.table(this.table));
-				// What its lanes held goes first, then what waited, then what comes.
+				// The order is: messages already in the lanes, messages that waited, new
+				// arrivals.
 				this.routes.resume(resumed);
 			}
 		});
@@ -226,14 +238,20 @@ final class InboundMessageDispatcher {
 		return this.lock.get(this.routes::all);
 	}
 
-	/** Returns the delivery itself unless the broker has rewritten its topic. */
+	/**
+	 * Returns the delivery under its original topic if the broker has rewritten the
+	 * topic, and otherwise unchanged.
+	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	MqttDelivery restoreTopic(MqttDelivery delivery, boolean rewriting) {
 		String topic = this.coverage.restoredTopic(delivery.topic(), rewriting);
 		return (topic != null) ? new RestoredTopicDelivery(topic, delivery) : delivery;
 	}
 
-	/** A delivery that needs an acknowledgement has arrived and been given its place. */
+	/**
+	 * Tells the timing of batches that a QoS 1 or 2 delivery has taken a place in the
+	 * Receive Maximum.
+	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void accepted() {
 		this.batches.accepted();
@@ -258,7 +276,8 @@ final class InboundMessageDispatcher {
 		this.lock.run(() -> {
 			this.copies.coverageChanged(coverage);
 			if (this.table.awaited().any()) {
-				// Messages may have waited because of a filter that is gone now.
+				// Routes the waiting messages again, since they may have waited because
+				// of a filter that is gone now.
 				swap(this.table);
 			}
 			this.unmatched.coverage(coverage);
@@ -266,7 +285,10 @@ final class InboundMessageDispatcher {
 		});
 	}
 
-	/** Under the lock, so that it follows every message that found no route. */
+	/**
+	 * Has the inbox reassign the messages that no route reads. Called under the lock, so
+	 * that it includes every message that has found no route so far.
+	 */
 	private void sortInbox() {
 		InboxRouting inbox = this.routes.inbox();
 		if (inbox != null && this.table != RouteTable.empty()) {
@@ -294,7 +316,7 @@ final class InboundMessageDispatcher {
 		return (connection != null) ? connection.snapshot(idle) : idle;
 	}
 
-	/** Takes nothing from now on. */
+	/** Stops handing new messages to routes. */
 	void quiesce() {
 		this.quiesced = true;
 	}
@@ -308,8 +330,8 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * While the old table is still in force, nobody else offers to the new routes, so
-	 * that what waited stays ahead of what comes.
+	 * Hands the waiting messages to their routes, and only then installs the new table.
+	 * In this order, no new arrival can overtake them.
 	 */
 	private void swap(RouteTable next) {
 		handOver(next, this.unmatched.anyMatch((entry) -> next.isAnyPaused(takers(next, entry, false))));
@@ -317,10 +339,10 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * What has waited for a route goes to it. What only paused routes want keeps waiting,
-	 * unless a paused one gets something that a running one gets too: its lane must not
-	 * hold that ahead of what is older.
-	 * @param toPaused whether one does
+	 * Hands the waiting messages to the routes that want them.
+	 * @param toPaused whether paused routes get theirs too. That is needed when a message
+	 * goes to both a running and a paused route, or it would overtake the paused route's
+	 * older messages
 	 */
 	private void handOver(RouteTable to, boolean toPaused) {
 		for (PendingBuffer.Entry entry : this.unmatched.takeIf((entry) -> !takers(to, entry, toPaused).isEmpty())) {
@@ -334,8 +356,9 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Without an inbox, a message cannot be kept for only some of its routes. So none
-	 * gets it while it matches an inherited filter whose route is awaited.
+	 * The routes that get a message now. Without an inbox, a message cannot be kept for
+	 * only some of its routes. So no route gets it while it matches an earlier
+	 * subscription whose route is awaited.
 	 */
 	private List<RouteDispatch> wanting(RouteTable by, PendingBuffer.Entry entry) {
 		boolean waits = by.awaited().any() && entry.receipt != null && inboxFor(entry) == null
@@ -345,14 +368,17 @@ final class InboundMessageDispatcher {
 		}
 		List<RouteDispatch> routes = by.wanting(entry.delivery, entry.identifiers);
 		if (routes.isEmpty() && entry.identifiers.length == 0 && !this.coverage.covers(entry.topic())) {
-			// Only a recent removal shows that it is not a message of the topic's next
-			// user.
+			// Falls back on recently removed filters only. Otherwise the message may be
+			// meant for the next route that uses the topic.
 			return by.reading(entry.topic(), this.coverage.removedOn(entry.topic()));
 		}
 		return routes;
 	}
 
-	/** Such a message has no coverage, so it can wait only in the lanes of its routes. */
+	/**
+	 * Whether a message is not covered, and matches a filter that an edit has removed
+	 * from one of these routes. It can then wait only in the lanes of its routes.
+	 */
 	private boolean isOfDroppedFilter(String topic, List<RouteDispatch> routes) {
 		return !this.coverage.covers(topic) && routes.stream()
 			.flatMap((route) -> route.route().registration().droppedFilters().stream())
@@ -375,14 +401,20 @@ final class InboundMessageDispatcher {
 				wanting(this.table, packet), (inbox != null) ? inbox.awaited().matching(packet.topic()) : List.of());
 	}
 
-	/** Whether a packet may be for other routes than the table says. */
+	/**
+	 * Whether the table alone cannot name a packet's routes, because routes are awaited
+	 * or overlapping subscriptions may bring several copies.
+	 */
 	private boolean needsRecipients(RouteTable table, String topic) {
 		List<TopicFilter> overlapping = this.coverage.overlappingOn(topic);
 		return table.awaited().any()
 				|| (!overlapping.isEmpty() && (this.copies.isExpecting() || table.mayRepeat(overlapping)));
 	}
 
-	/** See {@link MessageCopies#subscriptionChanged}. */
+	/**
+	 * Notes that the broker has added or removed a subscription. See
+	 * {@link MessageCopies#subscriptionChanged}.
+	 */
 	void subscriptionChanged(TopicFilter filter, boolean subscribed) {
 		this.lock.run(() -> this.copies.subscriptionChanged(filter, subscribed));
 	}
@@ -424,8 +456,9 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * A message has come while the connection or the session ends. At QoS 0 it does not
-	 * come again, so it is stored for the routes that get it through the inbox.
+	 * Refuses a message that arrives while the connection or the session ends. A QoS 0
+	 * message would not come again, so it is stored for the routes that get it through
+	 * the inbox.
 	 */
 	void storeOrRefuse(MqttDelivery delivery, int[] identifiers) {
 		InboxRouting inbox = this.routes.inbox();
@@ -456,16 +489,18 @@ final class InboundMessageDispatcher {
 	}
 
 	private void decide(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
-		// No lambda: it would cost one more object for each such message.
+		// Locks without a lambda, which would allocate an object for each message.
 		this.lock.lock();
 		try {
-			// A route may have been registered since the look-up.
+			// Uses the current table, since a route may have been registered since the
+			// look-up without the lock.
 			if (this.table.isDoubtful(delivery.topic(), identifiers)
 					&& this.evidence.isProofOfAll(this.table, delivery, identifiers)) {
 				everyFilterIsNamed();
 			}
 			Recipients to = recipients(new PendingBuffer.Entry(delivery, receipt, identifiers));
-			// The inbox holds the backlog of a paused route like that of any other.
+			// A message for only paused routes waits here, unless it goes through the
+			// inbox, which keeps their backlog anyway.
 			boolean paused = !to.routes().isEmpty() && to.awaited().isEmpty() && inboxOf(to.routes(), receipt) == null
 					&& this.table.running(to.routes()).isEmpty() && !isOfDroppedFilter(delivery.topic(), to.routes());
 			if (to.waits() || paused) {
@@ -495,7 +530,8 @@ final class InboundMessageDispatcher {
 		MqttDelivery delivery = packet.delivery;
 		Receipt receipt = packet.receipt;
 		int[] identifiers = packet.identifiers;
-		// A later copy need not wait for the others, which may have come before it.
+		// Only a message's first copy waits to see whether other matching subscriptions
+		// send a copy. For a later copy, those may have come already.
 		List<WantedSubscription> missed = packet.served.isEmpty() ? this.evidence.missed(by, delivery, identifiers)
 				: List.of();
 		CompletableFuture<Boolean> earlier = packet.earlierCopies;
@@ -564,7 +600,7 @@ final class InboundMessageDispatcher {
 					this.session, TopicNames.printable(first.delivery.topic()),
 					first.missed.stream().map((missed) -> "'" + missed.filter() + "'").toList());
 		}
-		// Ahead of what waited, and this ahead of what comes.
+		// The order is: held messages, messages that waited for a route, new arrivals.
 		held.forEach((message) -> deliverLate(next, message));
 		swap(next);
 	}
@@ -609,7 +645,10 @@ final class InboundMessageDispatcher {
 		}
 	}
 
-	/** Returns how many routes have been stopped and have not taken the delivery. */
+	/**
+	 * Offers a delivery to routes, and returns how many have refused it because they were
+	 * stopped.
+	 */
 	private int deliver(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Receipt receipt,
 			int[] identifiers) {
 		InboxRouting inbox = inboxOf(routes, receipt);
@@ -624,9 +663,9 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Routes have been stopped since the look-up: they were removed, or the session
-	 * stops. If others have the delivery, these count as settled; otherwise it is treated
-	 * like one that no route takes.
+	 * Handles a delivery that some routes have refused, because they were removed or
+	 * stopped since the look-up. If other routes have taken it, the refusing routes count
+	 * as done. Otherwise it is routed again, or left to the broker.
 	 */
 	private void refused(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, int gone, int all) {
 		if (gone < all) {
@@ -635,7 +674,8 @@ final class InboundMessageDispatcher {
 			}
 		}
 		else if (this.quiesced || this.lock.isHeldByCurrentThread()) {
-			// Even if the current routes refuse it.
+			// Routing again is futile: the session stops, or the current table has chosen
+			// these routes.
 			refuse(delivery.qos());
 			if (receipt != null) {
 				receipt.leave();
@@ -670,17 +710,24 @@ final class InboundMessageDispatcher {
 		});
 	}
 
-	/** Called when the connection stops accepting deliveries. */
+	/**
+	 * Leaves the messages that {@link NamingEvidence} holds to the broker, when the
+	 * connection stops accepting deliveries.
+	 */
 	void leaveDoubtful() {
 		this.lock.run(this.evidence::leave);
 	}
 
-	/** A connection has ended: what has not begun is given back to the broker. */
+	/**
+	 * Removes the deliveries of an ended connection that no handler has begun, leaving
+	 * them to the broker.
+	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	void retired(AcknowledgmentTracker connection) {
 		this.lock.run(() -> {
 			if (this.connection == connection) {
-				// It may hold many deliveries, and the next connection may take long.
+				// Frees the tracker's deliveries now, since the next connection may take
+				// long.
 				this.connection = null;
 			}
 			this.unmatched.purge();

@@ -71,8 +71,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	/**
 	 * Takes packets even beyond our Receive Maximum: HiveMQ CE exceeds it by a few
 	 * messages under load, and several times when it resumes a session with a backlog.
-	 * Acknowledging and dropping a surplus that a route wants would lose it; if it
-	 * becomes too much, it is left to the broker.
+	 * Acknowledging and dropping a surplus that a route wants would lose it; a surplus
+	 * beyond our limits stays unacknowledged for redelivery.
 	 */
 	@Override
 	@RunsOn(RunsOn.Kind.WIRE)
@@ -93,7 +93,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private void take(MqttDelivery received, int packetId, int[] named) {
 		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
-		// RabbitMQ sends one copy, and omits the identifier of a filter with dots.
+		// Ignores the Subscription Identifiers of a rewritten topic: RabbitMQ sends one
+		// copy, and omits the identifier of a filter with dots.
 		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
 		if (ArrivalLog.isEnabled()) {
 			ArrivalLog.arrived(delivery,
@@ -105,7 +106,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		}
 		this.scaleIn.arrived(delivery);
 		if (this.tracker.isQuiesced()) {
-			// The reconnect waits for handlers, which may wait for this reply.
+			// A reply still reaches its request: the reconnect waits for handlers, which
+			// may wait for this reply.
 			this.replies.take(delivery);
 			this.tracker.refuse(delivery.qos());
 			this.dispatcher.storeOrRefuse(delivery, identifiers);
@@ -137,7 +139,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		if (this.surplus.admits(delivery)) {
 			return true;
 		}
-		// The handlers that have to make room may be waiting for this reply.
+		// A reply still reaches its request, since the handlers that have to free memory
+		// may be waiting for it.
 		boolean reply = poison == null && this.replies.take(delivery);
 		if (this.durable) {
 			this.tracker.overflowed();
@@ -184,19 +187,20 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		}
 		else if (admit(delivery, message.packetId(), message)) {
 			if (delivery.qos() == 1) {
-				// No failure code: Azure Event Grid would end the connection.
+				// The PUBACK gets no error reason code, since Azure Event Grid would end
+				// the connection.
 				giveUp(this.tracker.addQos1(delivery, message.packetId()), message);
 			}
 			else if (ReasonCodes.isError(message.reasonCode())) {
 				giveUp(this.tracker.addRefused(message), message);
 			}
 			else {
-				// It may come again on the next connection while its dead letter is being
-				// written.
+				// Tracked as a QoS 2 exchange, since the message may come again on the
+				// next connection while its dead letter is being written.
 				this.tracker.addQos2(delivery, message.packetId(), (copy, receipt) -> giveUp(receipt, message));
 			}
-			// Or a burst would outrun the disk, and reach the limit that costs a
-			// reconnect.
+			// Waits for the dead letters to be stored. Otherwise a burst would outrun the
+			// disk and reach the memory limit, which costs a reconnect.
 			this.surplus.awaitStored(() -> this.poisons.inboxBytes() <= this.memory.bufferLimit());
 		}
 	}

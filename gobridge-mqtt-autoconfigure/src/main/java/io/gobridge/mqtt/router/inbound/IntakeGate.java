@@ -7,9 +7,9 @@ import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.PoisonMessage;
 
 /**
- * Ends the intake of QoS 1 and QoS 2 on one connection at a known point. A message that
- * the reader passed on unnoticed could be stored too late for its acknowledgement, and
- * would be handled twice.
+ * Refuses the QoS 1 and QoS 2 messages of one connection once it is closed, and tells
+ * whether the reader thread is still passing a message on. A message that slipped through
+ * unnoticed could be stored too late for its acknowledgement, and would be handled twice.
  */
 final class IntakeGate implements InboundFlow.OfEpoch {
 
@@ -17,7 +17,10 @@ final class IntakeGate implements InboundFlow.OfEpoch {
 
 	private final BooleanSupplier closed;
 
-	/** Set before the gate is looked at, so that whoever closed it sees the reader. */
+	/**
+	 * Set before {@link #closed} is read, so that the closing thread cannot miss a
+	 * message that is passing.
+	 */
 	private volatile boolean passing;
 
 	IntakeGate(InboundPacketHandler packets, BooleanSupplier closed) {

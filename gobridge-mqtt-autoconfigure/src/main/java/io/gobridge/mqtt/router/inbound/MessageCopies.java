@@ -21,25 +21,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes the copies that a broker sends of one message, one for each matching
  * subscription, so that a route gets only the first. Two packets are copies if they have
- * the same content and name different subscriptions.
+ * the same content and different Subscription Identifiers.
  * <p>
  * Equal messages cannot be told apart, but none is lost: a route gets as many as any one
  * subscription has delivered. That holds only while the subscriptions exist side by side,
- * so a change of them makes this class forget. Forgetting can only double a message.
- * Guarded by the lock of the dispatcher.
+ * so their messages are forgotten when a subscription changes. Forgetting can at worst
+ * duplicate a message. Guarded by the lock of the dispatcher.
  */
 final class MessageCopies {
 
-	/** Copies normally follow each other at once, so few messages are ever remembered. */
+	/**
+	 * The heap for remembered messages. Little is needed, since copies normally follow
+	 * each other at once.
+	 */
 	private static final int MAX_BYTES = 1 << 20;
 
-	/** An estimate for one remembered message, without its topic. */
+	/** The estimated heap of one remembered message, without its topic. */
 	private static final int MESSAGE_BYTES = 600;
 
 	/** The messages of which more copies may come, oldest first. */
 	private final Map<Content, List<Original>> incomplete = new LinkedHashMap<>();
 
-	/** The filters that the broker has removed, and the coverage still lists. */
+	/**
+	 * The filters that the broker has unsubscribed, but that the {@link Coverage} still
+	 * lists.
+	 */
 	private final Set<TopicFilter> unsubscribed = new HashSet<>();
 
 	private volatile int bytes;
@@ -55,7 +61,8 @@ final class MessageCopies {
 	 */
 	Original arrived(MqttDelivery packet, int[] identifiers, List<TopicFilter> subscriptions) {
 		long copies = subscriptions.stream().filter((filter) -> !this.unsubscribed.contains(filter)).count();
-		// Two shared subscriptions bring different messages to this member.
+		// No copy is expected if the packet names no subscription or all of them. Nor
+		// with shared subscriptions, which each bring different messages to this client.
 		if (identifiers.length == 0 || identifiers.length >= copies
 				|| subscriptions.stream().anyMatch(TopicFilter::isShared)) {
 			return new Original();
@@ -90,7 +97,10 @@ final class MessageCopies {
 		}
 	}
 
-	/** The broker has answered the first SUBSCRIBE of a filter, or its UNSUBSCRIBE. */
+	/**
+	 * Forgets the messages that a filter matches, when the broker has answered its first
+	 * SUBSCRIBE or its UNSUBSCRIBE.
+	 */
 	void subscriptionChanged(TopicFilter filter, boolean subscribed) {
 		if (subscribed) {
 			this.unsubscribed.remove(filter);
@@ -104,7 +114,8 @@ final class MessageCopies {
 			.toList()) {
 			List<Original> equal = this.incomplete.getOrDefault(content, List.of());
 			for (Original message : List.copyOf(equal)) {
-				// A new subscription brings no earlier message, except a retained one.
+				// A retained message stays remembered, since the new subscription may
+				// bring a copy of it.
 				if (!(subscribed && message.retained)) {
 					forget(content, equal, message);
 				}
@@ -117,7 +128,8 @@ final class MessageCopies {
 	}
 
 	/**
-	 * A new connection begins. The first copies may have been given back to the broker.
+	 * Forgets everything when a connection begins. The broker may redeliver first copies
+	 * that no route has handled.
 	 */
 	void clear() {
 		this.incomplete.clear();
@@ -146,10 +158,16 @@ final class MessageCopies {
 
 		private boolean retained;
 
-		/** Whether all its copies so far are settled. */
+		/**
+		 * Completes with whether all copies so far were settled, and not left to the
+		 * broker.
+		 */
 		private @Nullable CompletableFuture<Boolean> fate;
 
-		/** Adds the receipt of a copy, and returns the fate of the earlier ones. */
+		/**
+		 * Adds the receipt of a copy, and returns the {@link #fate} of the earlier
+		 * copies.
+		 */
 		@Nullable CompletableFuture<Boolean> add(@Nullable Receipt receipt) {
 			CompletableFuture<Boolean> earlier = this.fate;
 			if (receipt != null && hasCopies()) {
@@ -159,15 +177,15 @@ final class MessageCopies {
 			return earlier;
 		}
 
-		/** Whether it comes in several copies, or may do so. */
+		/** Whether the message may come in several copies. */
 		boolean hasCopies() {
 			return !this.named.isEmpty();
 		}
 
 		/**
-		 * Assigns a copy to a route, unless the route has one. A copy at QoS 0 may be
-		 * dropped, so it does not stand for a reliable one.
-		 * @param qos that of the copy, as far as the route asks for it
+		 * Assigns a copy to a route, unless the route already has a copy. A copy at QoS 0
+		 * may be dropped, so it does not replace a copy at QoS 1 or 2.
+		 * @param qos the QoS of the copy, capped at the route's QoS
 		 * @return whether the route needs this copy
 		 */
 		boolean assign(String route, int qos) {
@@ -179,7 +197,10 @@ final class MessageCopies {
 			return true;
 		}
 
-		/** The same for a copy that waits for whichever routes will match its topic. */
+		/**
+		 * Like {@link #assign}, for a copy that has no route yet and will go to all
+		 * routes that match its topic.
+		 */
 		boolean assignToAll(int qos) {
 			return assign(EVERY_ROUTE, qos);
 		}

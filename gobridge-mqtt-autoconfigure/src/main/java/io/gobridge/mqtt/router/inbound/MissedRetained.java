@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names the routes that join a subscription whose retained messages have gone to other
- * routes. The dispatcher's lock guards it.
+ * Logs the new routes that miss the retained messages of a filter, because the filter was
+ * already subscribed for other routes. The dispatcher's lock guards it.
  */
 final class MissedRetained {
 
@@ -36,13 +36,13 @@ final class MissedRetained {
 	/** The routes of each filter when it was last subscribed or joined. */
 	private final Map<String, Set<String>> served = new HashMap<>();
 
-	/** What the broker has granted on this connection, by filter. */
+	/** The subscriptions that the broker has granted on this connection, by filter. */
 	private final Map<String, WantedSubscription> granted = new HashMap<>();
 
 	private boolean mqtt5;
 
 	/**
-	 * Creates it.
+	 * Creates the record of one session.
 	 * @param earlierRoutes the routes that a filter had before this start, if known
 	 */
 	MissedRetained(RouterSettings settings, Function<String, Set<String>> earlierRoutes) {
@@ -55,7 +55,10 @@ final class MissedRetained {
 		this.granted.clear();
 	}
 
-	/** A route that leaves the subscription as it is causes no SUBSCRIBE. */
+	/**
+	 * Checks a new plan for routes that join a subscription without changing it. They
+	 * cause no SUBSCRIBE, and so get no retained messages.
+	 */
 	void planned(Collection<RouteRegistration> routes, SubscriptionPlan plan, boolean connected) {
 		this.routes.clear();
 		routes.forEach((route) -> this.routes.put(route.id(), route));
@@ -70,8 +73,8 @@ final class MissedRetained {
 	}
 
 	/**
-	 * The broker has granted a subscription.
-	 * @param existed whether it may have had it before
+	 * Notes that the broker has granted a subscription.
+	 * @param existed whether the broker may have had the subscription before
 	 */
 	void subscribed(WantedSubscription wanted, boolean existed) {
 		serve(wanted, existed && !comeWithEachSubscribe(wanted));
@@ -88,7 +91,8 @@ final class MissedRetained {
 		this.granted.put(filter, wanted);
 		Set<String> served = Objects.requireNonNullElse(this.served.put(filter, Set.copyOf(ids)), Set.of());
 		Set<String> earlier = this.earlierRoutes.apply(filter);
-		// Without an earlier route they have waited for this one, or nothing is known.
+		// If no earlier route is known, the retained messages may have waited for the new
+		// route, so nothing is logged.
 		if (!withoutRetained || (served.isEmpty() && earlier.isEmpty()) || wanted.filter().isShared()
 				|| wanted.retained() == RetainHandling.DO_NOT_SEND) {
 			return;

@@ -12,30 +12,35 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 
 /**
- * Who gets a packet. If it has no recipient and does not wait, earlier copies of its
- * message have served every route.
+ * The routes that get a packet, given that overlapping subscriptions may bring several
+ * copies of its message. If the packet has no recipient and does not wait, earlier copies
+ * have served every route.
  *
  * @param routes the routes in the table that have no other copy
- * @param awaited the backlogs of awaited routes that have no other copy
- * @param waits whether it has to wait for a route
+ * @param awaited the inbox backlogs of routes that a provider may still bring, and that
+ * have no other copy
+ * @param waits whether the packet has to wait for a route
  */
 record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<QueueKey> awaited, boolean waits) {
 
 	/**
-	 * Leaves out those that have a copy, and records in the message that the others do.
+	 * Selects the routes that have no copy of the message yet, and records that they now
+	 * have this copy.
 	 */
 	static Recipients of(PendingBuffer.Entry packet, MessageCopies.Original message, List<RouteDispatch> wanting,
 			List<QueueKey> awaited) {
 		int qos = packet.delivery.qos();
 		CompletableFuture<Boolean> earlier = message.add(packet.receipt);
 		if (wanting.isEmpty() && awaited.isEmpty()) {
-			// One copy waits for all, so it must not name a single subscription.
+			// One copy waits on behalf of all copies, so it loses the Subscription
+			// Identifiers that would tie it to one subscription.
 			int[] identifiers = message.hasCopies() ? new int[0] : packet.identifiers;
 			PendingBuffer.Entry unnamed = new PendingBuffer.Entry(packet.delivery, packet.receipt, identifiers);
 			unnamed.earlierCopies = earlier;
 			return new Recipients(unnamed, List.of(), List.of(), message.assignToAll(qos));
 		}
-		// By id, since a route that is registered again is in the table twice.
+		// Decided once for each route id, since a route that is registered again is in
+		// the table twice.
 		Map<String, Boolean> needs = new HashMap<>();
 		Set<String> served = new HashSet<>();
 		for (RouteDispatch route : wanting) {

@@ -29,8 +29,8 @@ import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
 
 /**
- * Degrades the session while the oldest message of a route is older than the route's
- * {@code max-lag}. Looks once a second; messages that pass record nothing for it.
+ * Reports the session as degraded while the oldest message of a route is older than the
+ * route's {@code max-lag}. It polls once a second, and so adds no cost to each message.
  */
 public final class RouteLagWatch {
 
@@ -51,12 +51,12 @@ public final class RouteLagWatch {
 
 	private final ClockSteps ages;
 
-	/** Guards what follows, so that no report begins after a stop. */
+	/** Guards the fields below, so that no report begins after a stop. */
 	private final Mutex lock = new Mutex();
 
 	private SessionLoop.@Nullable Cancellable next;
 
-	/** By route id. */
+	/** The oldest message of each route at the last check, by route id. */
 	private Map<String, Sighting> sightings = Map.of();
 
 	private Set<String> reported = Set.of();
@@ -106,7 +106,8 @@ public final class RouteLagWatch {
 	}
 
 	private List<Lag> lagging() {
-		// Of a route that still drains under the same id, the new one counts.
+		// If a removed route still drains under the same id, the new route replaces it in
+		// this map.
 		Map<String, Route> limited = new HashMap<>();
 		for (RouteDispatch dispatch : this.routes.get()) {
 			if (dispatch.route().registration().maxLag() != null) {
@@ -132,7 +133,11 @@ public final class RouteLagWatch {
 		return lagging;
 	}
 
-	/** Live QoS 0 messages are never settled, but a lane runs its oldest first. */
+	/**
+	 * When the route's oldest message arrived. The activity omits QoS 0 messages that
+	 * bypass the inbox, so each lane's running message is checked too, which is its
+	 * oldest.
+	 */
 	private static @Nullable Instant oldest(Route route, RouteActivity activity) {
 		Instant oldest = activity.oldest();
 		for (LaneTask task : route.running()) {
@@ -143,7 +148,10 @@ public final class RouteLagWatch {
 		return oldest;
 	}
 
-	/** A message that stays the oldest ages even if the clock was set back. */
+	/**
+	 * Measures the age of a route's oldest message. While it stays the oldest, it ages by
+	 * the monotonic clock, in case the wall clock is set back.
+	 */
 	private Sighting sight(String route, Instant oldest) {
 		long now = this.context.clock().nanoTime();
 		Sighting last = this.sightings.get(route);
@@ -155,7 +163,8 @@ public final class RouteLagWatch {
 	}
 
 	private void report(List<Lag> lagging) {
-		// A route keeps its report while it lags: the end of one announces a recovery.
+		// A route keeps its own report while it lags, since the end of a report announces
+		// a recovery.
 		List<Lag> named = lagging.stream()
 			.sorted(Comparator.comparing((Lag lag) -> !this.reported.contains(lag.route().id()))
 				.thenComparing(Lag::age, Comparator.reverseOrder()))

@@ -10,7 +10,10 @@ import java.util.Set;
 
 import io.gobridge.mqtt.route.RouteRegistration;
 
-/** Tells a route that continues in another registration from one that is gone. */
+/**
+ * Finds out which routes continue under a new registration, as after an edit, and so are
+ * not gone.
+ */
 final class RouteVersions {
 
 	private RouteVersions() {
@@ -22,7 +25,8 @@ final class RouteVersions {
 		if (earlier.isEmpty()) {
 			return Map.of();
 		}
-		// A route that is being removed precedes one that is registered with its id.
+		// For each id, the last route wins: a route that is being removed comes before
+		// its replacement.
 		Map<String, RouteRegistration> newest = new HashMap<>();
 		current.forEach((route) -> newest.put(route.id(), route));
 		Map<RouteRegistration, RouteRegistration> successors = new LinkedHashMap<>();
@@ -36,9 +40,9 @@ final class RouteVersions {
 	}
 
 	/**
-	 * Returns the removed provided routes that are back, under their id or a new one. If
-	 * they stayed in the table until the broker has answered, both would get the
-	 * messages.
+	 * Returns the removed routes that their provider has brought back, under the same or
+	 * a new id. They must leave the routing table without waiting for the broker's
+	 * answer, or both registrations would get the messages.
 	 */
 	static List<RouteRegistration> returned(Collection<RouteRegistration> removed,
 			Collection<RouteRegistration> current) {

@@ -18,13 +18,17 @@ import org.jspecify.annotations.Nullable;
  * Ends the intake of an instance that is about to be removed, until it is resumed or
  * restarted. The session unsubscribes, since a broker may keep giving an absent member of
  * a shared subscription its share. Its routes stay, and receive what the broker has
- * queued. One lock guards every change; the wire thread reads the request without it.
+ * queued. One lock guards every change; the connection's reader thread reads the request
+ * without it.
  */
 public final class ScaleInDrain {
 
 	private static final Duration CHECK = Duration.ofMillis(500);
 
-	/** The first check may find a connection on which nothing could arrive yet. */
+	/**
+	 * How many checks in a row must find no traffic. One is not enough, since it may find
+	 * a connection on which nothing could arrive yet.
+	 */
 	private static final int QUIET_CHECKS = 4;
 
 	private final SessionLoop loop;
@@ -46,8 +50,9 @@ public final class ScaleInDrain {
 	}
 
 	/**
-	 * Begins a life of the session, which subscribes.
-	 * @param planning makes a new plan; completes when the broker has answered for it
+	 * Called when the session starts, which ends any earlier drain.
+	 * @param planning recomputes the subscriptions; completes when the broker has
+	 * answered the changes
 	 */
 	void plannedBy(Supplier<CompletableFuture<Void>> planning) {
 		this.lock.run(() -> {
@@ -56,7 +61,10 @@ public final class ScaleInDrain {
 		});
 	}
 
-	/** Returns whether this call began it. */
+	/**
+	 * Begins the drain by unsubscribing. Returns {@code false} if a drain is under way or
+	 * the session was never started.
+	 */
 	public boolean begin() {
 		return this.lock.get(() -> {
 			if (this.planning == null || this.request != null) {
@@ -69,7 +77,7 @@ public final class ScaleInDrain {
 		});
 	}
 
-	/** Subscribes again. Returns whether it was draining. */
+	/** Ends the drain and subscribes again. Returns whether a drain was under way. */
 	public boolean cancel() {
 		return this.lock.get(() -> {
 			if (this.planning == null || this.request == null) {
@@ -85,14 +93,17 @@ public final class ScaleInDrain {
 		return this.request != null;
 	}
 
-	/** Whether the broker has answered, and has since had nothing more to deliver. */
+	/**
+	 * Whether the broker has answered the UNSUBSCRIBE, and has since had nothing more to
+	 * deliver.
+	 */
 	public boolean isBrokerQuiet() {
 		return this.lock.get(() -> this.request != null && this.request.quietChecks == QUIET_CHECKS);
 	}
 
 	/**
-	 * A message of any QoS has come. Replies are no sign of a queue, and go on as long as
-	 * the application sends requests.
+	 * Notes a message of any QoS. Replies are ignored: they are no sign of a queue, and
+	 * continue as long as the application sends requests.
 	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void arrived(MqttDelivery delivery) {
@@ -113,7 +124,7 @@ public final class ScaleInDrain {
 		}
 	}
 
-	/** Compared by identity, so that the checks of a cancelled one end. */
+	/** One drain. Compared by identity, so that the checks of a cancelled drain end. */
 	private static final class Request {
 
 		private final AtomicBoolean arrived = new AtomicBoolean();

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the messages that Mosquitto counts as sent, but has never written. It discards
- * a packet if {@code max_queued_messages} others wait for the socket, which a wide window
- * allows. The message stays in the session, and comes only on the next connection.
+ * a packet if {@code max_queued_messages} others wait for the socket, which a large
+ * Receive Maximum allows. The message stays in the session, and comes only on the next
+ * connection.
  * <p>
  * Such a message leaves a gap in the packet identifiers, as a dropped one does. Only a
  * reconnect tells the two apart. See docs/adr/0025-a-wide-window-takes-bursts.md.
@@ -70,7 +71,8 @@ final class SkippedMessages {
 	 */
 	synchronized OfEpoch of(AcknowledgmentTracker tracker, IntConsumer drops) {
 		if (!tracker.epoch().isResumed()) {
-			// Another process may have received the messages.
+			// Forgets the earlier gaps, since another process may have received their
+			// messages.
 			this.skipped.clear();
 			this.doubtfulDrops = 0;
 			this.reconnectRequested = false;
@@ -90,7 +92,10 @@ final class SkippedMessages {
 		/** Whether this connection was made to fetch messages, and none has come yet. */
 		private boolean fruitless;
 
-		/** A resumed session begins with the messages that count as sent. */
+		/**
+		 * Whether only redeliveries have arrived so far. A resumed session begins with
+		 * the messages that the broker counts as sent.
+		 */
 		private boolean repeating = true;
 
 		private long qos0Messages;
@@ -124,7 +129,8 @@ final class SkippedMessages {
 				if (this.repeating && !delivery.duplicate()) {
 					this.repeating = false;
 					if (!mayFollowDiscards || this.fruitless) {
-						// The broker has repeated all that it had.
+						// The broker has redelivered all messages that it had, so the
+						// remaining gaps are drops.
 						SkippedMessages.this.skipped.clear();
 						gapFound(0);
 					}
@@ -137,7 +143,10 @@ final class SkippedMessages {
 			}
 		}
 
-		/** Whether enough packets can have waited for the socket at the same time. */
+		/**
+		 * Whether so many packets may have waited for the socket at once that Mosquitto
+		 * discarded some.
+		 */
 		private boolean mayHaveDiscarded() {
 			return SkippedMessages.this.context.settings().durable() && this.qos0Messages
 					+ Math.min(this.numberedMessages, this.tracker.receiveMaximum()) > PACKET_QUEUE;
@@ -149,7 +158,7 @@ final class SkippedMessages {
 				skipped.clear(packetId);
 				this.gapsChanged = true;
 				if (!duplicate) {
-					// A newer message has overtaken this one.
+					// The message was not discarded, only overtaken by a newer message.
 					return;
 				}
 				this.fruitless = false;
@@ -166,7 +175,7 @@ final class SkippedMessages {
 		}
 
 		/**
-		 * Takes messages that will not come on this connection. They are reported as
+		 * Counts messages that will not come on this connection. They are reported as
 		 * dropped once no later connection can bring them.
 		 */
 		void gapFound(int messages) {
@@ -187,7 +196,8 @@ final class SkippedMessages {
 
 		@RunsOn(RunsOn.Kind.SESSION)
 		private void check() {
-			// Each reconnect would add all retained messages, and cause the next one.
+			// No reconnect if it would bring all retained messages again, since that
+			// burst would cause the next reconnect.
 			boolean reconnects = !SkippedMessages.this.repeatsRetained.getAsBoolean();
 			int count;
 			synchronized (SkippedMessages.this) {
@@ -196,7 +206,8 @@ final class SkippedMessages {
 					this.watching = false;
 					return;
 				}
-				// Unacknowledged messages would come first again, and fill the queue.
+				// Waits while many messages are unacknowledged: a reconnect would resend
+				// them first, and fill the packet queue again.
 				if (this.gapsChanged || this.tracker.windowUsed() >= PACKET_QUEUE) {
 					checkLater();
 					return;

@@ -45,8 +45,9 @@ final class StopBacklogLog {
 	}
 
 	/**
-	 * Logs what the last connection has not acknowledged.
-	 * @param late whether all came in the moment of a handover, after the intake closed
+	 * Logs how many messages the last connection has not acknowledged.
+	 * @param late whether all of them came during a handover to another process, after
+	 * this process had stopped taking messages
 	 */
 	static void unacknowledged(RouterContext context, int messages, boolean late) {
 		boolean ordinary = late && context.settings().durable() && !context.ports().degradations().wasDegradedAtStop();

@@ -1,6 +1,6 @@
 /**
- * Takes the packets of a connection, finds their routes, and holds those that have none.
- * Assembles the router. Internal.
+ * Takes the packets of a connection, finds their routes, and holds the messages that have
+ * no route. Assembles the router. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.router.inbound;
