@@ -19,16 +19,17 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The calls of one session that still run although their messages were skipped. They
- * outlast a stop of the session. Safe for any thread.
+ * The handler calls of one session that still run although an operator has skipped their
+ * messages, which made dead letters of them. The calls outlast a stop of the session.
+ * Safe for any thread.
  */
 public final class AbandonedCalls {
 
 	private static final Logger logger = LoggerFactory.getLogger(AbandonedCalls.class);
 
 	/**
-	 * How many calls have each dead letter. Of all sessions, since a redrive may name the
-	 * route of another.
+	 * The number of running calls, by dead letter id. Shared by all sessions, since a
+	 * redrive may go to a route of another session.
 	 */
 	private static final Map<String, Integer> DEAD_LETTERS = new ConcurrentHashMap<>();
 
@@ -43,13 +44,13 @@ public final class AbandonedCalls {
 
 	AbandonedCalls(String session, Degradations degradations) {
 		this.session = session;
-		// A call may outlive the session's stop.
+		// Reports for the whole process, since a call may outlive the session's stop.
 		this.degradations = degradations.ofProcess();
 	}
 
 	/**
 	 * Refuses to redrive a dead letter while a handler still works on its message.
-	 * @throws RedriveException if one does
+	 * @throws RedriveException if such a call is running
 	 */
 	public static void checkRedrive(String deadLetter) {
 		if (DEAD_LETTERS.containsKey(deadLetter)) {
@@ -62,7 +63,7 @@ public final class AbandonedCalls {
 
 	/**
 	 * Keeps a dead letter from being redriven until a call has ended.
-	 * @param lateEnd gets a text for the dead letter, unless the call was cut short
+	 * @param lateEnd gets a note on how the call has ended, unless it was cut short
 	 */
 	void add(String route, String deadLetter, AbandonableCall call, Consumer<String> lateEnd) {
 		Call entry = new Call(route, deadLetter, call);
@@ -90,7 +91,10 @@ public final class AbandonedCalls {
 		};
 	}
 
-	/** Degrades the session if a route has such calls, and otherwise ends that. */
+	/**
+	 * Reports the session as degraded if the route has abandoned calls, and otherwise
+	 * ends that report.
+	 */
 	void report(String route) {
 		this.lock.run(() -> {
 			List<String> letters = this.calls.stream()

@@ -16,15 +16,19 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTrie;
 
 /**
- * Continues the backlogs of the previous leader's run-time routes until the providers
- * have answered. Otherwise such a route would miss every message that a running route
- * takes meanwhile. Guarded by the lock of the dispatcher.
+ * Keeps storing messages in the inbox for <i>awaited</i> routes: routes that the previous
+ * process had registered at run time, and that the route providers may still bring.
+ * Otherwise such a route would miss every message that a running route takes before the
+ * providers answer. Guarded by the lock of the dispatcher.
  */
 public final class AwaitedBacklogs {
 
 	private final RouteHistory history;
 
-	/** Before the first update, the history does not count these as running. */
+	/**
+	 * The queue keys of the awaited routes. The history counts them as running only after
+	 * the first {@link #update}.
+	 */
 	private List<QueueKey> keys;
 
 	private boolean begun;
@@ -37,8 +41,9 @@ public final class AwaitedBacklogs {
 	}
 
 	/**
-	 * Ends the backlogs that are no longer awaited. Call it before the routes are added,
-	 * or a successor would seem to have run beside its predecessor.
+	 * Ends the backlogs that are no longer awaited. Must be called before the routes are
+	 * added, or the history would show a route and its replacement as running at the same
+	 * time.
 	 */
 	public void update(AwaitedRoutes awaited, Collection<RouteRegistration> routes) {
 		if (this.keys.isEmpty()) {
@@ -54,7 +59,8 @@ public final class AwaitedBacklogs {
 		for (QueueKey key : this.keys) {
 			List<String> missing = new ArrayList<>(
 					(awaited.includes(key.route()) && !renamed.contains(key.route())) ? key.filters() : List.of());
-			// This process may have an older version of the route, with other filters.
+			// Only the filters that the running route lacks stay awaited. This process
+			// may have an older version of the route, with other filters.
 			missing.removeAll(running.getOrDefault(key.route(), List.of()).stream().map(TopicFilter::value).toList());
 			if (this.begun && missing.equals(key.filters())) {
 				next.add(key);

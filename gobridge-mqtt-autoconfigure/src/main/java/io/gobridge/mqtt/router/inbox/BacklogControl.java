@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an operator can do with the backlogs of one open inbox. It logs each change. Safe
- * for any thread, and nothing blocks.
+ * An operator's actions on the backlogs of one open inbox. An <i>order</i> discards a
+ * backlog, moves it, or turns it into dead letters, and each order is logged. A backlog
+ * is <i>stranded</i> if no route reads it. Safe for any thread, and nothing blocks.
  */
 public final class BacklogControl {
 
@@ -91,7 +92,10 @@ public final class BacklogControl {
 		return this.operator.orders();
 	}
 
-	/** Since when a handler of a route has had each message, by sequence number. */
+	/**
+	 * When the running handler calls of a route began, by the sequence number of their
+	 * message.
+	 */
 	public Map<Long, Instant> running(String route) {
 		Map<Long, Instant> running = new HashMap<>();
 		feedsOf(route).forEach((feed) -> running.putAll(feed.runningSince()));
@@ -102,7 +106,10 @@ public final class BacklogControl {
 		return this.feeds.stream().filter((feed) -> feed.key.route().equals(route)).toList();
 	}
 
-	/** For some stranded backlogs, the sorted ids of the other routes that match them. */
+	/**
+	 * For each selected stranded backlog, the sorted ids of the routes to which it could
+	 * be moved, because their filters overlap.
+	 */
 	public Map<String, List<String>> candidates(Predicate<String> stranded) {
 		Map<String, Set<TopicFilter>> backlogs = new HashMap<>();
 		for (QueueBacklog backlog : this.inbox.backlogs()) {
@@ -142,7 +149,7 @@ public final class BacklogControl {
 	}
 
 	/**
-	 * Orders that the messages of a count are discarded.
+	 * Orders that the messages selected by an earlier count are discarded.
 	 * @throws IllegalStateException if another order for the route has not ended
 	 */
 	public BacklogOrder discard(BacklogCount count) {
@@ -157,7 +164,10 @@ public final class BacklogControl {
 		return submit(Action.MOVE, BacklogSelection.of(route, null, null), target, this.operator.stranded(route));
 	}
 
-	/** Orders that a stranded backlog becomes dead letters, unless an earlier run has. */
+	/**
+	 * Orders that a stranded backlog becomes dead letters, or returns the unfinished
+	 * order that already does so.
+	 */
 	BacklogOrder deadLetter(String route) {
 		return this.operator.running(Action.DEAD_LETTER)
 			.stream()
@@ -213,7 +223,10 @@ public final class BacklogControl {
 
 	private final class Feeds implements OperatedRoutes {
 
-		/** What the running discard of each route has left to its handlers. */
+		/**
+		 * The sequence numbers that each route's running discard has spared, because
+		 * handlers had those messages.
+		 */
 		private final Map<String, Set<Long>> spared = new ConcurrentHashMap<>();
 
 		@Override

@@ -31,8 +31,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Decides, for one state of the routes and the coverage, what becomes of the messages in
- * the inbox that no route reads. Used by the thread of the inbox.
+ * Decides what becomes of the messages in the inbox that no route reads: they go to a
+ * route, keep waiting, become dead letters or are dropped. An instance is a snapshot of
+ * the routes and the known filters, and is used by the thread of the inbox.
+ * <p>
+ * A backlog's <i>owner</i> is the route for which it was stored, and an <i>heir</i> is a
+ * route that takes it over, by the rule in {@link BacklogSuccession}.
  */
 final class BacklogSorter implements RecordSorter {
 
@@ -54,7 +58,10 @@ final class BacklogSorter implements RecordSorter {
 
 	private final RouteHistory history;
 
-	/** Read once, since a sweep must not change its mind halfway. */
+	/**
+	 * The history of the routes, read once so that decisions do not change halfway
+	 * through the inbox.
+	 */
 	private final PeriodIndex periods;
 
 	private final Routes routes;
@@ -107,7 +114,10 @@ final class BacklogSorter implements RecordSorter {
 		};
 	}
 
-	/** A reader waits for this, so that it calls no feed that is still being created. */
+	/**
+	 * Whether this snapshot includes a queue. The queue's reader waits for that, so that
+	 * it calls no feed that is still being created.
+	 */
 	@Override
 	public boolean knows(QueueKey route) {
 		return switch (route.kind()) {
@@ -141,8 +151,9 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * A route that is removed in the middle of a takeover must not begin with its own,
-	 * newer records: it may return for the rest.
+	 * The routes being removed whose filters overlap a backlog. Such a route may be
+	 * halfway through taking the backlog over, and may return for the rest, so it must
+	 * not begin with its own, newer records.
 	 */
 	private Collection<QueueKey> leavingOnTopicsOf(QueueKey backlog) {
 		if (this.leaving.isEmpty() || this.known.contains(backlog)) {
@@ -164,7 +175,10 @@ final class BacklogSorter implements RecordSorter {
 		return this.expectations.awaited.test(target) ? MoveResult.UNDECIDED : MoveResult.TARGET_MISSING;
 	}
 
-	/** No heir is inferred during a move, but one may be for what that leaves. */
+	/**
+	 * Whether an operator is moving the backlog. No heir is inferred during the move, but
+	 * the records that remain may get an heir afterwards.
+	 */
 	@Override
 	public boolean defers(QueueKey key) {
 		return key.kind() == Kind.ROUTE && this.expectations.targetOf(key.route()) != null;
@@ -243,8 +257,9 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * As for a live message, a route counts until it has left the table. It reads before
-	 * a successor with its id, which gets what it leaves, so only it is named.
+	 * The keys of the routes that want a message, including routes that are being
+	 * removed. Of two routes with one id, only the leaving route is named: it reads
+	 * first, and its successor gets the rest.
 	 */
 	private List<QueueKey> wanting(MqttDelivery message, int[] identifiers) {
 		Map<String, QueueKey> byId = new LinkedHashMap<>();
@@ -274,7 +289,10 @@ final class BacklogSorter implements RecordSorter {
 	record Expectations(Predicate<String> awaited, AwaitedRoutes provided, Set<String> givenUp,
 			List<BacklogOrder> moves) {
 
-		/** The id of the route that gets the backlog of another, if that is ordered. */
+		/**
+		 * The id of the route to which an operator is moving this route's backlog, or
+		 * {@code null}.
+		 */
 		@Nullable String targetOf(String route) {
 			for (BacklogOrder move : this.moves) {
 				if (move.route().equals(route)) {
@@ -286,7 +304,7 @@ final class BacklogSorter implements RecordSorter {
 
 	}
 
-	/** The records of one route key, and the routes that may get them. */
+	/** The backlog under one queue key, and the routes that may take it over. */
 	private final class TakeoverPlan {
 
 		private final QueueKey key;
@@ -297,13 +315,17 @@ final class BacklogSorter implements RecordSorter {
 		private final Map<QueueKey, QueueKey> targets = new HashMap<>();
 
 		/**
-		 * Absent where nothing is to be decided, as for the backlog of a running route.
+		 * Finds the heirs. It is {@code null} if nothing is to be decided, as for the
+		 * backlog of a running route.
 		 */
 		private final @Nullable BacklogSuccession succession;
 
 		private final boolean mayInfer;
 
-		/** Whether its owner, or a peer for which an heir waits, may still appear. */
+		/**
+		 * Whether the decision waits for a route that may still be registered: the owner,
+		 * or a route that shared its topics.
+		 */
 		private final boolean awaitsRoute;
 
 		TakeoverPlan(QueueKey key) {
@@ -322,7 +344,8 @@ final class BacklogSorter implements RecordSorter {
 				this.awaitsRoute = false;
 				return;
 			}
-			// A move counts like formerly, but only for this backlog.
+			// The target of a move is treated as if its "formerly" setting named the
+			// owner, but only for this backlog.
 			String target = expectations.targetOf(key.route());
 			Routes routes = (target != null) ? BacklogSorter.this.routes.withFormerId(target, key.route())
 					: BacklogSorter.this.routes;
@@ -336,7 +359,7 @@ final class BacklogSorter implements RecordSorter {
 			this.awaitsRoute = ownerMayReturn || (target == null && !this.mayInfer && !this.takers.isEmpty());
 		}
 
-		/** Whether a sweep could move anything now. */
+		/** Whether any route could take records of this backlog now. */
 		boolean isReady() {
 			return this.succession != null && this.succession.candidates()
 				.stream()

@@ -15,19 +15,25 @@ import io.gobridge.mqtt.inbox.queue.RouteHistory.Period;
 import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
- * Who may get the records of one key whose route is missing or has changed. A record goes
- * only to a route that subscribes to its topic, and that none of its ids makes a
- * {@linkplain RoutePeers peer}. Among those it goes to the first of:
+ * Decides which routes inherit an inbox backlog whose route, the <i>owner</i>, is missing
+ * or has changed. A {@linkplain RoutePeers peer} is a route that ran beside the owner,
+ * and so got its own copies of the messages.
+ * <p>
+ * A record goes only to a route that subscribes to its topic, and that was no peer under
+ * its present or a former id. Among those routes, it goes to the first of:
  * <ol>
- * <li>the route with its id,
- * <li>the routes that name its id in {@code formerly}, or to which it is moved,
- * <li>the only new route with its filter or, if the owner was narrowed, with any filter.
- * Every peer must still subscribe, or the new route could be that peer under a new id. A
- * provided route never inherits in this way, since it may belong to another user.
+ * <li>the route with the owner's id,
+ * <li>the routes that name the owner in {@code formerly}, or to which an operator moves
+ * the backlog,
+ * <li>the only new route with the owner's filter or, if the owner's filters were
+ * narrowed, with any matching filter. Every peer must still subscribe, or the new route
+ * could be that peer under a new id. A provided route never inherits in this way, since
+ * it may belong to another user.
  * </ol>
- * So if two routes exchange overlapping filters, what both got stays stranded. In a
- * merge, so do the topics that both got through different filters, from a broker that
- * sends a copy for each.
+ * Any other record stays in the inbox, <i>stranded</i>. If two routes exchange
+ * overlapping filters, that applies to the messages that both got. If two routes are
+ * merged, it applies to the topics that both got through different filters, from a broker
+ * that sends a copy for each.
  */
 final class BacklogSuccession {
 
@@ -41,7 +47,10 @@ final class BacklogSuccession {
 
 	private final Routes routes;
 
-	/** The routes that subscribe to some of its topics, without being mere peers. */
+	/**
+	 * The routes that may inherit: they subscribe to some of the backlog's topics, and
+	 * are not merely peers.
+	 */
 	private final List<Route> candidates;
 
 	BacklogSuccession(QueueKey backlog, RouteHistory history, PeriodIndex periods, Routes routes) {
@@ -64,7 +73,10 @@ final class BacklogSuccession {
 		return this.candidates;
 	}
 
-	/** The peers that are registered at run time, and have not been yet. */
+	/**
+	 * The ids of the peers that the application registers at run time, and has not
+	 * registered yet.
+	 */
 	Stream<String> absentRuntimePeers() {
 		return this.peers.onAnyTopic()
 			.stream()
@@ -75,7 +87,8 @@ final class BacklogSuccession {
 	/**
 	 * The routes that get a record; none if it stays stranded.
 	 * @param waiting the keys for which the same record is being sorted
-	 * @param mayInfer whether it may go to a route that does not claim it
+	 * @param mayInfer whether it may go to a route that does not claim it by its id or
+	 * {@code formerly}
 	 */
 	List<Route> heirs(String topic, List<QueueKey> waiting, boolean mayInfer) {
 		List<Route> subscribers = this.candidates.stream().filter((route) -> route.subscribes(topic)).toList();
@@ -88,7 +101,8 @@ final class BacklogSuccession {
 		if (claimants.isEmpty()) {
 			return mayInfer ? inferHeir(topic, subscribers, peers) : List.of();
 		}
-		// Ids and formerly are the application's word, which outweighs a suspicion.
+		// A route that is only suspected to be a peer still inherits, since its id or
+		// "formerly" is an explicit claim.
 		Set<String> mayHaveHandled = ids(peers.stream().filter((peer) -> !peer.suspected()).toList());
 		for (QueueKey unhandled : waiting) {
 			mayHaveHandled.remove(unhandled.route());
@@ -100,7 +114,8 @@ final class BacklogSuccession {
 	}
 
 	/**
-	 * Their next ids may lack {@code formerly}, while another route still names the peer.
+	 * Records in the history which routes are renamed peers. Such a route may later lose
+	 * its {@code formerly}, while another route still names the peer.
 	 */
 	private void rememberRenamedPeers(List<Route> subscribers, List<Period> peers) {
 		for (Route route : subscribers) {
@@ -134,7 +149,8 @@ final class BacklogSuccession {
 		List<Route> newcomers = subscribers.stream().filter((route) -> !route.isAnyOf(peerIds)).toList();
 		List<String> vanished = peerIds.stream().filter((id) -> !this.routes.subscribes(id, topic)).toList();
 		if (!vanished.isEmpty()) {
-			// The doubt has to outlast a return of the peer.
+			// A new route may be a vanished peer under a new id. The suspicion is
+			// recorded, so that it outlasts a return of the peer.
 			newcomers.forEach((route) -> vanished.forEach((id) -> this.history.suspect(route.key, id)));
 			return List.of();
 		}
@@ -144,13 +160,18 @@ final class BacklogSuccession {
 		if (sameFilter.size() == 1) {
 			return sameFilter;
 		}
-		// Format 1 knew only the peers with the same filter.
+		// A backlog from version 1 of the inbox format has recorded only the peers with
+		// the same filter.
 		boolean peersAreKnown = this.backlog.since() > 0;
 		boolean single = newcomers.size() == 1 && newcomers.get(0).matching(topic).anyMatch(this::mayInherit);
 		return (peersAreKnown && single) ? newcomers : List.of();
 	}
 
-	/** Only the same filter links a new route to one that has left no trace. */
+	/**
+	 * Whether a filter qualifies its route to inherit. If no route has the owner's id,
+	 * now or formerly, the filter must equal one of the backlog's. Otherwise an overlap
+	 * is enough.
+	 */
 	private boolean mayInherit(TopicFilter filter) {
 		if (this.routes.knownAs(this.backlog.route()).isEmpty()) {
 			return this.filters.contains(filter);
@@ -218,7 +239,7 @@ final class BacklogSuccession {
 			return this.all;
 		}
 
-		/** The same routes, one of which has another former id. */
+		/** Returns a copy in which one route has an additional former id. */
 		Routes withFormerId(String route, String formerId) {
 			List<Route> routes = new ArrayList<>();
 			for (Route known : this.all) {
@@ -236,9 +257,10 @@ final class BacklogSuccession {
 		}
 
 		/**
-		 * The routes on some topics, except those that were registered at a tick and have
-		 * kept their filters. Backlogs of one run and filter share the answer, or routes
-		 * with a common filter would be compared in pairs.
+		 * The routes that overlap the filters, except those that were registered at
+		 * {@code tick}, a point in the history, and have kept their filters. The result
+		 * is cached, or every backlog would be compared with every route on a common
+		 * filter.
 		 */
 		private List<Route> changedSince(long tick, List<TopicFilter> filters, PeriodIndex periods) {
 			return this.changed.computeIfAbsent(List.of(tick, filters),

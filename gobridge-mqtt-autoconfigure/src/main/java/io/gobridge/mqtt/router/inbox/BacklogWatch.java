@@ -23,7 +23,8 @@ import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the backlogs that no route reads, and estimates when the others will be gone.
+ * Reports the inbox backlogs that no route reads, which are <i>stranded</i>, and
+ * estimates when each route will have caught up with its backlog.
  */
 final class BacklogWatch {
 
@@ -34,10 +35,15 @@ final class BacklogWatch {
 
 	private final Map<String, Trend> trends = new ConcurrentHashMap<>();
 
-	/** Guarded by this, like the count. */
+	/**
+	 * The route ids that are reported as stranded. Guarded by this, like the next field.
+	 */
 	private Set<String> stranded = Set.of();
 
-	/** How many of the covered messages were counted as retained. */
+	/**
+	 * How many of the messages that wait for a route were already added to the
+	 * {@code COVERED_RETAINED} statistic.
+	 */
 	private long retained;
 
 	BacklogWatch(RouterContext context) {
@@ -45,7 +51,7 @@ final class BacklogWatch {
 	}
 
 	/**
-	 * Takes the present backlogs.
+	 * Updates the reports and estimates from the present backlogs.
 	 * @param awaitsRoute whether a key is not stranded yet, since its route may appear
 	 */
 	synchronized void update(List<QueueBacklog> backlogs, boolean graceOver, Predicate<QueueKey> awaitsRoute) {

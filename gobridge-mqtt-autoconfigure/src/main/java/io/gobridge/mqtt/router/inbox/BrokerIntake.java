@@ -7,7 +7,11 @@ import java.util.function.LongConsumer;
 import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.router.settlement.Receipt;
 
-/** What the broker is owed for a message, on behalf of some of its routes. */
+/**
+ * Follows a QoS 1 or 2 message into the inbox. Once the message is stored, this settles
+ * its {@link Receipt} for the routes that read it from there, so that it can be
+ * acknowledged.
+ */
 final class BrokerIntake implements IntakeCallback {
 
 	private final Receipt receipt;
@@ -21,7 +25,7 @@ final class BrokerIntake implements IntakeCallback {
 	private int weight;
 
 	/**
-	 * Adds the message's weight to {@code unstoredBytes}, until the inbox is done with
+	 * Adds the message's heap size to {@code unstoredBytes}, until the inbox is done with
 	 * it.
 	 */
 	BrokerIntake(Receipt receipt, int routes, List<LongConsumer> arrivals, int weight, AtomicLong unstoredBytes) {
@@ -46,7 +50,8 @@ final class BrokerIntake implements IntakeCallback {
 	@Override
 	public void numbered(long sequence) {
 		this.unstoredBytes.addAndGet(-this.weight);
-		// After a failover, the next inbox numbers the message again.
+		// Subtracts the weight only once. After a database failover, the reopened inbox
+		// calls this method again.
 		this.weight = 0;
 		this.arrivals.forEach((arrival) -> arrival.accept(sequence));
 	}

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a backlog to the dead-letter store: finished dead letters, messages that no
- * route could get, or those of a missing route when an operator asks for it. The
- * session's thread owns its state.
+ * Moves a backlog from the inbox to the dead-letter store: dead letters that were
+ * buffered in the inbox, messages that no route could get, or those of a missing route
+ * when an operator asks for it. The session's thread owns its state.
  */
 final class DeadLetterFeed {
 
@@ -57,12 +57,18 @@ final class DeadLetterFeed {
 
 	private int writing;
 
-	/** Of the records that are being written, each of which is a copy of its entry. */
+	/**
+	 * The heap of the dead letters that are being written, each of which is a copy of its
+	 * inbox entry.
+	 */
 	private long writingBytes;
 
 	private long written;
 
-	/** They keep their places, so that the rest of the backlog stays on disk. */
+	/**
+	 * The entries whose write has failed. They count towards {@link #AT_A_TIME}, so that
+	 * the rest of the backlog stays on disk.
+	 */
 	private final List<InboxEntry> refused = new ArrayList<>();
 
 	private boolean watching;
@@ -97,13 +103,19 @@ final class DeadLetterFeed {
 		watch();
 	}
 
-	/** A stop still stores the dead letters of the last handlers, but no backlog. */
+	/**
+	 * Whether another write may begin. During a stop, only the dead letters of the last
+	 * handlers are written, and no long backlog.
+	 */
 	private boolean mayWrite() {
 		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().routeWindow();
 		return !isStopping() || (flushing && this.routing.isOpen());
 	}
 
-	/** No route waits for these writes, so nothing else would notice a silent store. */
+	/**
+	 * Reports a store that does not answer. No route waits for these writes, so nothing
+	 * else would notice.
+	 */
 	private void watch() {
 		if (this.watching || this.writing == 0) {
 			return;
@@ -143,13 +155,13 @@ final class DeadLetterFeed {
 			this.written++;
 			this.reader.settle(entry);
 			this.routing.inbox().flushJournalSoon();
-			// A finished dead letter was logged by whoever gave its message up.
+			// A buffered dead letter was already logged when its message was given up.
 			if (entry.key().kind() != QueueKey.Kind.DEAD_LETTER) {
 				log(letter);
 			}
 		}
 		else {
-			// The writer has reported why.
+			// The writer has already reported the failure, so only a retry is needed.
 			if (this.refused.isEmpty()) {
 				this.context.loop().schedule(this::retryRefused, RETRY_DELAY);
 			}
@@ -180,7 +192,7 @@ final class DeadLetterFeed {
 		return (filter != null) ? "the removed filter '" + filter + "'" : "a removed filter";
 	}
 
-	/** The form in which a finished dead letter passes through the inbox. */
+	/** Encodes a dead letter as a message, so that the inbox can buffer it. */
 	static MqttDelivery wrap(DeadLetter record, Instant now) {
 		return new StoredDelivery(record.id(), DeadLetterCodec.encode(record), 1, false, false, null, null, null, null,
 				false, UserProperties.empty(), List.of(), record.metadata().session(), now);
@@ -190,7 +202,8 @@ final class DeadLetterFeed {
 		QueueKey key = entry.key();
 		if (key.kind() == QueueKey.Kind.DEAD_LETTER) {
 			DeadLetter letter = DeadLetterCodec.decode(entry.delivery().topic(), entry.delivery().payload());
-			// It may have been imported from an earlier name, to which no redrive can go.
+			// Sets the current session name. The dead letter may have been imported from
+			// an earlier name, to which no redrive can go.
 			return letter.reassign(this.context.settings().session(), letter.metadata().route());
 		}
 		Instant now = this.context.clock().now();
@@ -205,13 +218,16 @@ final class DeadLetterFeed {
 		return this.done;
 	}
 
-	/** The id of the route whose backlog it gives up, or empty. */
+	/**
+	 * The id of the missing route whose backlog becomes dead letters, or empty for the
+	 * session's general feed.
+	 */
 	String route() {
 		return this.route;
 	}
 
 	/**
-	 * Whether a stop has nothing to wait for. What the store lacks stays in the inbox.
+	 * Whether a stop has nothing to wait for. Unwritten dead letters stay in the inbox.
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	boolean isIdle() {
@@ -220,7 +236,8 @@ final class DeadLetterFeed {
 	}
 
 	/**
-	 * The feed of a missing route ends with its result; the other one with the session.
+	 * Whether this feed is ending. Every feed ends with the session, and the feed of a
+	 * missing route also once it is done.
 	 */
 	private boolean isStopping() {
 		return this.routing.isStopping() || (!this.route.isEmpty() && this.done.isDone());

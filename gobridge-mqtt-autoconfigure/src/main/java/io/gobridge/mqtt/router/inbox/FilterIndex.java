@@ -13,9 +13,9 @@ import io.gobridge.mqtt.topic.TopicTrie;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the values whose filters have topics in common with others, without looking at
- * the rest. It is built at the first question, since most are never asked one. For one
- * thread at a time.
+ * Finds the values whose topic filters overlap given filters, without scanning all
+ * values. The index is built at the first query, since most instances are never queried.
+ * For one thread at a time.
  */
 final class FilterIndex<V> {
 
@@ -30,7 +30,10 @@ final class FilterIndex<V> {
 		this.filters = filters;
 	}
 
-	/** Each once, in the order in which they were given. */
+	/**
+	 * The values with a filter that overlaps one of these filters, each once and in their
+	 * original order.
+	 */
 	List<V> intersecting(List<TopicFilter> filters) {
 		Set<Integer> found = new TreeSet<>();
 		search(filters, (position) -> {

@@ -23,9 +23,17 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
- * The keys of one route whose messages are parked in the inbox. It parks what would
- * overtake them, and recalls them in order, the keys taking turns. Guarded by the lock of
- * the feed, which only a {@link Hold} takes itself.
+ * The order keys of one route that are <i>held</i> behind a failed message. Their
+ * messages are <i>parked</i>, which leaves them only on disk, and later <i>recalled</i>
+ * from the inbox in order, the keys taking turns.
+ * <p>
+ * The failed message comes back alone, as the <i>trial</i>. The messages behind it then
+ * <i>flow</i>, several at a time. A recalled message is <i>under way</i> until it has
+ * {@link #passed}. A message that was left for redelivery waits for the feed's next
+ * <i>round</i>.
+ * <p>
+ * Guarded by the lock of the {@link RouteFeed}. Callers hold that lock, except those of a
+ * {@link Hold}.
  */
 final class HeldKeys {
 
@@ -39,7 +47,10 @@ final class HeldKeys {
 
 	private final SessionLoop loop;
 
-	/** How many messages may flow at once, beside the window of live traffic. */
+	/**
+	 * How many messages may flow at once, in addition to the route's window of unsettled
+	 * messages.
+	 */
 	private final int share;
 
 	private final Map<String, KeyBacklog> keys = new HashMap<>();
@@ -50,16 +61,21 @@ final class HeldKeys {
 	/** The keys that wait for the next round. */
 	private final Set<KeyBacklog> left = new LinkedHashSet<>();
 
-	/** What the reader has yet to answer, in its order. */
+	/**
+	 * The recalls that the inbox reader has yet to answer, in the order of its answers.
+	 */
 	private final Queue<Recall> recalls = new ArrayDeque<>();
 
-	/** The recalls whose messages were withdrawn before the answer. */
+	/**
+	 * The sequence numbers of pending recalls whose messages an operator has skipped or
+	 * discarded.
+	 */
 	private final Set<Long> withdrawnRecalls = new HashSet<>();
 
 	/** How many messages of all keys are under way, trials aside. */
 	private int flowing;
 
-	/** How many recalled messages the route has, and has not passed. */
+	/** How many recalled messages were handed to the route and have not passed. */
 	private volatile int offered;
 
 	/** Whether the reader has recalls to answer. */
@@ -80,17 +96,26 @@ final class HeldKeys {
 		return this.keys.isEmpty();
 	}
 
-	/** Whether further messages come only when some that the route has have passed. */
+	/**
+	 * Whether no further message can be recalled until the route finishes some of its
+	 * recalled messages.
+	 */
 	boolean awaitsRoute() {
 		return this.offered > 0 && (!this.reading || this.reader.isRecallStarved());
 	}
 
-	/** How many recalled messages the route has and has not passed; for any thread. */
+	/**
+	 * How many recalled messages were handed to the route and have not passed. Safe for
+	 * any thread.
+	 */
 	int offered() {
 		return this.offered;
 	}
 
-	/** Parks a message until its key is resumed; {@code null} after {@link #end()}. */
+	/**
+	 * Parks a message until its key is resumed. Returns {@code null} after
+	 * {@link #end()}.
+	 */
 	@Nullable ParkedMessages hold(InboxReceipt receipt, Object state) {
 		if (this.ended) {
 			return null;
@@ -110,7 +135,9 @@ final class HeldKeys {
 		return hold;
 	}
 
-	/** Parks a message until the next round; {@code false} after {@link #end()}. */
+	/**
+	 * Parks a message until the next round. Returns {@code false} after {@link #end()}.
+	 */
 	boolean leave(InboxReceipt receipt) {
 		if (this.ended) {
 			return false;
@@ -127,7 +154,10 @@ final class HeldKeys {
 		return true;
 	}
 
-	/** A parked message needs no further attempt, so its key does not wait for one. */
+	/**
+	 * Lets a key continue if it waited for this parked message, which needs no further
+	 * attempt.
+	 */
 	void endWait(InboxReceipt receipt) {
 		KeyBacklog key = this.keys.get(this.route.orderKey(receipt.delivery.topic()));
 		if (key != null && key.waiting != null && key.oldestParked() == receipt.entry.sequence()) {
@@ -144,7 +174,8 @@ final class HeldKeys {
 
 	/**
 	 * Forgets parked and recalled messages. A key that waited for one of them continues.
-	 * @param kept gets those that the handler of an earlier attempt is settling
+	 * @param kept collects the messages that cannot be withdrawn, because the handler of
+	 * an earlier attempt is settling them
 	 */
 	void withdraw(LongPredicate chosen, Set<Long> kept) {
 		BiPredicate<Long, DeliveryProgress> withdraws = (sequence, progress) -> {
@@ -217,7 +248,10 @@ final class HeldKeys {
 		return key != null;
 	}
 
-	/** The same for a message that is about to begin. */
+	/**
+	 * Parks a message that is about to reach its handler, if its key has older messages
+	 * waiting.
+	 */
 	boolean parks(InboxReceipt receipt) {
 		KeyBacklog key = keyBlocking(receipt.entry);
 		if (key != null) {
@@ -244,8 +278,10 @@ final class HeldKeys {
 	}
 
 	/**
-	 * A message is settled, or its handler has returned without a failure.
-	 * @param unhandled whether it ended without an outcome of this delivery
+	 * Notes that a message has passed: it is settled, or its handler has returned without
+	 * a failure.
+	 * @param unhandled whether the message ended without a handler's outcome for this
+	 * delivery, as when it has expired
 	 */
 	void passed(InboxReceipt receipt, boolean unhandled) {
 		Recall recall = receipt.recall;
@@ -266,7 +302,7 @@ final class HeldKeys {
 		}
 	}
 
-	/** A message is no longer under way. */
+	/** Stops counting a recalled message as under way, so that its key can advance. */
 	private void release(Recall recall, boolean unhandled) {
 		KeyBacklog key = recall.key;
 		key.returning.remove(recall.sequence);
@@ -284,7 +320,10 @@ final class HeldKeys {
 		advance(key);
 	}
 
-	/** Does what a change of a key allows. */
+	/**
+	 * Takes a key's next step after a change: forgets an empty key, recalls its trial, or
+	 * lets its messages flow.
+	 */
 	private void advance(KeyBacklog key) {
 		if (this.ended) {
 			return;
@@ -310,7 +349,8 @@ final class HeldKeys {
 	 * @param room how many more unsettled messages the route may have
 	 */
 	void flow(int room) {
-		// Several at a time, since each request wakes the thread of the inbox.
+		// Waits until half of the share is free and then recalls in bulk, since each
+		// request wakes the thread of the inbox.
 		if (this.due.isEmpty() || 2 * this.flowing > this.share) {
 			return;
 		}
@@ -333,7 +373,9 @@ final class HeldKeys {
 		this.reader.recall(sequence);
 	}
 
-	/** Takes the next message that has come back, as a receipt of the feed. */
+	/**
+	 * Returns the next recalled message that has been read from disk, or {@code null}.
+	 */
 	@Nullable InboxReceipt poll(RouteFeed feed) {
 		while (!this.recalls.isEmpty() && !this.ended) {
 			InboxReader.Recalled answer = this.reader.pollRecalled();
@@ -352,12 +394,16 @@ final class HeldKeys {
 			}
 			release(recall, true);
 		}
-		// Only now, when the last answer is in its lane.
+		// Cleared only after the last recalled message is in its lane, or awaitsRoute()
+		// would be true too early.
 		this.reading = !this.recalls.isEmpty() && !this.ended;
 		return null;
 	}
 
-	/** Nothing more is held or recalled. What would overtake is still parked. */
+	/**
+	 * Stops holding and recalling. Messages that would overtake a parked message are
+	 * still parked.
+	 */
 	void end() {
 		this.ended = true;
 		this.due.clear();
@@ -377,11 +423,11 @@ final class HeldKeys {
 	}
 
 	/**
-	 * A message that is under way.
+	 * A recalled message.
 	 *
-	 * @param key whose it is
-	 * @param sequence which it is
-	 * @param progress what its delivery continues
+	 * @param key the backlog of its order key
+	 * @param sequence its sequence number in the inbox
+	 * @param progress its state and attempts so far
 	 * @param isTrial whether it was held itself, and did not only wait behind another
 	 */
 	record Recall(KeyBacklog key, long sequence, DeliveryProgress progress, boolean isTrial) {

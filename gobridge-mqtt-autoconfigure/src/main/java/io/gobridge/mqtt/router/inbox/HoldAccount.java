@@ -9,19 +9,29 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.Degradation.Reason;
 
 /**
- * The heap that the bookkeeping of one route's held messages takes. A route may take as
- * much as it leaves to the others of its session; at that bound it reads no further, and
- * this reports it. Guarded by the lock of the feed.
+ * Counts the heap that one route needs to track its held messages, which wait on disk
+ * behind a failed message of their order key. A route may use as much as it leaves free
+ * for the other routes of its session. At that bound it stops reading the inbox, which
+ * this class reports. Guarded by the lock of the {@link RouteFeed}.
  */
 final class HoldAccount {
 
-	/** A row in the list of its key, and one in the progress of its queue. */
+	/**
+	 * The heap for one held message: an entry in its key's list, and an entry in the
+	 * progress of its inbox queue.
+	 */
 	static final int MESSAGE_BYTES = 48;
 
-	/** A key or a held state, each with what failure handling keeps for it. */
+	/**
+	 * The heap for one held key or one failed message, including the state that failure
+	 * handling keeps for it.
+	 */
 	static final int OBJECT_BYTES = 640;
 
-	/** Keeps a checkpoint at about a megabyte for a route, however large the heap. */
+	/**
+	 * Caps the session's budget, so that the inbox's checkpoint file stays at about a
+	 * megabyte for a route, however large the heap.
+	 */
 	private static final long MAX_POOL = 128L << 20;
 
 	private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -50,7 +60,8 @@ final class HoldAccount {
 
 	/**
 	 * Opens an empty account.
-	 * @param pump runs now and then at the bound, since another route may make room
+	 * @param pump resumes reading the inbox. It runs periodically at the bound, since
+	 * another route may make room
 	 */
 	HoldAccount(RouterContext context, String route, MemoryBudget.Share pool, Mutex lock, Runnable pump) {
 		this.context = context;
@@ -60,7 +71,7 @@ final class HoldAccount {
 		this.pump = pump;
 	}
 
-	/** What the routes of the session may still take. */
+	/** The bytes that the routes of the session may still take. */
 	private long free() {
 		return Math.min(MAX_POOL, this.pool.limit()) - this.pool.held();
 	}
@@ -83,7 +94,10 @@ final class HoldAccount {
 		this.waits--;
 	}
 
-	/** Whether the route must read no further; if so, that is watched until it ends. */
+	/**
+	 * Whether the route must stop reading the inbox. If so, a periodic check runs until
+	 * there is room again.
+	 */
 	boolean isFull() {
 		boolean full = this.used > 0 && this.used >= free();
 		if (full && !this.checking) {
@@ -95,9 +109,11 @@ final class HoldAccount {
 
 	private void check() {
 		this.lock.run(() -> {
-			// With a margin, since each message that ends makes room for one more.
+			// The margin keeps the report from flapping, since each finished message
+			// makes room for one more.
 			this.checking = this.used > 0 && this.used + this.used / 4 >= free();
-			// Without a key that waits, the route only works through a backlog.
+			// No report unless a key waits. Otherwise the route is only working through a
+			// backlog.
 			if (this.checking && (this.waited || this.waits > 0)) {
 				report();
 			}
@@ -126,7 +142,7 @@ final class HoldAccount {
 		this.context.ports().degradations().end(Reason.HOLD_LIMIT, this.route);
 	}
 
-	/** Gives everything back, and counts no more. */
+	/** Returns all bytes to the session's budget, and ignores further charges. */
 	void close() {
 		if (!this.closed) {
 			charge(-this.used);

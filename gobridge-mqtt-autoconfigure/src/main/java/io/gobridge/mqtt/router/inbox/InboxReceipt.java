@@ -15,8 +15,8 @@ import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.settlement.Settlement;
 
 /**
- * What one route owes the inbox for one delivery of a message. A redelivery gets a new
- * one. Its state is guarded by the lock of its feed.
+ * The {@link Settlement} of one delivery from the inbox to one route. A redelivery gets a
+ * new receipt. The state is guarded by the lock of the {@link RouteFeed}.
  */
 final class InboxReceipt implements Settlement {
 
@@ -32,16 +32,25 @@ final class InboxReceipt implements Settlement {
 
 	@Nullable Participant participant;
 
-	/** Whether an earlier message with the same order key was left to the inbox. */
+	/**
+	 * Whether an earlier message with the same order key awaits redelivery, so that this
+	 * message must not begin.
+	 */
 	boolean overtakes;
 
 	/** Whether its handler was allowed to begin. */
 	boolean begun;
 
-	/** Whether its current call has taken a turn; only for the thread of that call. */
+	/**
+	 * Whether the current call runs alone under {@link SuspectTurns}, because the message
+	 * may have caused a crash. Only the thread of that call uses this field.
+	 */
 	boolean runsAlone;
 
-	/** Set while it is a parked message that has come back and has not passed. */
+	/**
+	 * Set if {@link HeldKeys} has read the message back from disk, until it is settled or
+	 * its handler returns.
+	 */
 	HeldKeys.@Nullable Recall recall;
 
 	InboxReceipt(RouteFeed feed, InboxEntry entry, DeliveryProgress progress, HeldKeys.@Nullable Recall recall) {
@@ -52,20 +61,26 @@ final class InboxReceipt implements Settlement {
 		this.delivery = progress.isRepeated() ? StoredDelivery.of(entry.delivery()).asDuplicate() : entry.delivery();
 	}
 
-	/** Its delivery, which it has from the moment that its feed has offered it. */
+	/**
+	 * The route's delivery of the message. It exists once the feed has offered this
+	 * receipt to the route.
+	 */
 	RoutedDelivery routed() {
 		return (RoutedDelivery) Objects.requireNonNull(this.participant);
 	}
 
 	/**
-	 * Takes the right to settle from its deliveries.
-	 * @return {@code false} if one of them is settling it
+	 * Prevents all deliveries of the message from settling it.
+	 * @return {@code false} if a delivery is already settling it
 	 */
 	boolean revoke() {
 		return this.progress.revoke() || this.state == State.LEFT;
 	}
 
-	/** Whether its route has it, and has not decided about it. */
+	/**
+	 * Whether the route has the message, and has neither settled it nor left it for
+	 * redelivery.
+	 */
 	boolean isPending() {
 		State state = this.state;
 		return state == State.WAITING || state == State.CLAIMED;
@@ -154,13 +169,16 @@ final class InboxReceipt implements Settlement {
 
 		WAITING, CLAIMED, SETTLED,
 
-		/** To be delivered again in the next round. */
+		/** Left to the inbox, which delivers the message again after a delay. */
 		LEFT,
 
-		/** Delivered again or parked; either way, it continues with another receipt. */
+		/**
+		 * The message was delivered again or now waits on disk, and continues with
+		 * another receipt.
+		 */
 		REPLACED,
 
-		/** Taken away by an operator. */
+		/** Skipped or discarded by an operator. */
 		WITHDRAWN
 
 	}

@@ -63,9 +63,12 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the routes of a session to its inbox, from a start to the next stop. Changes
- * are made under the lock of the dispatcher. Its own monitor, taken inside that lock,
- * guards what a sort reads and the changes of the phase.
+ * Connects the routes of a session to its inbox, from a start to the next stop. Each
+ * route reads through a {@link RouteFeed}, and a <i>sort</i> reassigns the stored
+ * messages that no route reads.
+ * <p>
+ * Changes are made under the lock of the dispatcher. This object's monitor, taken inside
+ * that lock, guards the inputs of a sort and the changes of the phase.
  * <p>
  * An inbox that was switched off is opened too while it has a backlog. Each route then
  * uses it until it has caught up, so that order holds and the broker drops nothing.
@@ -80,7 +83,10 @@ public final class InboxRouting {
 
 	private final @Nullable DeadLetterWriter deadLetters;
 
-	/** The inbox gets a copy of each dead letter. */
+	/**
+	 * Limits the bytes of dead letters on their way to the inbox, which gets a copy of
+	 * each.
+	 */
 	private final StoreWriteQueue letterWrites;
 
 	private final BatchTiming batches;
@@ -113,10 +119,16 @@ public final class InboxRouting {
 	/** The routes that may still have QoS 0 messages from before the start. */
 	private final Set<RouteFeed> behindOnQos0 = ConcurrentHashMap.newKeySet();
 
-	/** The routes that were unregistered while others could still be expected. */
+	/**
+	 * The routes that were unregistered before {@link #complete} was set, and so are not
+	 * expected to appear.
+	 */
 	private final Set<String> unregistered = new HashSet<>();
 
-	/** By filter. Never changed after the inbox has opened. */
+	/**
+	 * The ids of the routes of earlier starts, by filter. Never changed after the inbox
+	 * has opened.
+	 */
 	private final Map<String, Set<String>> earlierRoutes = new HashMap<>();
 
 	/** The routes that are being removed, by their filters, until the next sort. */
@@ -127,7 +139,10 @@ public final class InboxRouting {
 
 	private @Nullable Supplier<RecordSorter> sorter;
 
-	/** Whether the history has provided routes that no checkpoint was asked to store. */
+	/**
+	 * Whether the history of routes has routes from a provider that still need to be
+	 * written to disk.
+	 */
 	private boolean routesUnstored;
 
 	private volatile CompletableFuture<Void> routesStored = CompletableFuture.completedFuture(null);
@@ -196,7 +211,10 @@ public final class InboxRouting {
 		return this.inbox;
 	}
 
-	/** A route has two while it is registered again and still finishes. */
+	/**
+	 * The feeds of a route id. There are two if the route was registered again while its
+	 * old registration still finishes.
+	 */
 	List<RouteFeed> feedsOf(String route) {
 		return this.feeds.values().stream().filter((feed) -> feed.key.route().equals(route)).toList();
 	}
@@ -214,7 +232,7 @@ public final class InboxRouting {
 		return this.phase != Phase.RUNNING;
 	}
 
-	/** Whether it takes new messages, and does not only drain. */
+	/** Whether the inbox takes new messages. A disabled inbox only drains its backlog. */
 	public boolean isEnabled() {
 		return this.enabled;
 	}
@@ -235,8 +253,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Whether a route gets its QoS 0 messages through the inbox. After the session's
-	 * setting was taken back, it does until it has caught up, which keeps their order.
+	 * Whether a route gets its QoS 0 messages through the inbox. If the session no longer
+	 * stores QoS 0, the route uses the inbox until it has caught up, which keeps their
+	 * order.
 	 */
 	public boolean storesQos0(RouteDispatch route) {
 		Integer own = route.route().registration().inboxMinQos();
@@ -257,11 +276,14 @@ public final class InboxRouting {
 		return true;
 	}
 
-	/** A route has been added. It begins to read after the next {@link #sort}. */
+	/**
+	 * Creates the feed of a new route, which begins to read after the next {@link #sort}.
+	 */
 	public void add(RouteDispatch route) {
 		RouteRegistration registration = route.route().registration();
 		List<String> filters = registration.definition().filters().stream().map(TopicFilter::value).toList();
-		// They are being replaced, so they are no peers. Until they have left the table,
+		// Leaving routes with the same filters are being replaced, so the history must
+		// not show them running beside the new route. Until they have left the table,
 		// both get the same records, which a route reads only once.
 		leaving().getOrDefault(filters, List.of()).forEach(this.inbox.history()::end);
 		List<String> formerly = registration.formerly();
@@ -284,7 +306,10 @@ public final class InboxRouting {
 		return this.earlierRoutes.getOrDefault(filter, Set.of());
 	}
 
-	/** A route leaves before its successor is registered, so one look serves a change. */
+	/**
+	 * The routes that are being removed, by their filters. Computed once for each change
+	 * of routes, since a route begins to leave before its successor is added.
+	 */
 	private Map<List<String>, List<QueueKey>> leaving() {
 		Map<List<String>, List<QueueKey>> known = this.leaving;
 		if (known == null) {
@@ -298,7 +323,11 @@ public final class InboxRouting {
 		return known;
 	}
 
-	/** If so, a route may have handled some of its own backlog under a former id. */
+	/**
+	 * Whether a route with one of these ids ran beside the backlog's route, on the same
+	 * topics. If so, a renamed route may have handled part of its backlog under a former
+	 * id.
+	 */
 	private boolean hasPeerAmong(QueueKey backlog, List<String> ids) {
 		if (ids.isEmpty()) {
 			return false;
@@ -310,17 +339,23 @@ public final class InboxRouting {
 			.isEmpty();
 	}
 
-	/** A route was paused, so no next call flushes the journal. */
+	/**
+	 * Flushes the journal of handled messages when a route is paused, since no next call
+	 * will do so.
+	 */
 	public void pause(RouteDispatch route) {
 		this.inbox.flushJournalSoon();
 	}
 
-	/** A route was resumed. */
+	/** Continues feeding a route that was resumed. */
 	public void resume(RouteDispatch route) {
 		feed(route).pump();
 	}
 
-	/** A route was removed or edited. Its lanes are still paused, if they were. */
+	/**
+	 * Begins to end the feed of a removed or edited route. A paused route must still be
+	 * paused at this point.
+	 */
 	public void finish(RouteDispatch route) {
 		if (route.route().isReplaced()) {
 			feed(route).yieldToNextVersion();
@@ -346,7 +381,10 @@ public final class InboxRouting {
 		return feed(route).isFinished(this.inbox.isBlocked());
 	}
 
-	/** A removed route has ended. What it has not read stays in the inbox. */
+	/**
+	 * Closes the feed of a removed route that has finished. Its unread messages stay in
+	 * the inbox.
+	 */
 	public void remove(RouteDispatch route) {
 		feed(route).close();
 		this.behindOnQos0.remove(feed(route));
@@ -358,14 +396,16 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * The routes, the coverage or the grace window have changed.
+	 * Reassigns the messages that no route reads, after the routes, the known filters or
+	 * the grace window have changed.
 	 * @param orphans gets the messages that are dropped, on the thread of the inbox
 	 */
 	public synchronized void sort(RouteTable table, Coverage coverage, boolean graceOver,
 			Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		this.leaving = null;
-		// The checkpoint at the opening has ended the routes that are awaited now.
+		// The first sort stores the routes that a provider may still bring, since opening
+		// the inbox has recorded them as ended.
 		this.routesUnstored |= this.sorter == null && table.awaited().any();
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
 		feeds.values().forEach(this::recordDroppedFilters);
@@ -374,15 +414,16 @@ public final class InboxRouting {
 		sortAgain();
 		if (this.routesUnstored) {
 			this.routesUnstored = false;
-			// After a failure, the inbox's timer tries again and reports.
+			// A failure is ignored here, since the inbox's timer retries the write and
+			// reports it.
 			this.routesStored = this.inbox.withRecordsDurably((records) -> true).handle((done, failure) -> null);
 			endIfStalled(this.routesStored);
 		}
 	}
 
 	/**
-	 * Subscribing must not wait for a disk that hangs, since the broker can keep
-	 * messages.
+	 * Completes the future early if the disk hangs. Subscribing waits for it, and should
+	 * go ahead, since the broker can keep the messages.
 	 */
 	private void endIfStalled(CompletableFuture<Void> wait) {
 		if (wait.isDone() || isStalled()) {
@@ -394,13 +435,17 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * The next leader can keep messages only for the provided routes that were stored.
+	 * Completes when the provided routes are recorded in the inbox, or the write fails or
+	 * hangs. The next process can keep messages only for recorded routes.
 	 */
 	public CompletableFuture<Void> routesStored() {
 		return this.routesStored;
 	}
 
-	/** The next leader must not store messages for filters that a route has given up. */
+	/**
+	 * Records which filters a route no longer has, so that the next process stores no
+	 * messages for them.
+	 */
 	private void recordDroppedFilters(RouteFeed feed) {
 		List<TopicFilter> routed = feed.dispatch.route().registration().routedFilters();
 		if (routed.size() < feed.key.filters().size()) {
@@ -415,7 +460,10 @@ public final class InboxRouting {
 		}
 	}
 
-	/** Fixed for one sweep, which must not change its mind halfway. */
+	/**
+	 * Takes a snapshot of the missing routes, so that the decisions of one sort do not
+	 * change halfway.
+	 */
 	private BacklogSorter.Expectations expectations(AwaitedRoutes provided) {
 		boolean complete = this.complete;
 		Set<String> unregistered = Set.copyOf(this.unregistered);
@@ -457,7 +505,10 @@ public final class InboxRouting {
 		return gone;
 	}
 
-	/** The version that the reader has looked up may have ended since. */
+	/**
+	 * The feed of a route's latest version. The route may have been edited since the
+	 * reader thread looked it up.
+	 */
 	private @Nullable RouteFeed currentFeed(RouteDispatch route) {
 		RouteFeed feed = this.feeds.get(route);
 		RouteDispatch next = route.successor();
@@ -468,7 +519,10 @@ public final class InboxRouting {
 		return this.awaited;
 	}
 
-	/** Stores a message for awaited routes, and settles it once for each when synced. */
+	/**
+	 * Stores a message for routes that a provider may still bring, and settles it for
+	 * each route once it is synced.
+	 */
 	public void storeForAwaited(List<QueueKey> keys, MqttDelivery delivery, @Nullable Receipt receipt,
 			int[] identifiers) {
 		append(delivery, receipt, identifiers, keys, List.of());
@@ -487,14 +541,15 @@ public final class InboxRouting {
 
 	/**
 	 * Stores a message that no route takes yet.
-	 * @param coveredBy the filters that want it, or {@code null} if it is not covered
+	 * @param coveredBy the known filters that match it, or {@code null} if there are none
 	 */
 	public void hold(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers,
 			@Nullable List<String> coveredBy) {
 		if (receipt != null) {
 			receipt.expect(1);
 		}
-		// Until it is on the disk, it is sorted by its own identifiers.
+		// If the caller has dropped the Subscription Identifiers, the delivery must lose
+		// them too: a sort reads them from the delivery until it is on disk.
 		boolean unnamed = identifiers.length < delivery.subscriptionIdentifiers().size();
 		append(unnamed ? StoredDelivery.of(delivery).withoutIdentifiers() : delivery, receipt, identifiers,
 				(coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
@@ -520,7 +575,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * The wanted messages that wait for a route, by the first filter that covers them.
+	 * The messages that match a known filter but have no route yet, grouped by the
+	 * filters that match.
 	 */
 	public List<WaitingTopic> waiting() {
 		Map<List<String>, WaitingTopic> waiting = new LinkedHashMap<>();
@@ -537,12 +593,17 @@ public final class InboxRouting {
 		return List.copyOf(waiting.values());
 	}
 
-	/** Whether wanted messages wait for a route past the grace window. */
+	/**
+	 * Whether messages that match a known filter still have no route after the grace
+	 * window.
+	 */
 	public boolean hasWaiting() {
 		return this.graceOver && isOpen() && !waiting().isEmpty();
 	}
 
-	/** No message that may still reach a handler was received before this time. */
+	/**
+	 * The earliest arrival time of the stored messages that may still reach a handler.
+	 */
 	public Optional<Instant> oldestArrival() {
 		return this.inbox.backlogs()
 			.stream()
@@ -588,7 +649,8 @@ public final class InboxRouting {
 		this.deadLetterFeeds.add(feed);
 		sortAgain();
 		return feed.done().whenComplete((count, failure) -> {
-			// After a stop, the next start continues.
+			// If a stop has caused the failure, the order stays open, so that the next
+			// start continues it.
 			if (failure == null || !isStopping()) {
 				this.inbox.operator()
 					.end(order, failure == null, (failure != null)
@@ -600,7 +662,10 @@ public final class InboxRouting {
 		});
 	}
 
-	/** Not before the routes have had their time to appear, since one may be back. */
+	/**
+	 * Resumes the unfinished orders to turn backlogs into dead letters. Runs only after
+	 * the grace window, since a missing route may be back by then.
+	 */
 	private void resumeDeadLetters() {
 		for (BacklogOrder order : this.inbox.operator().running(BacklogOrder.Action.DEAD_LETTER)) {
 			String route = order.route();
@@ -622,7 +687,10 @@ public final class InboxRouting {
 		return this.feeds.values().stream().flatMap((feed) -> feed.claimed().stream()).toList();
 	}
 
-	/** No further handler begins. A call that has caused the stop counts as a crash. */
+	/**
+	 * Lets no further handler begin. A call that has caused the stop, as with
+	 * {@code System.exit}, is recorded like a crash.
+	 */
 	public void quiesce() {
 		for (Settlement.Participant participant : claimed()) {
 			if (participant instanceof RoutedDelivery delivery && delivery.isExiting()
@@ -643,12 +711,14 @@ public final class InboxRouting {
 		this.inbox.flushJournalSoon();
 	}
 
-	/** Whether it takes no message, so that waiting for one to be stored is futile. */
+	/**
+	 * Whether the inbox cannot store messages now, so that waiting for a write is futile.
+	 */
 	public boolean isBlocked() {
 		return this.inbox.isBlocked();
 	}
 
-	/** Whether its disk hangs, so that no lane can begin a call. */
+	/** Whether the inbox's disk hangs, so that no lane can begin a call. */
 	public boolean isStalled() {
 		return this.inbox.isStalled();
 	}
@@ -661,12 +731,15 @@ public final class InboxRouting {
 		return this.unstoredBytes.get();
 	}
 
-	/** Whether no message waits for the disk to be acknowledged. */
+	/** Whether no message is waiting to be written to disk before its acknowledgement. */
 	public boolean isStored() {
 		return this.inbox.isIdle();
 	}
 
-	/** Whether nothing that has begun is unsettled, unless it waits for the stop. */
+	/**
+	 * Whether all begun deliveries are settled and the dead-letter feeds are idle. Calls
+	 * that have caused the stop are ignored, since they wait for it.
+	 */
 	public boolean isSettled() {
 		return claimed().stream()
 			.allMatch((participant) -> participant instanceof RoutedDelivery delivery && delivery.lane().isExiting())

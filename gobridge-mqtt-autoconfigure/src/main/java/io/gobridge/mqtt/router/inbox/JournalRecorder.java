@@ -10,10 +10,16 @@ import io.gobridge.mqtt.inbox.queue.ProgressJournal;
 import io.gobridge.mqtt.router.dispatch.CallRecorder;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 
-/** Records the calls of a route in the journal of the inbox. */
+/**
+ * Records the handler calls of a route in the journal of the inbox. After a crash, the
+ * messages that were in a handler are <i>suspects</i>, and take turns to run alone.
+ */
 final class JournalRecorder implements CallRecorder {
 
-	/** One crash may be somebody's kill, or the work of a message that is no suspect. */
+	/**
+	 * After this many crashes, a message is given up. A single crash may come from a
+	 * kill, or from a message that is no suspect.
+	 */
 	private static final int MAX_CRASHES = 2;
 
 	private final ProgressJournal journal;
@@ -35,7 +41,8 @@ final class JournalRecorder implements CallRecorder {
 
 	@Override
 	public boolean isSuspect(RoutedDelivery delivery) {
-		// A held message gets a call of its own too, but takes no turn.
+		// A message that was held back, as after a failure, also gets a call of its own,
+		// but needs no turn.
 		return delivery.settlement() instanceof InboxReceipt receipt
 				&& (receipt.progress.heldWith() != null || this.journal.isSuspect(receipt.entry));
 	}
@@ -52,7 +59,8 @@ final class JournalRecorder implements CallRecorder {
 		for (RoutedDelivery delivery : deliveries) {
 			if (delivery.settlement() instanceof InboxReceipt receipt) {
 				stored = true;
-				// A probe may hang until somebody kills the process.
+				// A probe of an outage is not recorded: it may hang until somebody kills
+				// the process, which is not the message's fault.
 				if (delivery.runningProbe() == 0) {
 					called(receipt);
 				}
@@ -66,7 +74,8 @@ final class JournalRecorder implements CallRecorder {
 	private void called(InboxReceipt receipt) {
 		boolean suspect = this.journal.isSuspect(receipt.entry);
 		if (suspect) {
-			// The wait may be long, and the lane's last message is not in a handler.
+			// Records the end of the lane's previous call first, since the wait for a
+			// turn may be long.
 			this.journal.flush();
 			this.turns.take(receipt, () -> lostTurn(receipt.entry),
 					() -> this.stopped.getAsBoolean() || receipt.state == InboxReceipt.State.WITHDRAWN);

@@ -14,15 +14,17 @@ import io.gobridge.mqtt.router.inbox.HeldKeys.Hold;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 
 /**
- * The messages of one order key, from its first hold until they have all come back.
- * Guarded by the lock of the feed.
+ * The waiting messages of one order key, from the time that the key is held until they
+ * have all come back. They are <i>parked</i> on disk, and <i>recalled</i> in order.
+ * Guarded by the lock of the {@link RouteFeed}.
  * <p>
- * A message that was held comes back alone, as the <i>trial</i>. Those that only waited
- * behind it <i>flow</i>: several are under way, more with each that passes.
+ * The message that caused the hold comes back alone, as the <i>trial</i>. The messages
+ * behind it <i>flow</i>: several are under way at once, and one more for each that
+ * finishes.
  */
 final class KeyBacklog {
 
-	/** In place of a sequence number. */
+	/** The sequence number that stands for no message. */
 	static final long NONE = Long.MAX_VALUE;
 
 	final String name;
@@ -30,27 +32,29 @@ final class KeyBacklog {
 	/** The messages that have been recalled and have not begun. */
 	final NavigableSet<Long> returning = new TreeSet<>();
 
-	/** The wait that has not been resumed. */
+	/** The hold that currently blocks the key, if any. */
 	@Nullable Hold waiting;
 
-	/** The wait that has been resumed, until its message is the trial. */
+	/** The hold that has been resumed, until its message is recalled as the trial. */
 	@Nullable Hold resumed;
 
-	/** The wait that the trial belongs to. */
+	/** The hold whose message is the current trial. */
 	@Nullable Hold onTrial;
 
 	long trial = NONE;
 
 	/**
-	 * Whether a message was left to the inbox, so that none flows before the next round.
+	 * Whether a message was left for redelivery, so that nothing flows before the feed's
+	 * next round of redeliveries.
 	 */
 	boolean awaitsRound;
 
-	/** How many messages have been recalled and have not passed. */
+	/** How many messages have been recalled and have not finished. */
 	int underWay;
 
 	/**
-	 * How many may be under way. A key that fails again has then read few for nothing.
+	 * How many messages may be under way. It starts at 1, so that few reads are wasted if
+	 * the key fails again.
 	 */
 	int credit = 1;
 
@@ -59,7 +63,10 @@ final class KeyBacklog {
 	/** The messages that are only on disk. */
 	private final SequenceTable parked = new SequenceTable(0);
 
-	/** Of the parked messages, unless it is blank. */
+	/**
+	 * The progress of the parked messages, by sequence number. Blank progress is not
+	 * kept.
+	 */
 	private final Map<Long, DeliveryProgress> progress = new HashMap<>(2);
 
 	KeyBacklog(String name, HoldAccount account) {
@@ -67,7 +74,7 @@ final class KeyBacklog {
 		this.account = account;
 	}
 
-	/** What it takes without any message. */
+	/** The heap that this key takes, not counting its messages. */
 	long bytes() {
 		return HoldAccount.OBJECT_BYTES + 2L * this.name.length();
 	}
@@ -128,7 +135,8 @@ final class KeyBacklog {
 	}
 
 	boolean mayFlow() {
-		// Those behind a message that was parked again have to come back first.
+		// If a message was parked again, the later messages that are already recalled
+		// must be parked again first.
 		return mayRecall() && !this.awaitsRound && !isOldestHeld() && this.underWay < this.credit
 				&& this.returning.higher(this.parked.first()) == null;
 	}

@@ -36,9 +36,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes single messages of a backlog dead letters, for as long as a session object lives.
- * The route loses a message first, then the dead letter becomes durable, and only then
- * the record goes. So a crash in between repeats the message, and never loses it.
+ * Skips single messages of an inbox backlog for an operator, by turning them into dead
+ * letters. An instance outlasts the stops of its session.
+ * <p>
+ * The message is first taken from its route, then the dead letter becomes durable, and
+ * only then is the inbox record removed. So a crash in between repeats the message, and
+ * never loses it.
  */
 public final class MessageSkipper {
 
@@ -64,8 +67,8 @@ public final class MessageSkipper {
 	private final Set<String> routes = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * Creates it.
-	 * @param withdrawn is told of each delivery that a route has lost
+	 * Creates the skipper of one session.
+	 * @param withdrawn gets each delivery that is taken from its route
 	 */
 	public MessageSkipper(RouterContext context, @Nullable DeadLetterWriter deadLetters, OpenRedeliveries redeliveries,
 			Consumer<RoutedDelivery> withdrawn) {
@@ -76,14 +79,17 @@ public final class MessageSkipper {
 		this.calls = new AbandonedCalls(context.settings().session(), context.ports().degradations());
 	}
 
-	/** Whether a route has lost a message to it, which may have been its last. */
+	/**
+	 * Whether a message of this route has been skipped, which may have emptied its
+	 * backlog.
+	 */
 	public boolean hasSkippedFor(String route) {
 		return this.routes.contains(route);
 	}
 
 	/**
 	 * Skips a message. Never blocks.
-	 * @param routing that of the session, if it has an inbox
+	 * @param routing the session's inbox, or {@code null} if it has none
 	 * @return fails if the inbox cannot be read, or closes first
 	 * @throws IllegalStateException if the session cannot skip; the message says why
 	 */
@@ -119,8 +125,8 @@ public final class MessageSkipper {
 
 	/**
 	 * Takes a redrive or a stored retry away from its route. Never blocks.
-	 * @param route its id, or {@code null} for all routes
-	 * @param id that of the dead letter or the stored retry
+	 * @param route the id of the route, or {@code null} for all routes
+	 * @param id the id of the dead letter or the stored retry
 	 */
 	public SkipResult abandon(@Nullable String route, String id) {
 		SkipResult result = SkipResult.Refusal.SETTLED;
@@ -135,7 +141,8 @@ public final class MessageSkipper {
 				logger.warn("Session '{}': an operator has taken the {} {} away from route '{}'",
 						this.context.settings().session(),
 						redelivery.isStoredRetry() ? "stored retry" : "redrive of dead letter", id, taker);
-				// Not at once, since most calls end as soon as they are interrupted.
+				// The report of a call that still runs is delayed, since most calls end
+				// as soon as they are interrupted.
 				result = new SkipResult.Skipped(id,
 						abandonment.kept()
 							.copy()
@@ -149,7 +156,7 @@ public final class MessageSkipper {
 	private record Subject(InboxRouting routing, String route, long sequence) {
 	}
 
-	/** One skip. Its steps follow each other. */
+	/** The skip of one message. Its steps never run concurrently. */
 	private final class Skip {
 
 		private final InboxRouting routing;
@@ -184,7 +191,10 @@ public final class MessageSkipper {
 			return keep(letter(message));
 		}
 
-		/** Returns {@code false} if the route is settling the message. */
+		/**
+		 * Takes the message from its route. Returns {@code false} if the route is already
+		 * settling it.
+		 */
 		private boolean withdraw() {
 			boolean settling = false;
 			for (RouteFeed feed : this.routing.feedsOf(this.route)) {
@@ -225,7 +235,8 @@ public final class MessageSkipper {
 			})
 				.<SkipResult>thenApply((removed) -> new SkipResult.Skipped(letter.id(), stored))
 				.whenComplete((result, failure) -> {
-					// Only now, since most calls end as soon as they are interrupted.
+					// A call that still runs is reported only now, since most calls end
+					// as soon as they are interrupted.
 					MessageSkipper.this.calls.report(this.route);
 					if (failure != null) {
 						stored.complete(null);
@@ -233,7 +244,10 @@ public final class MessageSkipper {
 				});
 		}
 
-		/** Returns whether the message was in a call. */
+		/**
+		 * Tracks the message's abandoned handler calls until they end, and returns
+		 * whether there are any.
+		 */
 		private boolean watchCalls(DeadLetter letter, CompletableFuture<Void> stored) {
 			boolean any = false;
 			for (RoutedDelivery delivery : this.deliveries) {
@@ -262,7 +276,10 @@ public final class MessageSkipper {
 			context.ports().errorReplies().givenUp(letter.delivery(), DeadLetterCode.SKIPPED, Runnable::run);
 		}
 
-		/** Tries until the inbox closes, since the route would get it after a restart. */
+		/**
+		 * Removes the message from the inbox. Retries until the inbox closes, since the
+		 * route would otherwise get the message again after a restart.
+		 */
 		private CompletableFuture<Boolean> removeRecord() {
 			return new RetriedWrite<>(() -> this.routing.inbox().withRecordsDurably(this::remove), (failure, first) -> {
 				if (first && this.routing.isOpen()) {
@@ -278,7 +295,7 @@ public final class MessageSkipper {
 
 		private boolean remove(SingleRecords records) throws IOException {
 			SingleRecords.Found found = records.find(this.route, this.sequence);
-			// A discard may have been first.
+			// An operator's discard may have removed the record already.
 			if (found != null) {
 				found.remove();
 			}

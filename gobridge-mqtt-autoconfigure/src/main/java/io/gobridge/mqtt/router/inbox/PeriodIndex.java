@@ -9,14 +9,17 @@ import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.inbox.queue.RouteHistory.Period;
 import io.gobridge.mqtt.topic.TopicFilter;
 
-/** One state of the history of routes, by id and by topics. For one thread at a time. */
+/**
+ * A snapshot of the periods in which routes were registered, indexed by route id and by
+ * topic filter. For one thread at a time.
+ */
 final class PeriodIndex {
 
 	private final List<Period> periods;
 
 	private final FilterIndex<Period> byTopics;
 
-	/** Filled at the first question. */
+	/** The periods by route id, filled at the first look-up. */
 	private final Map<String, List<Period>> byId = new HashMap<>();
 
 	PeriodIndex(List<Period> periods) {
@@ -32,7 +35,10 @@ final class PeriodIndex {
 		return this.byId.getOrDefault(id, List.of());
 	}
 
-	/** Whether a route was registered at a tick, and never had other filters. */
+	/**
+	 * Whether a route was registered at a tick of the history's logical clock, and never
+	 * had other filters.
+	 */
 	boolean isUnchangedAt(long tick, QueueKey route) {
 		List<Period> own = of(route.route());
 		return own.stream().allMatch((period) -> period.filters().equals(route.filters()))

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes QoS 0 messages into the inbox, and reports those that it drops. No window bounds
- * them, so they are charged to the heap budget for QoS 0 until they are on the disk. It
- * never waits, since a broker drops QoS 0 messages for a slow reader.
+ * Takes QoS 0 messages into the inbox, and reports those that it drops. No Receive
+ * Maximum bounds them, so they are charged to the heap budget for QoS 0 until they are on
+ * the disk. It never waits, since a broker drops QoS 0 messages for a slow reader.
  */
 final class Qos0Intake {
 
@@ -42,7 +42,10 @@ final class Qos0Intake {
 
 	private final DropReport behind;
 
-	/** Keeps the end of a report from hiding the beginning of the next. */
+	/**
+	 * Guards the drop reports, so that ending a report cannot cancel a report that has
+	 * just begun.
+	 */
 	private final Mutex lock = new Mutex();
 
 	private boolean closed;
@@ -71,7 +74,7 @@ final class Qos0Intake {
 		}
 	}
 
-	/** Ends the reports, which the next start begins anew. */
+	/** Ends the drop reports when the inbox closes. */
 	void close() {
 		this.lock.run(() -> {
 			this.closed = true;
@@ -133,7 +136,10 @@ final class Qos0Intake {
 
 		private final BooleanSupplier persists;
 
-		/** Since the report began; 0 without one. Guarded by the lock. */
+		/**
+		 * The messages dropped since the report began, or 0 if there is no report.
+		 * Guarded by the lock.
+		 */
 		private long dropped;
 
 		DropReport(Shed cause, String problem, String remedy, BooleanSupplier persists) {

@@ -10,13 +10,13 @@ import io.gobridge.mqtt.router.dispatch.CallRecorder;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 
 /**
- * Records the calls of a route whose journal is in a database. A commit for each call
- * would halve the rate, so the journal is stored behind the calls, and they wait only
- * when it lags or the lease has lapsed.
+ * Records the handler calls of a replica's route, whose crash journal is in a database. A
+ * commit for each call would halve the rate, so the journal is written asynchronously.
+ * Calls wait only when it lags or the replica's lease has lapsed.
  * <p>
  * A message that kills its process would then leave no trace, and kill each replica in
- * turn. So after a crash, the first calls wait until they are recorded. If that message
- * is not among them, the next leader begins that much closer to it.
+ * turn. So after a crash, the first calls wait until they are recorded. If the fatal
+ * message is not among them, the next leader begins that much closer to it.
  */
 final class ReplicaRecorder implements CallRecorder {
 
@@ -38,7 +38,10 @@ final class ReplicaRecorder implements CallRecorder {
 		this.careful = new AtomicInteger(journal.followsCrash() ? RECORDED_AFTER_CRASH : 0);
 	}
 
-	/** The recorder of a route, wherever its journal is. */
+	/**
+	 * Creates the recorder of a route, which is of this class only if the journal is in a
+	 * database.
+	 */
 	static CallRecorder of(ProgressJournal journal, BooleanSupplier stopped) {
 		CallRecorder recorder = new JournalRecorder(journal, SuspectTurns.OF_PROCESS, stopped);
 		return journal.isShared() ? new ReplicaRecorder(journal, recorder, stopped) : recorder;
@@ -53,7 +56,8 @@ final class ReplicaRecorder implements CallRecorder {
 
 	@Override
 	public void called(List<RoutedDelivery> deliveries) {
-		// First, since a message that only waits here is no suspect.
+		// Waits before the call is recorded, so that a crash during the wait is not
+		// blamed on the message.
 		admit();
 		this.recorder.called(deliveries);
 		if (mustBeRecorded(deliveries) && !this.journal.awaitStored(this.stopped)) {
@@ -72,7 +76,10 @@ final class ReplicaRecorder implements CallRecorder {
 		return new CancellationException("The session stopped before the handler was called");
 	}
 
-	/** The next leader may have caused it, by handling the same message. */
+	/**
+	 * Delays failure handling while the lease has lapsed. A new leader may have caused
+	 * the failure, by handling the same message.
+	 */
 	@Override
 	public void threw() {
 		this.recorder.threw();

@@ -45,10 +45,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds one route from the inbox as a broker would: in order, within a window of
- * unsettled deliveries, and again in a later round if the route leaves one. If failures
- * are isolated, the messages of a key that is held or left do not stay in the window, and
- * are up to {@link HeldKeys}.
+ * Feeds one route from the inbox as a broker would: in order, and within a <i>window</i>
+ * of unsettled deliveries. A message that the route <i>leaves</i> unhandled is delivered
+ * again in the next <i>round</i>, after a delay.
+ * <p>
+ * If failures are isolated, the messages of a waiting order key do not stay in the
+ * window. {@link HeldKeys} <i>parks</i> them on disk, and <i>recalls</i> them later.
  */
 final class RouteFeed {
 
@@ -56,14 +58,17 @@ final class RouteFeed {
 
 	private static final Duration FIRST_ROUND = Duration.ofSeconds(1);
 
-	/** So many recalled messages keep a lane busy while the next are read. */
+	/**
+	 * How many parked messages are recalled at a time: enough to keep a lane busy while
+	 * the next are read.
+	 */
 	private static final int RECALLS = 128;
 
 	final RouteDispatch dispatch;
 
 	final QueueKey key;
 
-	/** For appending, without a new list for each message. */
+	/** A list of only {@link #key}, so that appending a message allocates no list. */
 	final List<QueueKey> keys;
 
 	private final RouterContext context;
@@ -90,8 +95,8 @@ final class RouteFeed {
 	private final int recallShare;
 
 	/**
-	 * By sequence number, in order of arrival. Guarded by the lock, like the fields
-	 * below.
+	 * The unsettled deliveries by sequence number, in the order in which they were
+	 * offered. Guarded by the lock, like the fields below.
 	 */
 	private final Map<Long, InboxReceipt> unsettled = new LinkedHashMap<>();
 
@@ -104,8 +109,9 @@ final class RouteFeed {
 	private long allowance = Long.MAX_VALUE;
 
 	/**
-	 * Until then, an edit waits for manual acknowledgements. Without a limit, a handler
-	 * that collects messages before it acknowledges them would never get more.
+	 * The deadline until which an edit of the route waits for manual acknowledgements.
+	 * Without a limit, a handler that collects messages before it acknowledges them would
+	 * never get more.
 	 */
 	private @Nullable Long acknowledgementsDue;
 
@@ -135,7 +141,8 @@ final class RouteFeed {
 		long wanted = Math.max(RECALLS, (batch != null) ? 2L * batch.size() : 0);
 		this.recallShare = (int) Math.min(this.window, wanted);
 		this.holdAccount = new HoldAccount(context, key.route(), holdPool, this.lock, this::pump);
-		// The reader may call back before these are assigned.
+		// Holds the lock, since the reader may call pump() before these fields are
+		// assigned.
 		this.lock.lock();
 		try {
 			this.reader = inbox.reader(this.key, this::pump);
@@ -149,7 +156,7 @@ final class RouteFeed {
 		dispatch.route().hasBacklogWhen(() -> !this.bypassed && !isEmpty());
 	}
 
-	/** Whether nothing more comes before something is settled. */
+	/** Whether the route gets no further message until it settles one. */
 	private boolean isFull() {
 		return this.full || this.reader.isStarved();
 	}
@@ -162,7 +169,7 @@ final class RouteFeed {
 		return this.dispatch.route().isPaused();
 	}
 
-	/** Hands the route what is ready and fits its window. */
+	/** Hands the route the messages that have been read from disk and fit its window. */
 	void pump() {
 		this.lock.lock();
 		try {
@@ -265,7 +272,10 @@ final class RouteFeed {
 		pump();
 	}
 
-	/** The key's next messages follow, since the handler may wait for them to settle. */
+	/**
+	 * Lets the key's next parked messages follow when a handler returns without settling,
+	 * since it may wait for more messages before it acknowledges.
+	 */
 	void handlerReturned(InboxReceipt receipt) {
 		if (this.held.offered() > 0) {
 			this.lock.run(() -> {
@@ -279,7 +289,8 @@ final class RouteFeed {
 
 	private boolean expires(InboxReceipt receipt) {
 		Duration expiry = receipt.delivery.messageExpiry();
-		// A broker rounds down, so a message sent with no time left had under a second.
+		// An expiry of zero counts as one second, since a broker rounds the remaining
+		// time down.
 		if (expiry == null || this.clock.since(receipt.delivery.receivedAt())
 			.compareTo(expiry.isZero() ? Duration.ofSeconds(1) : expiry) < 0) {
 			return false;
@@ -319,7 +330,7 @@ final class RouteFeed {
 				this.held.passed(receipt, unhandled || receipt != settled);
 			}
 			pump();
-			// Otherwise the next call does that.
+			// On a busy route, the next handler call flushes the journal.
 			if (this.dispatch.route().isIdle() || isPaused() || this.stopping) {
 				this.inbox.flushJournalSoon();
 			}
@@ -342,8 +353,8 @@ final class RouteFeed {
 	}
 
 	/**
-	 * The handler of an earlier attempt has decided about a message that has come back.
-	 * It waits if its dead letter is still being written.
+	 * Applies a decision that the handler of an earlier attempt made while the message
+	 * was parked. If its dead letter is still being written, the message waits for that.
 	 */
 	private void followEarlierDecision(InboxReceipt receipt) {
 		receipt.state = State.CLAIMED;
@@ -398,7 +409,11 @@ final class RouteFeed {
 		return this.context.settings().inbox().isolateFailures();
 	}
 
-	/** The rest of a batch may be looked at only after the next round has begun. */
+	/**
+	 * Marks the later messages of a key, so that they cannot overtake a message that was
+	 * left. {@link #heldBack} is not enough, since the rest of a batch may be checked
+	 * only after the next round has cleared it.
+	 */
 	private void holdBackClaimed(InboxReceipt left, Object orderKey) {
 		boolean behind = false;
 		for (InboxReceipt other : this.unsettled.values()) {
@@ -418,7 +433,8 @@ final class RouteFeed {
 			begun = this.round + 1;
 			this.round = begun;
 			List<InboxReceipt> receipts = new ArrayList<>(this.unsettled.values());
-			// Recalled messages have joined out of order.
+			// Restores the inbox's order, since recalled messages were added after newer
+			// messages.
 			receipts.sort(Comparator.comparingLong((receipt) -> receipt.entry.sequence()));
 			for (InboxReceipt receipt : receipts) {
 				if (!this.stopping && receipt.state != State.CLAIMED) {
@@ -450,8 +466,9 @@ final class RouteFeed {
 	}
 
 	/**
-	 * The route was removed. Unless it was paused or waits, it gets one more window, so
-	 * that a route that keeps up leaves no backlog.
+	 * Begins to end the feed of a removed route. Unless the route is paused or at its
+	 * limit of held messages, it gets one more window, so that a route that keeps up
+	 * leaves no backlog.
 	 */
 	void finish() {
 		this.lock.run(() -> {
@@ -461,15 +478,16 @@ final class RouteFeed {
 	}
 
 	/**
-	 * The route was edited. No further call begins, since the next version reads on from
-	 * the first unsettled message.
+	 * Stops feeding an edited route at once, since its next version continues from the
+	 * first unsettled message.
 	 */
 	void yieldToNextVersion() {
 		this.lock.run(() -> this.acknowledgementsDue = this.context.clock().nanoTime()
 				+ this.context.settings().unmatchedGrace().toNanos());
 		stop();
 		if (this.context.settings().inbox().enabled() || this.dispatch.route().hasBacklog()) {
-			// Ends its waits for an outage, and leaves those messages to the inbox.
+			// Ends the old version's waits for an outage, and leaves those messages to
+			// the inbox.
 			this.dispatch.route().remove();
 		}
 	}
@@ -480,13 +498,16 @@ final class RouteFeed {
 	}
 
 	private boolean getsNothingMore(boolean blocked) {
-		// Without a call that could settle one, a full window stays full.
+		// A full window stays full if no call is running that could settle a message.
 		return this.stopping || this.allowance == 0 || this.reader.isHeld()
 				|| ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
 				|| (isFull() && this.dispatch.isIdle());
 	}
 
-	/** A successor would get such a message again, behind later ones of its key. */
+	/**
+	 * Whether a message is being settled or awaits its manual acknowledgement. If the
+	 * feed ended now, the route's successor would get that message again, out of order.
+	 */
 	private boolean isSettling() {
 		boolean awaitsHandler = this.acknowledgementsDue != null
 				&& this.acknowledgementsDue - this.context.clock().nanoTime() > 0;
@@ -496,7 +517,10 @@ final class RouteFeed {
 					&& receipt.state == State.CLAIMED && receipt.progress.state() != DeliveryState.QUEUED));
 	}
 
-	/** Whether live messages can go straight to the route without overtaking any. */
+	/**
+	 * Whether new messages can go straight to the route without overtaking messages in
+	 * the inbox.
+	 */
 	boolean isBypassed(BatchTiming timing) {
 		if (!this.bypassed && isEmpty()) {
 			this.bypassed = true;
@@ -542,8 +566,8 @@ final class RouteFeed {
 	/**
 	 * Takes messages away from the route, wherever they wait in memory: no handler gets
 	 * them any more, and nothing settles them. Their records stay unfinished, for the
-	 * caller to remove. Call it on the thread of the inbox, so that none is on its way
-	 * from the disk. Never blocks.
+	 * caller to remove. Call it on the thread of the inbox, so that no message is on its
+	 * way from the disk. Never blocks.
 	 * @param chosen accepts the sequence numbers of the messages
 	 * @param evenRunning whether to take those in a handler too, and abandon their calls
 	 */
@@ -573,11 +597,12 @@ final class RouteFeed {
 				this.context.loop().schedule(this::nextRound, Duration.ZERO);
 			}
 		});
-		// Only a skip takes running messages, and it makes a dead letter.
+		// Only an operator's skip sets evenRunning, and a skip makes a dead letter.
 		this.dispatch.traffic()
 			.withdrawn((sequence, topic, receivedAt) -> chosen.test(sequence) && !result.kept().contains(sequence),
 					evenRunning ? ArrivalOutcome.DEAD_LETTERED : ArrivalOutcome.DISCARDED);
-		// Outside the lock, since failure handling takes its own first.
+		// Called outside the lock, since the lock of failure handling must be taken
+		// before the feed's.
 		begun.forEach(this.dispatch.failures()::released);
 		this.dispatch.purge();
 		pump();
@@ -592,7 +617,7 @@ final class RouteFeed {
 		this.held.passed(receipt, true);
 	}
 
-	/** Since when a handler has each message that one has now, by sequence number. */
+	/** When each running handler call began, by the sequence number of its message. */
 	Map<Long, Instant> runningSince() {
 		Map<Long, Instant> running = new HashMap<>();
 		this.lock.run(() -> this.unsettled.forEach((sequence, receipt) -> {

@@ -17,16 +17,23 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers of a backlog: the other routes that ran beside its owner on the same topics,
- * or took over from one that did. They have their own copies, and may have handled them.
- * A route that ran only while neither the owner nor an earlier owner did has no copies.
+ * Finds the <i>peers</i> of an inbox backlog, whose <i>owner</i> is the route for which
+ * it was stored. Peers are the other routes that ran at the same time as the owner on the
+ * same topics, or took over from such a route. They have their own copies of the
+ * messages, and may have handled them. A route that never ran together with the owner or
+ * an earlier owner has no copies.
+ * <p>
+ * Time is counted in <i>ticks</i>, the logical clock of the {@link RouteHistory}.
  */
 final class RoutePeers {
 
-	/** The periods of the owner, since the oldest record. */
+	/** The periods in which the owner was registered, since the backlog began. */
 	private final List<Subscriber> owner = new ArrayList<>();
 
-	/** The periods in which the owner or an earlier one could get its topics. */
+	/**
+	 * The periods in which the owner or an earlier owner subscribed to topics of the
+	 * backlog.
+	 */
 	private final List<Period> owners = new ArrayList<>();
 
 	private final QueueKey backlog;
@@ -37,7 +44,10 @@ final class RoutePeers {
 
 	private final long lastWithAllFilters;
 
-	/** Looked up when needed: a backlog whose route returns has no use for them. */
+	/**
+	 * The periods of other routes on the backlog's topics. Computed lazily, since a
+	 * backlog whose route returns does not need them.
+	 */
 	private @Nullable List<Subscriber> others;
 
 	RoutePeers(QueueKey backlog, PeriodIndex history) {
@@ -88,8 +98,8 @@ final class RoutePeers {
 	}
 
 	/**
-	 * Whether a route has the filters with which it last ran beside the owner, while that
-	 * had all filters of the backlog.
+	 * Whether a route is a peer whose filters have not changed since it last ran beside
+	 * the owner. Only the time up to {@link #lastWithAllFilters()} counts.
 	 */
 	boolean isUnchangedPeer(QueueKey route) {
 		List<Period> periods = this.history.of(route.route());
@@ -133,7 +143,8 @@ final class RoutePeers {
 		if (other.isTakeover() || other.first() > last) {
 			return false;
 		}
-		// The key vouches for two ticks of its owners, even if the history has lost them.
+		// The backlog's key itself records two ticks at which an owner ran, even if the
+		// history has lost those periods.
 		return other.overlaps(this.backlog.since(), this.backlog.since())
 				|| other.overlaps(this.backlog.registeredAt(), this.backlog.registeredAt())
 				|| this.owners.stream().anyMatch((own) -> other.overlaps(own.first(), own.last()));

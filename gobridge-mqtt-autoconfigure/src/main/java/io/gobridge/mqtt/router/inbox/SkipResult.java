@@ -2,7 +2,7 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What came of the request to skip a message. */
+/** The result of an operator's request to skip a message. */
 public sealed interface SkipResult {
 
 	/**
@@ -20,7 +20,7 @@ public sealed interface SkipResult {
 		/** No message has had this id. */
 		UNKNOWN_ID,
 
-		/** The backlog of the route lacks the message, or is about to lose it. */
+		/** The message is not in the route's backlog, or is already being settled. */
 		SETTLED
 
 	}

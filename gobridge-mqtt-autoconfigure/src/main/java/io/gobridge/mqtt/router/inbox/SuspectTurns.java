@@ -13,14 +13,17 @@ import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Lets the messages that were in a handler at a crash run one at a time, so that the next
- * crash has one cause. A call that lasts too long loses its turn to one that waits.
+ * crash has one cause. A call that lasts too long loses its turn to a waiting call.
  */
 final class SuspectTurns {
 
 	/** Shared by all sessions, since a crash ends them all. */
 	static final SuspectTurns OF_PROCESS = new SuspectTurns(Duration.ofSeconds(5), SessionClock.SYSTEM);
 
-	/** How soon a wait notices a stop or the end of a turn's time. */
+	/**
+	 * How often a waiting thread checks for a stop, and whether the current turn has
+	 * timed out.
+	 */
 	private static final long CHECK_MILLIS = 50;
 
 	private final long length;
@@ -40,7 +43,7 @@ final class SuspectTurns {
 
 	/**
 	 * Waits for the turn.
-	 * @param lost runs on the thread that takes the turn before it was given back
+	 * @param lost runs if this turn times out, on the thread that takes the next turn
 	 * @throws CancellationException if the session stops or the message is withdrawn
 	 * first
 	 */
@@ -68,13 +71,15 @@ final class SuspectTurns {
 			this.free.await(CHECK_MILLIS, TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException ex) {
-			// Only a stop ends the wait, and the caller looks for one.
+			// Ignored: an interrupt alone must not end the wait, and the caller checks
+			// for a stop.
 		}
 	}
 
 	/**
 	 * Gives the turn back, unless it was lost.
-	 * @param ended runs in any case, before the next turn and never before the loss
+	 * @param ended runs in any case, under the lock, so that neither the next turn nor
+	 * the {@code lost} callback can overlap it
 	 */
 	void giveBack(Object call, Runnable ended) {
 		this.lock.run(() -> {

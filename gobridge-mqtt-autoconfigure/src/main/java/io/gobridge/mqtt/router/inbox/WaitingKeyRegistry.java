@@ -6,7 +6,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 
-/** The keys of messages without a route, each once. Safe for any thread. */
+/**
+ * Interns the queue keys under which the inbox stores messages that have no route. Safe
+ * for any thread.
+ */
 final class WaitingKeyRegistry {
 
 	private final Map<KindAndFilters, List<QueueKey>> known = new ConcurrentHashMap<>();

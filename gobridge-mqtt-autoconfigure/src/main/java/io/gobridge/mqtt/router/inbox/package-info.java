@@ -1,6 +1,5 @@
 /**
- * The inbox as a second source of deliveries (what goes into it, and how each route is
- * fed from it). Internal.
+ * Stores arriving messages in the inbox, and feeds each route from there. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.router.inbox;
