@@ -12,13 +12,13 @@ import org.slf4j.LoggerFactory;
 import io.gobridge.mqtt.RunsOn;
 
 /**
- * A thread at work for a lane, and the steps that it has yet to take. A call of the
- * application is always the last thing that a step does, so nothing but these steps
- * remains to be done after it. That is what lets another thread take over from one that
- * hangs in a call.
- * <p>
- * The steps belong to the worker's thread, and pass to its successor while it is in a
+ * A thread that runs the work of a {@link Lane}, with its stack of pending steps. A call
+ * of application code is always the last action of a step, so all remaining work is on
+ * that stack. A successor thread can therefore take over from a thread that hangs in a
  * call.
+ * <p>
+ * Only the worker's thread uses the steps. They pass to the successor while that thread
+ * is in a call.
  */
 public final class Worker {
 
@@ -30,7 +30,7 @@ public final class Worker {
 
 	private final Deque<Runnable> steps;
 
-	/** Whether it takes the lane's tasks, or ends with its steps. */
+	/** Whether the worker continues with the lane's tasks after its steps, or ends. */
 	private final boolean takesTasks;
 
 	private volatile boolean relieved;
@@ -46,14 +46,14 @@ public final class Worker {
 	}
 
 	/**
-	 * Has the calling worker take a step when the current one has ended, ahead of those
-	 * that were added before. Neither a pause nor a stop prevents it.
+	 * Schedules a step on the calling worker, to run after the current step and ahead of
+	 * the steps added earlier. It runs even if the lane is paused or stopped.
 	 */
 	public static void then(Runnable step) {
 		current().steps.push(step);
 	}
 
-	/** The same for a step with each item, in their order. */
+	/** Like {@link #then}, with one step for each item, run in the order of the list. */
 	public static <T> void thenEach(List<T> items, Consumer<T> step) {
 		for (int i = items.size() - 1; i >= 0; i--) {
 			T item = items.get(i);
@@ -62,9 +62,11 @@ public final class Worker {
 	}
 
 	/**
-	 * Ends the work of a thread that is in a call. Never blocks.
-	 * @param ended the step that stands for the end of that call
-	 * @return starts the successor with a first step, ahead of that one
+	 * Takes the remaining steps away from this worker, whose thread is in a call. Never
+	 * blocks.
+	 * @param ended the step that reports the end of that call
+	 * @return starts the successor, which runs the given step, then {@code ended}, then
+	 * the remaining steps
 	 */
 	public Consumer<Runnable> relieve(Runnable ended) {
 		this.relieved = true;
