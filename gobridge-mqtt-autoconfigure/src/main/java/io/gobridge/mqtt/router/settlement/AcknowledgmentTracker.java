@@ -34,16 +34,27 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks and writes the acknowledgements that one connection owes the broker. Each
- * connection gets its own, so nothing has to be cleared.
+ * connection gets its own tracker, so nothing has to be cleared.
  * <p>
- * Messages pass it without a lock. Its monitor only orders the changes of the intake.
+ * Each packet waits in a {@link SettlementLine}. It is either <i>settled</i>, when its
+ * routes are done, and then acknowledged; or it is <i>left to the broker</i>,
+ * unacknowledged, for redelivery on the next connection. The <i>window</i> is the Receive
+ * Maximum.
+ * <p>
+ * Messages pass without a lock. The monitor only orders the changes of {@code intake}.
  */
 public final class AcknowledgmentTracker {
 
-	/** Between reconnects for redelivery, so that a failing handler causes no storm. */
+	/**
+	 * The least time between reconnects for redelivery, so that a failing handler causes
+	 * no storm.
+	 */
 	public static final Duration REDELIVERY_SPACING = Duration.ofSeconds(30);
 
-	/** The same when messages left to the broker take up half the window. */
+	/**
+	 * The least time between reconnects when messages left to the broker take up half the
+	 * window.
+	 */
 	public static final Duration FULL_SPACING = Duration.ofSeconds(1);
 
 	private static final Logger logger = LoggerFactory.getLogger(AcknowledgmentTracker.class);
@@ -197,8 +208,7 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * Writes the acknowledgement of a settled packet, unless the connection has ended.
-	 * Never throws, or the thread that releases the line would not get to those behind
-	 * it.
+	 * Never throws, so that the caller still acknowledges the packets behind this packet.
 	 */
 	void acknowledge(Receipt receipt, int qos) {
 		boolean written = false;
@@ -222,8 +232,8 @@ public final class AcknowledgmentTracker {
 	}
 
 	/**
-	 * The broker waits for an acknowledgement that does not come: on a new connection it
-	 * delivers the message again.
+	 * Closes the connection after an acknowledgement could not be written. The broker
+	 * would keep waiting for it, and redelivers only on a new connection.
 	 */
 	void unwritten(Throwable failure) {
 		try {
@@ -232,7 +242,8 @@ public final class AcknowledgmentTracker {
 					+ "acknowledged is delivered again on the next one", this.settings.session(), failure);
 		}
 		catch (Throwable ex) {
-			// Out of memory, most likely. The line continues, for what it is worth.
+			// Most likely out of memory. Ignored, so that the caller continues with the
+			// next packets.
 		}
 	}
 
@@ -246,7 +257,10 @@ public final class AcknowledgmentTracker {
 		}
 	}
 
-	/** Asks for a new connection, on which the broker redelivers what was left to it. */
+	/**
+	 * Asks for a new connection, on which the broker redelivers the messages that were
+	 * left to it.
+	 */
 	public void requestRedelivery() {
 		this.ports.recovery().request(this.epoch, REDELIVERY_SPACING);
 	}
@@ -255,14 +269,17 @@ public final class AcknowledgmentTracker {
 		return this.leftBehind.isAny();
 	}
 
-	/** Called when a message beyond our bounds is left to the broker. */
+	/**
+	 * Called when a message is left to the broker because it exceeds our limits for
+	 * unacknowledged messages.
+	 */
 	public synchronized void overflowed() {
 		if (this.intake == Intake.OPEN) {
 			this.intake = Intake.OVERFLOWED;
 		}
 	}
 
-	/** Counts a message that is turned away without a receipt. */
+	/** Counts a message that is left to the broker on arrival, without being tracked. */
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void refuse(int qos) {
 		if (qos > 0) {
@@ -280,7 +297,7 @@ public final class AcknowledgmentTracker {
 		return unsettled() + refused();
 	}
 
-	/** The same in words that complete "the window is". */
+	/** Describes {@link #windowUsed()} in words that complete "the window is". */
 	public String windowUse() {
 		int used = windowUsed();
 		int likely = BrokerQuirks.likelyWindow(this.epoch.connAck(), this.receiveMaximum);
@@ -308,7 +325,9 @@ public final class AcknowledgmentTracker {
 		});
 	}
 
-	/** The heap of the settled messages that are kept to recognize their copies. */
+	/**
+	 * The heap of the settled messages that are kept to recognize their retransmissions.
+	 */
 	public long settledBytes() {
 		return this.exchanges.handledWeight()
 				+ sum((receipt) -> receipt.isDone() ? this.retransmissions.weight(receipt.packetId) : 0);
@@ -333,14 +352,17 @@ public final class AcknowledgmentTracker {
 		return total[0];
 	}
 
-	/** A handler has ended after its packet was given back. */
+	/**
+	 * Counts a stale settlement: a handler has ended after its packet was left to the
+	 * broker.
+	 */
 	void tooLate(Receipt receipt) {
 		this.statistics.result(SettlementResult.STALE);
 		receipt.abandon();
 	}
 
 	/**
-	 * Completes a future of the application. Its callbacks may do anything, even wait for
+	 * Completes a future of the application on another thread. Its callbacks may wait for
 	 * another acknowledgement, which the calling thread may be about to write.
 	 */
 	void complete(CompletableFuture<SettlementResult> future, SettlementResult result) {
@@ -348,7 +370,7 @@ public final class AcknowledgmentTracker {
 			this.ports.callers().execute(() -> future.complete(result));
 		}
 		catch (RejectedExecutionException ex) {
-			// The threads of the session have ended before it.
+			// The session's executor has shut down, so the default executor is used.
 			future.completeAsync(() -> result);
 		}
 	}
@@ -370,7 +392,9 @@ public final class AcknowledgmentTracker {
 				+ Math.max(this.exchanges.onTheirWay(), this.qos2.unreleased() + this.qos2.passedOver()));
 	}
 
-	/** A packet goes back to the broker before any handler has begun with it. */
+	/**
+	 * Counts a packet that is left to the broker before any handler has begun with it.
+	 */
 	void purged() {
 		this.statistics.add(Event.STALE_PURGED);
 	}
@@ -389,7 +413,7 @@ public final class AcknowledgmentTracker {
 		forEachUnreleased(Receipt::giveBack);
 	}
 
-	/** Called when the connection has ended: every open settlement is stale. */
+	/** Ends all open settlements as {@code STALE} when the connection has ended. */
 	@RunsOn(RunsOn.Kind.SESSION)
 	public void retire() {
 		forEachUnreleased((receipt) -> {
@@ -416,13 +440,14 @@ public final class AcknowledgmentTracker {
 	 * write an acknowledgement, which a DISCONNECT would overtake.
 	 */
 	public boolean isIdle() {
-		// In the order in which a packet moves, so that none is missed on its way.
+		// A packet is first claimed and then released. Checking in the same order misses
+		// no packet between the two.
 		return sum((receipt) -> receipt.isClaimed() ? 1 : 0) == 0 && this.releasing.get() == 0;
 	}
 
 	/**
-	 * Adds what this connection has delivered.
-	 * @param idle the router without any connection
+	 * Adds this connection's unacknowledged messages to a snapshot.
+	 * @param idle the snapshot of the router without a connection
 	 */
 	public RouterSnapshot snapshot(RouterSnapshot idle) {
 		if (this.epoch.isRetired()) {
@@ -440,8 +465,9 @@ public final class AcknowledgmentTracker {
 	}
 
 	/**
-	 * Returns a test for whether a packet that has just arrived may have filled a window
-	 * smaller than ours: nothing has followed it, and handlers hold others.
+	 * Returns a test for whether a packet that has just arrived may have filled the
+	 * broker's own window, which can be smaller than ours. The signs are that no packet
+	 * has followed, and that handlers hold other packets.
 	 */
 	public BooleanSupplier watchLastInWindow(Receipt last) {
 		BooleanSupplier silent = this.monitor.watchSilence();
@@ -459,7 +485,8 @@ public final class AcknowledgmentTracker {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	public boolean pollFull() {
-		// A batch or a burst also fills it again and again, but empties it in between.
+		// A refilled window counts only while it is over half full. A batch or a burst
+		// also fills it repeatedly, but empties it in between.
 		boolean full = isFull() || (this.window == Window.REFILLED && 2 * unsettled() > this.receiveMaximum);
 		this.window = full ? Window.FULL : Window.OPEN;
 		return full;
@@ -470,7 +497,9 @@ public final class AcknowledgmentTracker {
 		return (oldest != null) ? oldest.receivedAt() : null;
 	}
 
-	/** Whether messages are left to the broker: none, those beyond our bounds, or all. */
+	/**
+	 * Which new messages are left to the broker: none, those beyond our limits, or all.
+	 */
 	private enum Intake {
 
 		OPEN, OVERFLOWED, QUIESCED
@@ -478,8 +507,8 @@ public final class AcknowledgmentTracker {
 	}
 
 	/**
-	 * What {@link #pollFull()} last found, and whether an arrival has filled it again.
-	 * Arrivals pay for that check only while it is {@code FULL}.
+	 * The state of the window at the last {@link #pollFull()}, and whether an arrival has
+	 * filled it again. Arrivals pay for that check only in the state {@code FULL}.
 	 */
 	private enum Window {
 

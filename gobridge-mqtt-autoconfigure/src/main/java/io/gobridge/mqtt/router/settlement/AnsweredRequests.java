@@ -19,10 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AnsweredRequests {
 
-	/** By packet identifier, which bounds it. Holds no payloads of closed connections. */
+	/**
+	 * The answered requests by packet identifier, which bounds the map. After their
+	 * connection has closed, they keep no payload.
+	 */
 	private final Map<Integer, Entry> entries = new ConcurrentHashMap<>();
 
-	/** The number of the epoch with which the broker's session began. */
+	/** The number of the connection (epoch) with which the broker's session began. */
 	private final LongSupplier sessionStart;
 
 	public AnsweredRequests(LongSupplier sessionStart) {
@@ -64,7 +67,7 @@ public final class AnsweredRequests {
 		}
 		add(receipt, request, entry.sent());
 		// Waits for the other replies too: the broker would not read an acknowledgement
-		// that follows one it disconnects for.
+		// that follows a reply for which it disconnects.
 		return CompletableFuture.allOf(Stream
 			.concat(Stream.of(entry.sent()),
 					this.entries.values()
@@ -75,7 +78,10 @@ public final class AnsweredRequests {
 			.toArray(CompletableFuture[]::new));
 	}
 
-	/** The fingerprint is {@code null} once the request is acknowledged. */
+	/**
+	 * An answered request. The fingerprint is {@code null} once the request is
+	 * acknowledged.
+	 */
 	private record Entry(long epoch, CompletableFuture<Void> sent, Supplier<@Nullable ByteBuffer> fingerprint) {
 	}
 

@@ -38,7 +38,10 @@ public final class DeferredAcknowledgment {
 		return deferred.waits.guard(deferred.result, target);
 	}
 
-	/** Guards the result of a settlement that may queue behind a deferred one. */
+	/**
+	 * Wraps the result of a settlement that may queue behind a deferred acknowledgement,
+	 * so that waiting for it inside the transaction cannot deadlock.
+	 */
 	public static CompletableFuture<SettlementResult> guard(CompletableFuture<SettlementResult> result, Target target) {
 		return (result.isDone() || !TransactionSupport.PRESENT || TransactionTracker.current() == null) ? result
 				: SettlementWaits.ofThread().guard(result, target);

@@ -3,14 +3,15 @@ package io.gobridge.mqtt.router.settlement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a message has come on one route. It refers to neither payload nor exception, so
- * it stays in memory while the message is parked on disk, and the next delivery continues
- * it. A handler that has kept an earlier acknowledgment thus settles the same message.
+ * The state and attempt counts of a message on one route. It refers to neither payload
+ * nor exception, so it can stay in memory while the message waits on disk, and the next
+ * delivery continues it. A handler that has kept an earlier acknowledgment thus settles
+ * the same message.
  * <p>
- * The lane, the handler's threads and an operator race for the moves, so a move that the
- * table does not allow is refused and no error: the caller has lost. The monitor guards
- * the moves, and no other lock is taken under it. The counts belong to the attempts,
- * which run one after the other.
+ * The lane, the handler's threads and an operator race to change the state. A move that
+ * {@link DeliveryState} does not allow is therefore no error: the caller has lost the
+ * race. The monitor guards the moves, and no other lock is taken under it. The counts
+ * need no lock, since attempts run one after the other.
  */
 public final class DeliveryProgress {
 
@@ -32,9 +33,9 @@ public final class DeliveryProgress {
 	}
 
 	/**
-	 * Begins the progress of a message that has been here before.
+	 * Begins the progress of a message that was delivered before.
 	 * @param attempts how many earlier attempts count
-	 * @param repeated whether it was left to its source, which makes it a duplicate
+	 * @param repeated whether this is a redelivery, which is flagged as a duplicate
 	 */
 	public DeliveryProgress(int attempts, boolean repeated) {
 		this.attempts = attempts;
@@ -45,7 +46,7 @@ public final class DeliveryProgress {
 		return this.state;
 	}
 
-	/** Returns whether this call has made the move. */
+	/** Changes the state if the move is allowed, and returns whether it was. */
 	public synchronized boolean moveTo(DeliveryState next) {
 		boolean allowed = this.state.leadsTo(next);
 		if (allowed) {
@@ -54,12 +55,12 @@ public final class DeliveryProgress {
 		return allowed;
 	}
 
-	/** The same, only from one state. */
+	/** Like {@link #moveTo}, but only if the current state is {@code from}. */
 	public synchronized boolean move(DeliveryState from, DeliveryState next) {
 		return this.state == from && moveTo(next);
 	}
 
-	/** Withdraws it, unless somebody settles it or has done so. */
+	/** Withdraws the message from its route, unless it is settled or being settled. */
 	public synchronized boolean revoke() {
 		return (this.state.isOpen() || this.state == DeliveryState.LEFT) && moveTo(DeliveryState.WITHDRAWN);
 	}
@@ -69,7 +70,10 @@ public final class DeliveryProgress {
 		moveTo(DeliveryState.RUNNING);
 	}
 
-	/** A shared transaction has failed, which is not held against its messages. */
+	/**
+	 * Takes back an attempt in a shared transaction that has failed, since another
+	 * message may be the cause.
+	 */
 	public void undoAttempt() {
 		this.attempts--;
 		moveTo(DeliveryState.QUEUED);
@@ -79,12 +83,15 @@ public final class DeliveryProgress {
 		return this.attempts;
 	}
 
-	/** Counts a probe that runs in place, and returns its number. */
+	/**
+	 * Counts a probe, an attempt during an outage, of a message that waits in memory.
+	 * Returns the probe's number.
+	 */
 	public int countProbe() {
 		return ++this.probes;
 	}
 
-	/** How many of the attempts were such probes, which use up no retry. */
+	/** How many attempts {@link #countProbe} has counted. They use up no retry. */
 	public int probes() {
 		return this.probes;
 	}
@@ -102,7 +109,7 @@ public final class DeliveryProgress {
 		return this.repeated;
 	}
 
-	/** What failure handling keeps about the message, or {@code null}. */
+	/** The failure history of the message, or {@code null} if it has none. */
 	public @Nullable Object heldWith() {
 		return this.heldWith;
 	}
@@ -112,7 +119,8 @@ public final class DeliveryProgress {
 	}
 
 	/**
-	 * Whether a new one would say the same, so that a parked message need not keep it.
+	 * Whether nothing has been recorded yet, so that a message that waits on disk need
+	 * not keep this object.
 	 */
 	public boolean isBlank() {
 		return this.attempts == 0 && this.heldWith == null && !this.repeated && this.state.isOpen();

@@ -6,39 +6,48 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Where a message is on its way through one route, and where it may go from there. The
- * diagram in {@code docs/architecture.md} shows the same table.
+ * The states of a message on one route, and the allowed moves between them. The message's
+ * <i>source</i> is the broker, the inbox or a store. {@code docs/architecture.md} has a
+ * diagram.
  */
 public enum DeliveryState {
 
-	/** In a lane or a batch, without a call. */
+	/** The message waits in a lane or a batch for its handler. */
 	QUEUED,
 
-	/** Its handler has it, or the stage that the handler returned has not completed. */
+	/**
+	 * The handler is running, or the stage that the handler returned has not completed.
+	 */
 	RUNNING,
 
 	/** A handler that acknowledges manually has returned without doing so. */
 	AWAITS_ACK,
 
-	/** It has had its call in a shared transaction that is still open. */
+	/**
+	 * The handler has returned, but the transaction that the message shares with others
+	 * is still open.
+	 */
 	AWAITS_COMMIT,
 
-	/** It has failed, and waits for a retry or for an outage to end. */
+	/** The message has failed, and waits for a retry or for an outage to end. */
 	WAITING,
 
 	/**
-	 * One thread has the right to settle it, and has not told its source yet. That lasts
-	 * while a dead letter is written.
+	 * One thread has the right to settle the message, and has not told its source yet.
+	 * That lasts while a dead letter is written.
 	 */
 	SETTLING,
 
-	/** Its source was told that the route is done with it. */
+	/** The source was told that the route is done with the message. */
 	SETTLED,
 
 	/** Left to its source, which delivers it again if it can. */
 	LEFT,
 
-	/** Taken away by an operator, so that no outcome of it counts. */
+	/**
+	 * An operator has skipped or discarded the message, so the handler's outcome is
+	 * ignored.
+	 */
 	WITHDRAWN;
 
 	private static final Map<DeliveryState, Set<DeliveryState>> MOVES = new EnumMap<>(DeliveryState.class);
@@ -62,7 +71,7 @@ public enum DeliveryState {
 		return MOVES.getOrDefault(this, Set.of()).contains(next);
 	}
 
-	/** Whether the right to settle is still free. */
+	/** Whether the message can still be settled, since no thread has begun to. */
 	public boolean isOpen() {
 		return leadsTo(SETTLING);
 	}

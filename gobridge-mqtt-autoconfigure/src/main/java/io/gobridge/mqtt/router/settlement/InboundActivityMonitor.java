@@ -15,10 +15,16 @@ import io.gobridge.mqtt.runtime.SessionClock;
  */
 final class InboundActivityMonitor {
 
-	/** Just below the second between two samples. */
+	/**
+	 * How long the traffic must be unchanged to count as quiet: just below the second
+	 * between two samples.
+	 */
 	private static final long QUIET = Duration.ofMillis(900).toNanos();
 
-	/** Spans two samples: a single one may fall between two rounds of a backlog. */
+	/**
+	 * How long a busy or blocked state is remembered. It spans two samples, since a
+	 * single sample may fall into a short pause within a backlog.
+	 */
 	private static final long LINGER = 2 * QUIET;
 
 	private final int receiveMaximum;
@@ -76,7 +82,8 @@ final class InboundActivityMonitor {
 		if (inFlight > 0) {
 			this.busyAt = now;
 		}
-		// Half, because part of a full window is in transit or in the next sample.
+		// Half of the Receive Maximum counts as full, because part of a full window is in
+		// transit or in the next sample.
 		if (2 * inFlight >= this.receiveMaximum) {
 			this.crowdedAt = now;
 		}

@@ -1,9 +1,9 @@
 package io.gobridge.mqtt.router.settlement;
 
 /**
- * One wait of an order key whose messages stay in the inbox while the route handles other
- * keys. {@link Settlement#hold} returns the same one for a key until it is resumed or
- * void. Safe for any thread; no method blocks.
+ * A hold on an order key, whose messages stay in the inbox while the route handles other
+ * keys. {@link Settlement#hold} returns the same instance for a key until it is resumed
+ * or {@linkplain #isVoid void}. Safe for any thread; no method blocks.
  */
 public interface ParkedMessages {
 
@@ -12,15 +12,16 @@ public interface ParkedMessages {
 
 	/**
 	 * How many messages of the key wait, as far as the route has read its backlog. The
-	 * failed one is included, and so are those under way after {@link #resume()}.
+	 * failed message is included, and so are the messages that are being delivered after
+	 * {@link #resume()}.
 	 */
 	long waiting();
 
 	/**
 	 * Offers the key's oldest message to its lane again, ahead of the unread backlog and
 	 * even if the window is full. It is a new delivery with the attempt and probe counts
-	 * of the held one, and with its {@link DeliveryProgress#heldWith()}. The key's later
-	 * messages follow once it is settled; it may also be held again, with a new
+	 * of the held delivery, and with its {@link DeliveryProgress#heldWith()}. The key's
+	 * later messages follow once it is settled; it may also be held again, with a new
 	 * {@code ParkedMessages}. Only the first call has an effect.
 	 */
 	void resume();
@@ -34,8 +35,8 @@ public interface ParkedMessages {
 	boolean isVoid();
 
 	/**
-	 * Sets what runs once when the hold becomes void, on the session thread. It also runs
-	 * if the hold is void already, but not after the session thread has ended.
+	 * Sets an action that runs once when the hold becomes void, on the session thread. It
+	 * also runs if the hold is void already, but not after the session thread has ended.
 	 */
 	void whenVoid(Runnable action);
 

@@ -23,15 +23,21 @@ final class RetransmissionFilter {
 	/** How long after an acknowledgement a retransmission may still be in transit. */
 	private static final long CROSSING = Duration.ofSeconds(1).toNanos();
 
-	/** The packet identifiers of a page. */
+	/** How many packet identifiers a page covers. */
 	private static final int PAGE = 256;
 
-	/** Only those in use, since all would take a megabyte. Set by the wire thread. */
+	/**
+	 * The pages in use; allocating all would take a megabyte. Only the connection's
+	 * reader thread sets them.
+	 */
 	private final AtomicReferenceArray<@Nullable Page> pages = new AtomicReferenceArray<>((1 << 16) / PAGE);
 
 	private final SessionClock clock;
 
-	/** With MQTT 5 it begins at the first retransmission, so others cost no hashing. */
+	/**
+	 * Whether checksums are kept beyond the acknowledgement. With MQTT 5 that begins at
+	 * the first retransmission, so a conforming broker costs no hashing.
+	 */
 	private boolean keepsHistory;
 
 	RetransmissionFilter(ProtocolVersion protocol, SessionClock clock) {
@@ -64,8 +70,9 @@ final class RetransmissionFilter {
 	}
 
 	/**
-	 * Matches once only. A wrong match loses nothing: the message stays unacknowledged,
-	 * and its next copy is accepted.
+	 * Whether a packet repeats a message that was just acknowledged. Each message matches
+	 * only once, so a wrong match loses nothing: the packet stays unacknowledged, and its
+	 * next copy is accepted.
 	 */
 	private boolean hasCrossedAcknowledgement(History history, MqttDelivery delivery, int slot) {
 		int last = history.checksums[slot];
@@ -87,7 +94,10 @@ final class RetransmissionFilter {
 		page.unacknowledged.setRelease(packetId % PAGE, delivery);
 	}
 
-	/** Only this thread fills a page, so an unused one stays unused. */
+	/**
+	 * Frees the unused pages. That is safe, since only the calling reader thread fills
+	 * pages.
+	 */
 	private void dropUnusedPages() {
 		long now = this.clock.nanoTime();
 		for (int i = 0; i < this.pages.length(); i++) {
@@ -98,7 +108,10 @@ final class RetransmissionFilter {
 		}
 	}
 
-	/** Called before the write, after which the broker may reuse the identifier. */
+	/**
+	 * Called before an acknowledgement is written, since the broker may reuse the packet
+	 * identifier right after.
+	 */
 	void acknowledging(int packetId) {
 		Page page = page(packetId);
 		History history = (page != null) ? page.history : null;
@@ -173,10 +186,16 @@ final class RetransmissionFilter {
 	/** The last message under each packet identifier of a page. */
 	private static final class History {
 
-		/** 0 for none; wire thread only. */
+		/**
+		 * The checksum of each message, or 0 for none. Only the connection's reader
+		 * thread uses them.
+		 */
 		final int[] checksums = new int[PAGE];
 
-		/** Published by clearing the identifier's unacknowledged message. */
+		/**
+		 * When each message was acknowledged. The release write in {@code forget} makes
+		 * the time visible to the reader thread.
+		 */
 		final long[] acknowledgedAt = new long[PAGE];
 
 		boolean isRecent(int slot, long now) {

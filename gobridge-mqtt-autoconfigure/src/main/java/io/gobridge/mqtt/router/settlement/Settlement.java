@@ -8,14 +8,16 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 
 /**
- * What the routes of one message owe its source. Dispatch and failure handling know the
- * source only through this interface. Safe for any thread.
+ * Tells the <i>source</i> of a message, which is the broker, the inbox or a store, what
+ * its routes have done with it. A route either <i>settles</i> the message, when it is
+ * done with it, or <i>leaves</i> it for redelivery. Dispatch and failure handling know
+ * the source only through this interface. Safe for any thread.
  */
 public interface Settlement {
 
 	/**
 	 * Adds a route's delivery of the message.
-	 * @return the one added before it, or {@code null}
+	 * @return the delivery added before it, or {@code null}
 	 */
 	default @Nullable Participant join(Participant participant) {
 		return null;
@@ -31,15 +33,18 @@ public interface Settlement {
 		return Origin.BROKER;
 	}
 
-	/** Names the source in log lines: "the broker" or "the inbox". */
+	/** Names the source in log lines, such as "the broker" or "the inbox". */
 	String source();
 
-	/** Whether its source is the connection, and not the inbox or a store. */
+	/**
+	 * Whether the message comes straight from the connection, and not from the inbox or a
+	 * store.
+	 */
 	default boolean isLive() {
 		return false;
 	}
 
-	/** The id by which an operator can skip it, if its source gives one. */
+	/** The id by which an operator can skip the message, if its source gives one. */
 	default @Nullable String id() {
 		return null;
 	}
@@ -50,25 +55,33 @@ public interface Settlement {
 	/** Whether the source still waits for the outcome. */
 	boolean isOwed();
 
-	/** One route is done with the message. The last one settles it. */
+	/**
+	 * Notes that one route is done with the message. It is settled when all its routes
+	 * are done.
+	 */
 	void settledByRoute();
 
-	/** Leaves the message to the source, with all that follows it in the same order. */
+	/**
+	 * Leaves the message to the source for redelivery, together with the later messages
+	 * of its order key.
+	 */
 	void leave(Participant participant);
 
 	/**
 	 * Puts the message and all later ones of its order key back into the inbox, and lets
-	 * the lane continue with other keys. The message may have failed, on its lane or
-	 * beside it, or may not have begun. Afterwards this delivery is spent: the caller
-	 * must not attempt it, only its handler may still settle it, and {@link #begin}
-	 * refuses the later ones that wait in a lane or a batch. If several messages of a key
-	 * are held, the oldest comes back first, and each with its own state.
+	 * the lane continue with other keys. The message may have failed, in its call or
+	 * asynchronously, or may not have begun. Afterwards this delivery is spent: the
+	 * caller must not attempt it, only its handler may still settle it, and
+	 * {@link #begin} refuses the later ones that wait in a lane or a batch. If several
+	 * messages of a key are held, the oldest comes back first, and each with its own
+	 * state.
 	 * @param state what {@link DeliveryProgress#heldWith()} returns when the message
 	 * comes back; it stays in memory, so it must be small and must not refer to the
 	 * delivery
 	 * @return {@code null} if the message cannot be held and has to wait in place: it is
-	 * not from the inbox, failures are not isolated, or the route is ending. At the bound
-	 * of the bookkeeping it is still held, and the route reads no further instead
+	 * not from the inbox, failures are not isolated, or the route is ending. If the
+	 * memory for tracking held messages is used up, it is still held, and the route reads
+	 * no further instead
 	 */
 	default @Nullable ParkedMessages hold(Participant participant, Object state) {
 		return null;
@@ -83,11 +96,14 @@ public interface Settlement {
 	default void handlerReturned() {
 	}
 
-	/** Asks the source to deliver again what was left to it. */
+	/** Asks the source to redeliver the messages that were left to it. */
 	default void requestRedelivery() {
 	}
 
-	/** Identifies the round of deliveries: a message that is left returns in another. */
+	/**
+	 * Identifies the current round of deliveries, such as the connection. A message that
+	 * is left returns in a later round.
+	 */
 	default long round() {
 		return 0;
 	}
@@ -95,13 +111,13 @@ public interface Settlement {
 	/** Has the message delivered again if an error may have cut its settlement short. */
 	void abort(Throwable failure);
 
-	/** The result, for a route that has just settled. */
+	/** The result of the settlement, for a route that has just settled the message. */
 	CompletableFuture<SettlementResult> result();
 
 	/** Where a message comes from. */
 	enum Origin {
 
-		/** Directly or through the inbox. */
+		/** From the broker, directly or through the inbox. */
 		BROKER,
 
 		STORED_RETRY, REDRIVE

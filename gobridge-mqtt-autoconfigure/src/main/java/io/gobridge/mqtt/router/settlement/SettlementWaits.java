@@ -12,19 +12,24 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.runtime.Backoff;
 
 /**
- * Keeps a transaction from waiting for a packet that only its own commit releases. A
- * waiting thread gets the expected result early; the settlement itself still follows the
- * outcome of the transaction.
+ * Prevents a deadlock when a handler, inside its transaction, waits for an
+ * acknowledgement that is sent only after the commit. The waiting thread gets the
+ * expected result early. The acknowledgement itself still follows the outcome of the
+ * transaction.
  * <p>
- * Released handlers rely on the look at the thread. To a future, a wait through Reactor
- * or a latch is the same as a callback, yet the wait must end at once and the callback
- * must learn of a rollback.
+ * Indirect waits are detected by checking whether the thread is parked, which handlers
+ * written for earlier releases rely on. A future cannot tell a wait through Reactor or a
+ * latch from a callback, yet the wait must end at once and the callback must learn of a
+ * rollback.
  */
 final class SettlementWaits {
 
 	private static final ThreadLocal<SettlementWaits> CURRENT = ThreadLocal.withInitial(SettlementWaits::new);
 
-	/** Ends the waits that leave no trace, such as polling {@code isDone()}. */
+	/**
+	 * Once the delay between checks has grown to this, the result is completed early in
+	 * any case. That ends undetectable waits, such as polling {@code isDone()}.
+	 */
 	private static final Duration LAST_PROBE = Duration.ofMillis(512);
 
 	private final Thread thread = Thread.currentThread();
@@ -78,7 +83,10 @@ final class SettlementWaits {
 			delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> probe(millis));
 		}
 
-		/** {@code allOf}, Reactor and coroutines only add a dependent and park. */
+		/**
+		 * Checks whether the transaction's thread waits for this future indirectly.
+		 * {@code allOf}, Reactor and coroutines only add a dependent and park the thread.
+		 */
 		private void probe(long millis) {
 			if (isDone() || SettlementWaits.this.ended) {
 				return;
@@ -86,7 +94,8 @@ final class SettlementWaits {
 			boolean awaited = getNumberOfDependents() > 0
 					&& LockSupport.getBlocker(SettlementWaits.this.thread) != null;
 			if (isHeldUp() && (awaited || millis == LAST_PROBE.toMillis())) {
-				// Dependent stages may block.
+				// Completes on another thread, since dependent stages could block the
+				// timer thread.
 				defaultExecutor().execute(() -> this.target.context().run(this::completeEarly));
 			}
 			else {
