@@ -3,7 +3,8 @@ package io.gobridge.mqtt.router.support;
 import java.time.Instant;
 
 /**
- * A cause that a test has shown to be the fault of the messages, and no outage.
+ * A cause of failures that has turned out to lie in the messages, and not in an outage:
+ * the route gave up a few such messages as a test, and the next message succeeded.
  *
  * @param cause the exception's class and line
  * @param since when the test ended

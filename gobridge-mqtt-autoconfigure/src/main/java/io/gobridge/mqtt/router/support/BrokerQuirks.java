@@ -15,7 +15,7 @@ public final class BrokerQuirks {
 
 	private static final int EMQX_WINDOW = 32;
 
-	/** What an absent Receive Maximum stands for. */
+	/** The Receive Maximum that applies if the CONNACK has none. */
 	private static final int UNANNOUNCED = 65_535;
 
 	private static final int MOSQUITTO_TOPIC_ALIASES = 10;
@@ -50,8 +50,8 @@ public final class BrokerQuirks {
 
 	/**
 	 * How many unacknowledged messages the broker sends at most. This is a guess, so use
-	 * it only in texts. The Receive Maximum of EMQX applies in both directions; before
-	 * version 5.6 it announces none.
+	 * it only in logs and reports. The Receive Maximum of EMQX applies in both
+	 * directions; before version 5.6 it announces none.
 	 * @param asked our Receive Maximum
 	 */
 	public static int likelyWindow(ConnAck broker, int asked) {

@@ -4,7 +4,8 @@ import io.gobridge.mqtt.deadletter.CauseChain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tells one kind of failure of a route from another. It quotes no value.
+ * Identifies a kind of failure by its exception class and line of code. It omits the
+ * exception's message, which may quote application data.
  *
  * @param exceptionClass the full name of the class that the handler threw
  * @param line the application's frame, or {@code null} if the stack shows none
@@ -16,8 +17,8 @@ public record FailureCause(String exceptionClass, @Nullable String line) {
 	}
 
 	/**
-	 * Without a line the class decides, since HotSpot stops giving a frequent
-	 * {@code NullPointerException} its stack.
+	 * Whether two causes are the same. If either lacks a line, the class decides, since
+	 * HotSpot omits the stack trace of a frequent {@code NullPointerException}.
 	 */
 	public boolean matches(FailureCause other) {
 		return this.exceptionClass.equals(other.exceptionClass)

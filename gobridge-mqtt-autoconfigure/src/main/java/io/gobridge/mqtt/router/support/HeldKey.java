@@ -20,19 +20,22 @@ public record HeldKey(String key, Cause cause, @Nullable String exception, int a
 	/** Why a key waits. */
 	public enum Cause {
 
-		/** Its oldest message waits for a retry. */
+		/** The key's oldest message waits for a retry. */
 		RETRY,
 
-		/** Its calls fail slowly, so it rests while other keys use its lane. */
+		/** The key's calls fail slowly, so it pauses to let other keys use its lane. */
 		THROTTLED,
 
-		/** Its oldest message has failed with an exception that means an outage. */
+		/** The key's oldest message has failed with an exception that means an outage. */
 		OUTAGE,
 
-		/** Its oldest message has failed, like those of most other keys. */
+		/**
+		 * The key's oldest message has failed while most other keys fail too, which
+		 * suggests an outage.
+		 */
 		INFERRED_OUTAGE,
 
-		/** So many keys have failed in a row that it waits for a turn to be tried. */
+		/** So many keys have failed that this key has to wait for its first attempt. */
 		UNTRIED
 
 	}

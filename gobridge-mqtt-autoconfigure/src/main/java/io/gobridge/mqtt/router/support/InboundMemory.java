@@ -14,17 +14,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The shares of the heap that messages may occupy, as one session sees them. All sessions
  * draw on common budgets for QoS 0 and for replies. The other limits are split evenly
- * among configured sessions. With a provider they are common {@link MemoryBudget}s, since
- * an even part of so many would hold no burst. Internal.
+ * among configured sessions. If a provider adds sessions at run time, those limits are
+ * common {@link MemoryBudget}s, since an even part for each of many sessions would be too
+ * small for a burst. Internal.
  */
 public final class InboundMemory {
 
 	private static final long HEAP = Runtime.getRuntime().maxMemory();
 
-	/** For QoS 1 and QoS 2. A full default window still fits with a heap of 128 MB. */
+	/**
+	 * The heap for unacknowledged QoS 1 and QoS 2 messages. A full default Receive
+	 * Maximum still fits with a heap of 128 MB.
+	 */
 	private static final long UNACKNOWLEDGED_LIMIT = HEAP / 5 * 2;
 
-	/** For each buffer outside the window and the QoS 0 budget. */
+	/**
+	 * The heap for each further buffer, such as that of replies, which counts neither as
+	 * unacknowledged messages nor as QoS 0.
+	 */
 	private static final long BUFFER_LIMIT = HEAP / 16;
 
 	private static final long QOS0_LIMIT = HEAP / 5;
@@ -37,14 +44,20 @@ public final class InboundMemory {
 	/** Small messages are charged together, to keep atomic updates off the hot path. */
 	private static final int MINIMUM_CHARGE = 32 * 1024;
 
-	/** Index in the middle of an array that fills a cache line on either side. */
+	/**
+	 * The index of a counter in the middle of its array. A cache line of padding on
+	 * either side prevents false sharing.
+	 */
 	private static final int PADDED = 16;
 
 	private final Application application;
 
 	private final boolean provided;
 
-	/** This session's part of the common counts. Guarded by this, like the next two. */
+	/**
+	 * This session's part of the application's QoS 0 bytes. Guarded by this, like the
+	 * next two fields.
+	 */
 	private long qos0Bytes;
 
 	private long replyBytes;
@@ -73,17 +86,23 @@ public final class InboundMemory {
 		this.provided = provided;
 	}
 
-	/** The same budgets for a further session, which counts once it {@link #enter}s. */
+	/**
+	 * Returns another session's view of the same budgets. That session is counted from
+	 * its {@link #enter} on.
+	 */
 	public InboundMemory forSession(boolean provided) {
 		return new InboundMemory(this.application, provided);
 	}
 
-	/** The session has been built. */
+	/** Counts this session among those that share the limits, once it has been built. */
 	public void enter() {
 		this.application.present.add(this);
 	}
 
-	/** The session is closed, and its waiting messages and replies go with it. */
+	/**
+	 * Stops counting a closed session, and releases the bytes of its QoS 0 messages and
+	 * replies.
+	 */
 	public synchronized void leave() {
 		chargeQos0(-this.qos0Bytes);
 		chargeReplies(-this.replyBytes);
@@ -91,7 +110,10 @@ public final class InboundMemory {
 		this.application.present.remove(this);
 	}
 
-	/** Whether sessions may come and go. */
+	/**
+	 * Whether the budgets are common to all sessions, because a provider may add and
+	 * remove sessions.
+	 */
 	public boolean isCommon() {
 		return this.application.maxProvided > 0;
 	}
@@ -112,7 +134,8 @@ public final class InboundMemory {
 
 	/**
 	 * Returns the application's budget for a purpose.
-	 * @param total the limit of the application, which all sessions name alike
+	 * @param total the limit of the application, for which all sessions must pass the
+	 * same value
 	 */
 	public MemoryBudget budget(Purpose purpose, long total) {
 		Application all = this.application;
@@ -127,18 +150,22 @@ public final class InboundMemory {
 		return budget(Purpose.UNACKNOWLEDGED, UNACKNOWLEDGED_LIMIT);
 	}
 
-	/** For the messages that routes have read from their inboxes. */
+	/** The budget for the messages that routes have read from their inboxes. */
 	public MemoryBudget routeWindows() {
 		return budget(Purpose.ROUTE_WINDOWS, UNACKNOWLEDGED_LIMIT / 2);
 	}
 
-	/** For keeping track of the messages of held keys. */
+	/**
+	 * The budget for tracking the messages that wait on disk behind a failed message of
+	 * their order key.
+	 */
 	public MemoryBudget heldKeys() {
 		return budget(Purpose.HELD_KEYS, 4 * BUFFER_LIMIT);
 	}
 
 	/**
-	 * Returns the room for the session's failover buffer.
+	 * Returns the memory for the session's failover buffer, its copy of the last
+	 * acknowledged messages.
 	 * @param size {@code inbox.failover-buffer}, if it is set. All provided sessions
 	 * inherit that key, so they share its bytes
 	 */
@@ -149,7 +176,10 @@ public final class InboundMemory {
 		return this.application.failover.computeIfAbsent((size != null) ? size : FAILOVER_LIMIT, FailoverMemory::new);
 	}
 
-	/** For a frame, which an inbox copies several times while it waits for its store. */
+	/**
+	 * The size limit of a frame, the messages that an inbox writes together. A frame is
+	 * copied several times on its way to the store.
+	 */
 	public long frameLimit() {
 		return isCommon() ? copyLimit() : Long.MAX_VALUE;
 	}
@@ -158,7 +188,10 @@ public final class InboundMemory {
 		return perSession(BUFFER_LIMIT);
 	}
 
-	/** For each step that copies dead letters; it may be exceeded by one. */
+	/**
+	 * The bytes that each step of writing dead letters may hold as copies. One dead
+	 * letter may exceed the limit.
+	 */
 	public long copyLimit() {
 		return bufferLimit() / 2;
 	}
@@ -196,7 +229,7 @@ public final class InboundMemory {
 
 	}
 
-	/** What all sessions share. */
+	/** The budgets and counters that all sessions share. */
 	private static final class Application {
 
 		final int configured;
@@ -207,7 +240,7 @@ public final class InboundMemory {
 
 		final Map<Purpose, MemoryBudget> budgets = new ConcurrentHashMap<>();
 
-		/** By their sizes. */
+		/** The shared memory of failover buffers, by its size in bytes. */
 		final Map<Long, FailoverMemory> failover = new ConcurrentHashMap<>();
 
 		final AtomicLong freeForQos0 = new AtomicLong(QOS0_LIMIT);
@@ -226,8 +259,9 @@ public final class InboundMemory {
 	}
 
 	/**
-	 * What one queue holds. It may take as much as it leaves free for the others, and
-	 * always one message, so a slow queue cannot starve the rest.
+	 * The heap that one queue takes from the QoS 0 budget. A queue may take as much as it
+	 * leaves free for other queues, and always one message, so a slow queue cannot starve
+	 * the rest.
 	 */
 	public final class Account {
 
@@ -235,7 +269,10 @@ public final class InboundMemory {
 
 		private final AtomicLong used = new AtomicLong();
 
-		/** Unsynchronized: a lost update only blurs the estimate. */
+		/**
+		 * The bytes of small messages that are not charged yet. Unsynchronized, since a
+		 * lost update only blurs the estimate.
+		 */
 		private final int[] uncharged = new int[2 * PADDED];
 
 		/**

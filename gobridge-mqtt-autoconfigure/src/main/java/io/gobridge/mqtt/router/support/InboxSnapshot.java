@@ -3,7 +3,7 @@ package io.gobridge.mqtt.router.support;
 import java.util.Map;
 
 /**
- * The state of a session's inbox. Settlements show within half a second.
+ * The state of a session's inbox. Handled messages leave the counts within half a second.
  *
  * @param bytes its size on disk
  * @param maxBytes the size at which it takes no more messages

@@ -5,9 +5,10 @@ import java.util.List;
 import io.gobridge.mqtt.deadletter.DeadLetterCause;
 
 /**
- * Why the keys of a route wait although their exception is no known outage.
+ * An outage that a route assumes because most of its order keys fail, although their
+ * exception is not known to mean an outage.
  *
- * @param cause the cause for which most of them wait
+ * @param cause the cause for which most keys wait
  * @param causes one such exception with its causes, whose messages may quote values
  */
 public record InferredOutage(FailureCause cause, List<DeadLetterCause> causes) {

@@ -4,10 +4,10 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
- * What all parts of one session's router share.
+ * The settings and collaborators that all parts of one session's router share.
  *
  * @param settings how to route and settle
- * @param ports what the router is connected to
+ * @param ports the other parts of the session that the router calls
  * @param statistics its counters
  * @param loop the thread of the session
  * @param clock the time

@@ -1,6 +1,6 @@
 /**
- * What the router's packages and their callers share (settings, ports, statistics and
- * snapshots). Internal.
+ * The settings, ports, statistics and snapshots that the router's packages and their
+ * callers share. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.router.support;
