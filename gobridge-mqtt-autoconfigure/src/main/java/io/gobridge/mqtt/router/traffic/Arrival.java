@@ -7,9 +7,9 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of a route's recent messages. Whoever decides about the message notes the outcome
- * here, on any thread. It does not refer to the delivery, whose memory would then outlast
- * its settlement.
+ * An entry in the list of a route's recent messages, which operators see. Any thread may
+ * note the message's outcome here. The entry does not refer to the delivery, which would
+ * otherwise stay in memory after it is handled.
  */
 public final class Arrival {
 
@@ -22,10 +22,16 @@ public final class Arrival {
 	/** The sequence number of a message that is not in the inbox. */
 	static final long UNSTORED = 0;
 
-	/** That of one on its way there, which sorts behind all that are stored. */
+	/**
+	 * The sequence number of a message on its way to the inbox, which sorts behind all
+	 * stored messages.
+	 */
 	static final long BEING_STORED = Long.MAX_VALUE;
 
-	/** This object, its place in a list, and the headers of topic and payload. */
+	/**
+	 * The estimated bytes of this object, its slot in a list, and the object headers of
+	 * topic and payload.
+	 */
 	private static final int OVERHEAD = 160;
 
 	private final long id;
@@ -69,7 +75,7 @@ public final class Arrival {
 		}
 	}
 
-	/** The route has decided about the message, which replaces what was assumed. */
+	/** Notes the outcome that the route has decided, replacing any earlier outcome. */
 	public void ended(ArrivalOutcome outcome) {
 		if (this != NONE) {
 			synchronized (this) {
@@ -87,7 +93,10 @@ public final class Arrival {
 		}
 	}
 
-	/** The route has let the message go unhandled. One in the inbox stays open. */
+	/**
+	 * Notes that the message was not handled: it is dropped at QoS 0, and otherwise left
+	 * to the broker. A message in the inbox keeps its outcome, since it comes again.
+	 */
 	public void givenBack() {
 		if (this.sequence == UNSTORED) {
 			unlessEnded((this.qos == 0) ? ArrivalOutcome.DROPPED : ArrivalOutcome.LEFT);
@@ -106,13 +115,16 @@ public final class Arrival {
 		return this.outcome == ArrivalOutcome.DISCARDED;
 	}
 
-	/** An upper bound of its heap, until it is {@link #forget forgotten}. */
+	/** An upper bound of this entry's heap. It shrinks with {@link #forget}. */
 	int weight() {
 		byte[] kept = this.payload;
 		return OVERHEAD + 2 * this.topic.length() + ((kept != null) ? kept.length : 0);
 	}
 
-	/** Drops its payload. A delivery that waits may refer to it beyond its list. */
+	/**
+	 * Drops the payload, since a waiting delivery may still refer to this entry after it
+	 * has left the list.
+	 */
 	void forget() {
 		this.payload = null;
 	}

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.router.traffic;
 /** What has become of a message on one route. The endpoint shows these names. */
 public enum ArrivalOutcome {
 
-	/** It waits for its handler, or the handler has it. */
+	/** The message waits for its handler, or is being handled. */
 	PENDING,
 
 	/** An attempt has failed, and another follows. */
@@ -11,29 +11,32 @@ public enum ArrivalOutcome {
 
 	HANDLED,
 
-	/** The route had handled its key before. */
+	/** The route had already handled a message with the same de-duplication key. */
 	DUPLICATE,
 
-	/** An interceptor has skipped it. */
+	/** An interceptor has skipped the message. */
 	SKIPPED,
 
 	DEAD_LETTERED,
 
-	/** It was stored for a later retry. */
+	/** The message was stored for a later retry. */
 	RETRY_LATER,
 
 	DROPPED,
 
-	/** Its message expiry ran out in the inbox. */
+	/** The Message Expiry Interval ran out while the message was in the inbox. */
 	EXPIRED,
 
-	/** An operator has discarded it. */
+	/** An operator has discarded the message. */
 	DISCARDED,
 
-	/** It was left to the broker. If it is delivered again, that is a new arrival. */
+	/**
+	 * The message was not acknowledged. If the broker redelivers it, that is a new
+	 * arrival.
+	 */
 	LEFT,
 
-	/** It is too large or malformed, so no route gets it. */
+	/** The message is too large or malformed, so no route gets it. */
 	REFUSED;
 
 	boolean isOpen() {

@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The recent messages of all routes of a session, within a number of bytes. When those
- * are used up, routes that hold at least the average give way, so busy routes cannot push
- * out the few messages of a quiet one. Its monitor guards all lists, and no lock but an
- * {@link Arrival}'s is taken under it.
+ * The recent messages of all routes of a session, within a number of bytes. At that
+ * limit, routes that hold at least the average drop their oldest messages, so busy routes
+ * cannot push out the few messages of a quiet one. Its monitor guards all lists, and no
+ * lock but an {@link Arrival}'s is taken under it.
  */
 final class MessagePool {
 
@@ -63,7 +63,10 @@ final class MessagePool {
 			}
 		}
 
-		/** Adds one from the inbox that is older than those that the route saw arrive. */
+		/**
+		 * Inserts a message from the inbox by its sequence number, since it arrived
+		 * before the route was registered.
+		 */
 		void addEarlier(Arrival arrival) {
 			synchronized (MessagePool.this) {
 				int at = 0;
@@ -117,7 +120,11 @@ final class MessagePool {
 			MessagePool.this.bytes += weight;
 		}
 
-		/** Costs one comparison for a message of a backlog, which is older than all. */
+		/**
+		 * Finds a message by its sequence number, or returns {@link Arrival#NONE}. A
+		 * message of a long backlog is older than all entries, and so costs one
+		 * comparison.
+		 */
 		Arrival find(long sequence) {
 			synchronized (MessagePool.this) {
 				for (int i = 0; i < this.arrivals.size(); i++) {

@@ -5,7 +5,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link Arrival} at one moment.
+ * An immutable snapshot of an {@link Arrival}, one of a route's recent messages.
  *
  * @param id unique among the recent messages of a session
  * @param payloadSize the size of the whole payload

@@ -1,17 +1,20 @@
 package io.gobridge.mqtt.router.traffic;
 
 /**
- * What a session records of its traffic.
+ * The settings for recording a session's recent messages and topics.
  *
- * @param maxBytes the heap for all its routes; 0 records only when each last got a
- * message
+ * @param maxBytes the heap for all its routes; with 0, only the time of each route's last
+ * message is recorded
  * @param payloads whether the first bytes of payloads are kept
  */
 public record Recording(long maxBytes, boolean payloads) {
 
 	static final Recording OFF = new Recording(0, false);
 
-	/** The rest is for topics, since a full list of topics takes no new ones. */
+	/**
+	 * The bytes for recent messages. Topics get the larger part, since a full list of
+	 * topics takes no new topic.
+	 */
 	long messageBytes() {
 		return this.maxBytes / 4;
 	}

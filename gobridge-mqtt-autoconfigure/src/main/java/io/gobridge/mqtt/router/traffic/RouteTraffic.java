@@ -9,9 +9,9 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has arrived for one route since its session became active or it was registered. A
- * message counts when it arrives, however long it then waits in the inbox. Safe for any
- * thread, and nothing blocks.
+ * Records the recent messages and the topics of one route for operators, since the
+ * session became active or the route was registered. A message counts when it arrives,
+ * however long it then waits in the inbox. Safe for any thread, and nothing blocks.
  */
 public final class RouteTraffic {
 
@@ -27,7 +27,10 @@ public final class RouteTraffic {
 
 	private volatile Instant since;
 
-	/** Of the first message that it saw go to the inbox. Set by the inbox's thread. */
+	/**
+	 * The sequence number of the first message that was recorded on its way to the inbox.
+	 * Set by the inbox's thread.
+	 */
 	private volatile long firstStored = Long.MAX_VALUE;
 
 	RouteTraffic(Traffic.Period period, Instant since) {
@@ -37,15 +40,15 @@ public final class RouteTraffic {
 		this.topics = new TopicList(period.topicRoom());
 	}
 
-	/** A message goes straight to the route. */
+	/** Records a message that goes straight to the route, without the inbox. */
 	public Arrival arrived(MqttDelivery message) {
 		return add(message, message.payload().length, Arrival.UNSTORED);
 	}
 
 	/**
-	 * A message for the route goes to the inbox.
-	 * @return takes its sequence number before the route can read it, or 0 if the inbox
-	 * does not store it
+	 * Records a message that goes to the inbox.
+	 * @return a callback that must get the message's sequence number before the route can
+	 * read it, or 0 if the inbox does not store it
 	 */
 	public LongConsumer arrivedForInbox(MqttDelivery message) {
 		Arrival arrival = add(message, message.payload().length, Arrival.BEING_STORED);
@@ -60,14 +63,14 @@ public final class RouteTraffic {
 		};
 	}
 
-	/** A message on one of the route's topics is too large or malformed. */
+	/** Records a message on one of the route's topics that is too large or malformed. */
 	public void refused(MqttDelivery readable, int payloadSize) {
 		add(readable, payloadSize, Arrival.UNSTORED).ended(ArrivalOutcome.REFUSED);
 	}
 
 	/**
-	 * The route reads a message from the inbox for the first time. One that came before
-	 * the route was registered counts now, unless an earlier process has received it.
+	 * Called when the route first reads a message from the inbox. Records the message if
+	 * it arrived before the route was registered, but after the session started.
 	 */
 	public void read(long sequence, MqttDelivery message) {
 		if (sequence < this.firstStored && message.receivedAt().toEpochMilli() >= this.period.start().toEpochMilli()
@@ -85,7 +88,10 @@ public final class RouteTraffic {
 		return arrival;
 	}
 
-	/** Returns whether messages are recorded. */
+	/**
+	 * Updates the time of the last message and the list of topics, and returns whether
+	 * recording is on.
+	 */
 	private boolean count(MqttDelivery message) {
 		long receivedAt = message.receivedAt().toEpochMilli();
 		if (receivedAt > this.lastReceivedAt.get()) {
@@ -109,8 +115,8 @@ public final class RouteTraffic {
 	}
 
 	/**
-	 * An operator has taken some messages out of the inbox. Discarded ones lose their
-	 * payloads.
+	 * Notes the outcome of messages that an operator has taken out of the inbox.
+	 * Discarded messages lose their recorded payloads.
 	 */
 	public void withdrawn(Selection selection, ArrivalOutcome outcome) {
 		for (Arrival arrival : this.recent.all()) {
@@ -124,17 +130,19 @@ public final class RouteTraffic {
 		this.recent.erase(Arrival::isDiscarded);
 	}
 
-	/** Whether messages and topics are kept, and not only the last time. */
+	/**
+	 * Whether messages and topics are kept, and not only the time of the last message.
+	 */
 	public boolean isRecorded() {
 		return this.period.recording().maxBytes() > 0;
 	}
 
-	/** When it began to count. */
+	/** When the recording began. */
 	public Instant since() {
 		return this.since;
 	}
 
-	/** Returns {@code null} if nothing has arrived. */
+	/** When the last message arrived, or {@code null} if none has. */
 	public @Nullable Instant lastReceivedAt() {
 		long last = this.lastReceivedAt.get();
 		return (last != NEVER) ? Instant.ofEpochMilli(last) : null;

@@ -7,13 +7,16 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.runtime.MemoryBudget;
 
 /**
- * The topics on which one route has received messages. It never evicts one, since the
- * longest silent topic is the one that an operator looks for. Its monitor guards changes;
- * a listing takes no lock, so it never holds up the wire.
+ * The topics on which one route has received messages. No topic is ever evicted, since
+ * the longest silent topic is the one that an operator looks for. Its monitor guards
+ * changes; a listing takes no lock, so it never holds up arriving messages.
  */
 public final class TopicList {
 
-	/** An entry, its node and slots in the map, and the headers of its topic. */
+	/**
+	 * The estimated bytes of an entry, its node and slots in the map, and the object
+	 * headers of its topic.
+	 */
 	private static final int OVERHEAD = 144;
 
 	/** The bytes that the lists of a session may still take. */
@@ -35,7 +38,8 @@ public final class TopicList {
 		TopicActivity known = this.topics.get(topic);
 		if (known != null) {
 			boolean newest = receivedAt >= known.lastReceivedAt();
-			// With the first copy of the topic, which the map holds as its key.
+			// Reuses the string that is the map's key, so that the topic is in memory
+			// only once.
 			this.topics.put(topic, new TopicActivity(known.topic(), newest ? receivedAt : known.lastReceivedAt(),
 					known.ordinal(), known.count() + 1, newest ? retained : known.retained()));
 		}

@@ -12,9 +12,10 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has arrived for the routes of a session while it is active on this instance. A
- * stop forgets it: another instance may get the next messages, and every topic would look
- * silent. Its monitor guards the changes of periods and routes.
+ * Records for operators the messages that arrive for a session's routes, while the
+ * session is active on this instance. A stop clears the records: another instance may get
+ * the next messages, and every topic would look silent. The monitor guards the changes of
+ * periods and routes.
  */
 public final class Traffic {
 
@@ -26,7 +27,7 @@ public final class Traffic {
 
 	private Recording recording = Recording.OFF;
 
-	/** Absent while the session is not active. */
+	/** The current recording period, or {@code null} while the session is not active. */
 	private @Nullable Period period;
 
 	public Traffic(SessionClock clock, InboundMemory memory) {
@@ -41,7 +42,7 @@ public final class Traffic {
 
 	public synchronized void start() {
 		stop();
-		// Provided sessions add no room, and share that of the configured ones.
+		// Only configured sessions add to the budget. Sessions from a provider share it.
 		long messageBytes = this.recording.messageBytes() * this.memory.configuredSessions();
 		long topicBytes = this.recording.topicBytes() * this.memory.configuredSessions();
 		this.period = new Period(this.recording, this.clock.now(), () -> this.memory.perSession(messageBytes),
@@ -58,13 +59,19 @@ public final class Traffic {
 		this.routes.clear();
 	}
 
-	/** An exclusive session keeps its routes while another instance leads. */
+	/**
+	 * Clears the records when this instance becomes the leader of an exclusive session,
+	 * whose routes stay registered while another instance leads.
+	 */
 	public synchronized void elected() {
 		Instant now = this.clock.now();
 		this.routes.values().forEach((route) -> route.restart(now));
 	}
 
-	/** A route begins. Outside a period it gets no message, and is not listed. */
+	/**
+	 * Begins the record of a route. While the session is not active, returns a record
+	 * that keeps no messages and is not listed.
+	 */
 	public synchronized RouteTraffic add(String route) {
 		Instant now = this.clock.now();
 		if (this.period == null) {
@@ -75,7 +82,7 @@ public final class Traffic {
 		return traffic;
 	}
 
-	/** A route was removed, and its memory is free for the others. */
+	/** Deletes the record of a removed route, which frees its memory for other routes. */
 	public synchronized void remove(String route) {
 		RouteTraffic traffic = this.routes.remove(route);
 		if (traffic != null) {
@@ -83,13 +90,17 @@ public final class Traffic {
 		}
 	}
 
-	/** Returns {@code null} unless the session is active and has the route. */
+	/**
+	 * The record of a route, or {@code null} unless the session is active and has the
+	 * route.
+	 */
 	public @Nullable RouteTraffic of(String route) {
 		return this.routes.get(route);
 	}
 
 	/**
-	 * What the routes share from a start to the next stop.
+	 * The state that the routes' records share from a start of the session to the next
+	 * stop.
 	 *
 	 * @param topicRoom the bytes that their lists of topics may still take
 	 * @param ids numbers their recent messages
