@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Internal. An operator has taken a redrive or a stored retry away from its route.
+ * Internal. Fails a redrive or a stored retry that an operator has skipped, either before
+ * or during the call of its handler.
  */
 public final class AbandonedRedriveException extends RuntimeException {
 
@@ -17,9 +18,10 @@ public final class AbandonedRedriveException extends RuntimeException {
 	private final transient List<StackTraceElement> handlerStack;
 
 	/**
-	 * Creates it.
-	 * @param called whether the handler had the message
-	 * @param handlerStack where the handler was; empty if it was not on a thread
+	 * Creates the exception for a skipped message.
+	 * @param called whether the handler had been called with the message
+	 * @param handlerStack the handler's stack at the skip; empty if it was not on a
+	 * thread
 	 */
 	public AbandonedRedriveException(boolean called, List<StackTraceElement> handlerStack) {
 		super(called ? "An operator has abandoned the call of the handler. Check what it did before you redrive"
@@ -28,15 +30,16 @@ public final class AbandonedRedriveException extends RuntimeException {
 	}
 
 	/**
-	 * Returns where the handler was.
-	 * @return empty if it was not on a thread
+	 * Returns the handler's stack at the time of the skip.
+	 * @return empty if the handler was not running on a thread
 	 */
 	public List<StackTraceElement> handlerStack() {
 		return this.handlerStack;
 	}
 
 	/**
-	 * Returns how the call has ended after all.
+	 * Returns the outcome of the abandoned handler call, which may end long after the
+	 * skip.
 	 * @return completes with a text for the dead letter; never if there is nothing to add
 	 */
 	public CompletableFuture<String> lateEnd() {
@@ -44,8 +47,8 @@ public final class AbandonedRedriveException extends RuntimeException {
 	}
 
 	/**
-	 * Returns what the operator's request waits for.
-	 * @return to be completed when the store has been told
+	 * Returns the future that the operator's skip request waits for.
+	 * @return to be completed once the skip is recorded in the dead-letter store
 	 */
 	public CompletableFuture<Void> kept() {
 		return this.kept;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CauseChain {
 
-	/** The most that the stored form of a chain takes. */
+	/** The maximum size of a stored chain of causes. */
 	private static final int MAX_BYTES = 4096;
 
 	private static final int MAX_CAUSES = 6;
@@ -30,7 +30,10 @@ public final class CauseChain {
 
 	private static final int CLASS_BYTES = 160;
 
-	/** All messages share this, so that most of the room is left to the frames. */
+	/**
+	 * The bytes for all exception messages together, which leaves most room to the
+	 * frames.
+	 */
 	private static final int MESSAGE_BYTES = 1500;
 
 	private CauseChain() {
@@ -49,8 +52,8 @@ public final class CauseChain {
 	/** The causes of a failure, outermost first. */
 	static List<DeadLetterCause> of(Throwable failure, DeadLetterCode code) {
 		List<Throwable> chain = chain(failure);
-		// Behind an exception of the application, ours may name what it made of a
-		// payload.
+		// Only the engine's outermost exceptions count as quoting no value. As the cause
+		// of an application's exception, they may quote data derived from the payload.
 		long valueFree = chain.stream().takeWhile((link) -> MessageSeal.applies(code, link)).count();
 		SortedSet<Integer> kept = choose(chain);
 		List<DeadLetterCause> causes = new ArrayList<>();
@@ -66,7 +69,9 @@ public final class CauseChain {
 		return withFrames(causes, stacks);
 	}
 
-	/** The same record with the stack of its skipped handler in place of its causes. */
+	/**
+	 * Copies a dead letter, with the stack of its skipped handler in place of its causes.
+	 */
 	public static DeadLetter skippedAt(DeadLetter letter, List<StackTraceElement> stack) {
 		return new DeadLetter(letter.metadata(), letter.delivery(), ofSkipped(stack));
 	}
@@ -77,7 +82,10 @@ public final class CauseChain {
 		return stack.isEmpty() ? List.of() : withFrames(List.of(cause), List.of(stack));
 	}
 
-	/** The frames that a skip would keep of a handler's stack. */
+	/**
+	 * The frames of a handler's stack that the dead letter of a skipped message would
+	 * keep.
+	 */
 	public static List<String> frames(List<StackTraceElement> stack) {
 		return ofSkipped(stack).stream().flatMap((cause) -> cause.frames().stream()).toList();
 	}
@@ -99,8 +107,9 @@ public final class CauseChain {
 	}
 
 	/**
-	 * Keeps both ends of a long chain. Between them it prefers causes with code that no
-	 * other shows, since the application's may be on the stack of just one.
+	 * Chooses the indexes of the causes to keep, always with both ends of the chain. In
+	 * between it prefers causes whose stacks show new packages, since the application's
+	 * code may be on just one stack.
 	 */
 	private static SortedSet<Integer> choose(List<Throwable> chain) {
 		int root = chain.size() - 1;
@@ -142,7 +151,7 @@ public final class CauseChain {
 			return getter.get();
 		}
 		catch (Exception | Error ex) {
-			// The message must become a dead letter all the same.
+			// An overridden getter that throws must not prevent the dead letter.
 			return null;
 		}
 	}

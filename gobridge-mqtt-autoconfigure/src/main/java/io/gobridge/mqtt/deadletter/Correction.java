@@ -10,23 +10,25 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * The payload with which a dead letter is redriven instead of its own. Its content type
- * stays, since that may choose the handler method.
+ * An edited payload with which a dead letter is redriven. The original content type is
+ * kept, since it may choose the handler method.
  *
- * @param utf8 its payload format indicator
+ * @param utf8 the Payload Format Indicator of the edited payload
  */
 record Correction(byte[] payload, boolean utf8) {
 
-	/** Keeps the indicator of the original only if it still holds. */
+	/** Keeps the original's UTF-8 indicator only if the new payload is valid UTF-8. */
 	static Correction ofBytes(byte[] payload, MqttDelivery original) {
 		return new Correction(payload, original.payloadIsUtf8() && Arrays.equals(payload,
 				new String(payload, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8)));
 	}
 
 	/**
-	 * Encodes text so that the handler reads the same characters. Much UTF-8 is also
-	 * valid GBK, so it is marked as UTF-8, unless the original names such a charset.
-	 * @throws IllegalArgumentException if that charset lacks one of the characters
+	 * Encodes text so that the handler reads the same characters: in the original's
+	 * multi-byte charset, such as GBK, or else in UTF-8. UTF-8 is marked as such, since
+	 * much of it is also valid GBK.
+	 * @throws IllegalArgumentException if the original's charset lacks one of the
+	 * characters
 	 */
 	static Correction ofText(String text, MqttDelivery original) {
 		Charset charset = multiByteCharset(original.contentType());
@@ -40,7 +42,10 @@ record Correction(byte[] payload, boolean utf8) {
 		return new Correction(text.getBytes(charset), false);
 	}
 
-	/** A single-byte charset yields to valid UTF-8 when a payload is read. */
+	/**
+	 * The charset of a content type, if it is multi-byte. A single-byte charset does not
+	 * matter, since a payload that is valid UTF-8 is then read as UTF-8 anyway.
+	 */
 	private static @Nullable Charset multiByteCharset(@Nullable String contentType) {
 		try {
 			Charset charset = (contentType != null) ? MimeTypeUtils.parseMimeType(contentType).getCharset() : null;
@@ -48,7 +53,8 @@ record Correction(byte[] payload, boolean utf8) {
 					: null;
 		}
 		catch (IllegalArgumentException ex) {
-			// A publisher may send any text as its content type.
+			// A publisher may send any text as the content type. Invalid text names no
+			// charset.
 			return null;
 		}
 	}

@@ -21,7 +21,7 @@ public record DeadLetterCause(String exceptionClass, @Nullable String message, L
 		boolean valueFree) {
 
 	/**
-	 * Creates it.
+	 * Takes an unmodifiable copy of the frames.
 	 */
 	public DeadLetterCause {
 		frames = List.copyOf(frames);

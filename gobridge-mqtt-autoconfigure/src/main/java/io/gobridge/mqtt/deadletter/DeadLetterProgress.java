@@ -3,12 +3,13 @@ package io.gobridge.mqtt.deadletter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run with all of its conditions and its size. A snapshot.
+ * A snapshot of a bulk redrive or deletion of dead letters, with its full query and its
+ * size.
  *
- * @param run the run
- * @param query selects its dead letters
- * @param total how many it selected at its start, and once it is completed how many had
- * their turn; {@code null} if that is unknown
+ * @param run the state of the redrive or deletion
+ * @param query selects the dead letters of the run
+ * @param total how many dead letters were selected at the start or, once the run is
+ * completed, were processed; {@code null} if unknown
  */
 public record DeadLetterProgress(DeadLetterRun run, DeadLetterQuery query, @Nullable Long total) {
 }

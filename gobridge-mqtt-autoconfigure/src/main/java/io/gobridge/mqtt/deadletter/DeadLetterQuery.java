@@ -32,7 +32,7 @@ public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptio
 	}
 
 	/**
-	 * Selects what a filter selects.
+	 * Creates a query that selects the same dead letters as a filter.
 	 * @param filter the filter
 	 * @return a query without further conditions
 	 */
@@ -41,7 +41,7 @@ public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptio
 	}
 
 	/**
-	 * Also selects by exception.
+	 * Narrows the query to one exception class.
 	 * @param exceptionClass the full name of the exception's class
 	 * @return a new query
 	 */
@@ -50,7 +50,7 @@ public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptio
 	}
 
 	/**
-	 * Selects those of a group.
+	 * Narrows the query to the dead letters of one group.
 	 * @param group a group in the summary of this query
 	 * @return a new query for exactly the dead letters that the group counts, and later
 	 * ones of the same kind
@@ -78,8 +78,9 @@ public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptio
 	}
 
 	/**
-	 * The filter that selects the same.
-	 * @throws UnsupportedOperationException if there is none
+	 * Converts this query to an equivalent filter.
+	 * @throws UnsupportedOperationException if it has conditions that a filter cannot
+	 * express
 	 */
 	DeadLetterFilter asFilter() {
 		if (!equals(of(this.filter))) {

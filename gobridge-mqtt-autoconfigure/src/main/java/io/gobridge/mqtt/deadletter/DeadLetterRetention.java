@@ -33,8 +33,9 @@ import org.springframework.context.SmartLifecycle;
  * counts the rows that it has deleted itself. Internal.
  * <p>
  * The records of a session that is no longer configured stay. A standby deletes nothing,
- * a record is spared while this instance redrives it, and a step forward of the clock
- * ages nothing while the application runs.
+ * a record is spared while this instance redrives it, and a forward jump of the system
+ * clock does not age records while the application runs. A <i>sweep</i> is one pass over
+ * the stores for one session.
  */
 public final class DeadLetterRetention implements SmartLifecycle {
 
@@ -56,14 +57,14 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	private volatile boolean running;
 
-	/** Exists while it runs and has a rule. */
+	/** Exists only while the retention is running and at least one session has a rule. */
 	private @Nullable ScheduledThreadPoolExecutor scheduler;
 
 	/**
-	 * Creates it. Touches no store.
+	 * Creates the retention without accessing any store.
 	 * @param stores the stores that can be read, each once
-	 * @param rules those of the sessions that have a retention
-	 * @param deadLetters whose redrives are not disturbed, or {@code null}
+	 * @param rules one rule for each session that has a retention
+	 * @param deadLetters knows which dead letters are being redriven, or {@code null}
 	 */
 	public DeadLetterRetention(Collection<DeadLetterStore> stores, Collection<Rule> rules,
 			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
@@ -74,13 +75,13 @@ public final class DeadLetterRetention implements SmartLifecycle {
 		rules.forEach(this::add);
 	}
 
-	/** Applies the rule of a session that has entered. */
+	/** Begins to apply the retention of a session that was added. */
 	public void add(Rule rule) {
 		this.sweeps.add(new SessionSweep(rule, this.clock.nanoTime()));
 		adjustScheduler();
 	}
 
-	/** Forgets a session that has left. Its dead letters stay. */
+	/** Stops applying the retention of a removed session. Its dead letters stay. */
 	public void remove(String session) {
 		this.sweeps.removeIf((sweep) -> sweep.rule.session.equals(session));
 		adjustScheduler();
@@ -128,7 +129,8 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	/** Sweeps for the sessions that are due. Called by one thread at a time. */
 	void sweep(BooleanSupplier stopped) {
-		// The sooner a step is noticed, the fewer later records count as written before.
+		// Check for a jump of the clock on every call. Records written between a jump and
+		// its detection are mistaken for records from before the jump.
 		this.steps.since(Instant.EPOCH);
 		for (SessionSweep sweep : this.sweeps) {
 			if (this.clock.nanoTime() - sweep.dueAt >= 0 && sweep.rule.active.getAsBoolean()) {
@@ -142,12 +144,12 @@ public final class DeadLetterRetention implements SmartLifecycle {
 	 *
 	 * @param session its name
 	 * @param retention how long after its failure a dead letter is kept
-	 * @param active whether it may use its stores now, which a standby may not
-	 * @param losses counts the deleted ones
+	 * @param active whether the session may use its stores now, which a standby may not
+	 * @param losses counts the deleted dead letters
 	 */
 	public record Rule(String session, Duration retention, BooleanSupplier active, Losses losses) {
 
-		/** Creates a rule whose deletions no session shows. */
+		/** Creates a rule whose deletions are not reported as losses of a session. */
 		public Rule(String session, Duration retention, BooleanSupplier active) {
 			this(session, retention, active, Losses.unobserved());
 		}
@@ -155,7 +157,7 @@ public final class DeadLetterRetention implements SmartLifecycle {
 	}
 
 	/**
-	 * Applies one rule again and again.
+	 * Periodically deletes the expired dead letters of one session.
 	 */
 	private final class SessionSweep {
 
@@ -167,7 +169,10 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 		private boolean failing;
 
-		/** The nanoseconds of this sweep in slices that had nothing to delete. */
+		/**
+		 * The nanoseconds that the current sweep has spent on table slices with nothing
+		 * to delete.
+		 */
 		private long wasted;
 
 		SessionSweep(Rule rule, long now) {
@@ -184,7 +189,8 @@ public final class DeadLetterRetention implements SmartLifecycle {
 					sweep(store, stopped);
 				}
 				catch (RuntimeException ex) {
-					// The directory of another session may still belong to its leader.
+					// A store that is in use is no failure: the directory of another
+					// session may still be locked by the active process.
 					if (!(ex instanceof StoreException refusal && refusal.getKind() == StoreException.Kind.IN_USE)) {
 						failure = ex;
 					}
@@ -192,7 +198,8 @@ public final class DeadLetterRetention implements SmartLifecycle {
 			}
 			report(this.expired.get() - before, stopped.getAsBoolean() ? null : failure);
 			Duration tenth = this.rule.retention.dividedBy(10);
-			// The old rows of other sessions and applications are read each time.
+			// Each sweep also reads the old rows of other sessions and applications. If
+			// that is slow, sweep less often.
 			Duration rest = Collections.max(List.of(USUAL_INTERVAL, Duration.ofNanos(PollPace.restAfter(this.wasted))));
 			Duration interval = Collections.min(List.of(tenth, rest));
 			this.dueAt = DeadLetterRetention.this.clock.nanoTime() + interval.toNanos();
@@ -213,7 +220,10 @@ public final class DeadLetterRetention implements SmartLifecycle {
 			}
 		}
 
-		/** Deletes as it goes, and ends where the identifiers are too young. */
+		/**
+		 * Deletes from the table slice by slice. Identifiers sort by time of failure, so
+		 * the search ends at {@code end}, beyond which nothing has expired.
+		 */
 		private void sweepSlices(JdbcDeadLetterStore store, DeadLetterFilter old, String end, BooleanSupplier stopped) {
 			SessionClock clock = DeadLetterRetention.this.clock;
 			Iterator<JdbcSlice> slices = store.search(DeadLetterQuery.ALL).slices(null).iterator();
@@ -230,7 +240,8 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 		private void deleteOwn(DeadLetterStore store, DeadLetterFilter old,
 				Function<DeadLetterQuery, DeadLetterSearch> search, BooleanSupplier stopped) {
-			// The summary also names the ended sessions that belonged to this one.
+			// Take the session names from the stored groups, to include the retired
+			// sessions that belonged to this session.
 			search.apply(DeadLetterQuery.of(old))
 				.groups()
 				.stream()

@@ -6,16 +6,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dead letters that one query selects in one place. All methods may block.
+ * Searches one source of dead letters, such as a store, with one query. All methods may
+ * block.
  */
 interface DeadLetterSearch {
 
-	/** A page, oldest failure first. One that is not full is the last. */
+	/**
+	 * Lists a page of dead letters, oldest failure first. A page that is not full is the
+	 * last.
+	 */
 	List<DeadLetterMetadata> list(@Nullable String after, int limit);
 
 	long count();
 
-	/** Largest first. */
+	/**
+	 * Groups the dead letters by session, route, code and exception, largest group first.
+	 */
 	List<DeadLetterGroup> groups();
 
 	default DeadLetterTopics topics(int limit) {

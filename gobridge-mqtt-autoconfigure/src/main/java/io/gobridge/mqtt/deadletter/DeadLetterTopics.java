@@ -11,7 +11,7 @@ import java.util.List;
 public record DeadLetterTopics(List<Count> topics, long matching) {
 
 	/**
-	 * Creates it.
+	 * Takes an unmodifiable copy of the topics.
 	 */
 	public DeadLetterTopics {
 		topics = List.copyOf(topics);

@@ -7,11 +7,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A redrive after which the dead letter stayed. Texts are cut like those of the dead
- * letter.
+ * A redrive that has failed, so that the dead letter stays in its store. Long texts are
+ * truncated, as in the dead letter itself.
  *
  * @param at when it failed, with millisecond precision
- * @param message why, in our own words
+ * @param message why it failed, in the engine's words
  * @param exceptionClass the class of the exception, or {@code null} if there was none
  * @param exceptionMessage what the exception or the rejection said
  * @param valueFree whether the engine wrote the exception's message and quoted no value,
@@ -21,7 +21,7 @@ public record FailedRedrive(Instant at, String message, @Nullable String excepti
 		@Nullable String exceptionMessage, boolean valueFree) {
 
 	/**
-	 * Creates it.
+	 * Truncates the time and the texts to what can be stored.
 	 */
 	public FailedRedrive {
 		at = at.truncatedTo(ChronoUnit.MILLIS);

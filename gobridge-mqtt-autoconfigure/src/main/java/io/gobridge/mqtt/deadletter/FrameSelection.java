@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the stack frames of a chain of causes that fit into a number of bytes.
  * <p>
- * The top of a stack may be all driver and framework, and nothing says which code is the
- * application's. But its line is the first frame of its <i>owner</i>, the first two names
- * of its package. So the first frame of every owner goes before the rest of the top.
+ * The top of a stack may be all driver and framework code, and the application's packages
+ * are unknown. So frames are grouped by <i>owner</i>, the first two parts of the package
+ * name. The topmost frame of every owner is kept first, which includes the line where the
+ * application failed.
  */
 final class FrameSelection {
 
@@ -27,19 +28,27 @@ final class FrameSelection {
 
 	private static final int FRAME_BYTES = 200;
 
-	/** Certainly not the application, and on nearly every stack. */
+	/**
+	 * Packages that are on nearly every stack, and are certainly not the application's.
+	 */
 	private static final List<String> PLATFORM = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
 			"kotlin.", "kotlinx.", "org.springframework.", "io.micrometer.", "reactor.");
 
-	/** Where the engine calls a handler. */
+	/** The package from which the engine calls handlers. */
 	private static final String DISPATCH = "io.gobridge.mqtt.router.dispatch.";
 
-	/** Code that calls the application, in the engine or on a client's own thread. */
+	/**
+	 * Packages that call the application: the engine's, and those of libraries with their
+	 * own threads.
+	 */
 	private static final Pattern CALLERS = Pattern
 		.compile("(io\\.gobridge\\.mqtt\\.(route|deduplication|transaction|integration|publish|runtime)"
 				+ "|io\\.(netty|grpc|opentelemetry)|org\\.(apache|eclipse)|okhttp3)\\.");
 
-	/** Within a rank the causes take turns, and the root cause begins. */
+	/**
+	 * Sorts by rank. Within a rank, the causes get one frame each in turn, root cause
+	 * first.
+	 */
 	private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::rank)
 		.thenComparingInt(Candidate::turn)
 		.thenComparing(Candidate::cause, Comparator.reverseOrder());
@@ -72,9 +81,10 @@ final class FrameSelection {
 	}
 
 	/**
-	 * Returns the innermost frame of the owner that the engine has called, or that is at
-	 * the bottom of another thread's stack. The proxy of a bean has the bean's owner, so
-	 * a library's aspect does not count.
+	 * Returns the line at which the application failed, which is its innermost frame. The
+	 * application is taken to be the owner that the engine has called, or that is at the
+	 * bottom of another thread's stack. A bean's proxy is in the bean's package, so a
+	 * library's aspect is not mistaken for the application.
 	 * @param stacks outermost cause first
 	 */
 	static @Nullable String applicationLine(List<List<StackTraceElement>> stacks) {
@@ -101,7 +111,8 @@ final class FrameSelection {
 	private static List<Candidate> candidates(List<List<StackTraceElement>> stacks, int cause) {
 		List<StackTraceElement> stack = stacks.get(cause);
 		int unshared = stack.size() - ((cause > 0) ? shared(stack, stacks.get(cause - 1)) : 0);
-		// The root cause is read first, so it repeats the application's line.
+		// People read the root cause first, so it shows the application's line even if
+		// the enclosing exception has the same frame.
 		boolean root = cause == stacks.size() - 1;
 		List<Candidate> candidates = new ArrayList<>();
 		int[] turns = new int[Rank.values().length];
@@ -142,7 +153,10 @@ final class FrameSelection {
 		return stack.stream().map(FrameSelection::owner).filter(Objects::nonNull).collect(Collectors.toSet());
 	}
 
-	/** None for the platform, and for proxies, which have no line to show. */
+	/**
+	 * The owner of a frame, or {@code null} for platform code and for generated proxies,
+	 * which have no line to show.
+	 */
 	private static @Nullable String owner(StackTraceElement frame) {
 		String type = frame.getClassName();
 		boolean generated = frame.getLineNumber() < 0 && (type.contains("$$") || type.contains("$Proxy"));
@@ -164,7 +178,10 @@ final class FrameSelection {
 		return frame.getClassName().startsWith("io.gobridge.mqtt.");
 	}
 
-	/** Without class loader and module. A long one keeps its file and line. */
+	/**
+	 * Formats a frame without class loader and module. A long text loses its beginning,
+	 * so that file and line remain.
+	 */
 	private static String text(StackTraceElement frame) {
 		return StoredText.end(new StackTraceElement(frame.getClassName(), frame.getMethodName(), frame.getFileName(),
 				frame.getLineNumber())
@@ -176,7 +193,10 @@ final class FrameSelection {
 		/** The top frame, and the first frame of each owner. */
 		FIRST,
 
-		/** Where the stack returns to an owner, as to the handler behind a proxy. */
+		/**
+		 * A frame at which the stack reenters an owner seen before, such as the handler
+		 * behind a proxy.
+		 */
 		RETURN,
 
 		/** The other frames at the top. */

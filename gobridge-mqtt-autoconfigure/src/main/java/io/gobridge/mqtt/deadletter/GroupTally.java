@@ -10,7 +10,8 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds up dead letters and parts of groups to a summary. Not thread-safe.
+ * Sums single dead letters and partial counts into {@link DeadLetterGroup groups}. Not
+ * thread-safe.
  */
 final class GroupTally {
 

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the dead letters of a database for the gauges of all sessions. A count reads the
- * whole table, so a slow one is shared and repeated less often. Internal. Thread-safe.
+ * whole table, so a slow count is shared between the sessions and repeated less often.
+ * Internal. Thread-safe.
  */
 public final class JdbcDeadLetterGauge {
 
-	/** How often a session asks. */
+	/** How often each session refreshes its dead-letter gauges. */
 	public static final Duration INTERVAL = Duration.ofSeconds(10);
 
 	private final Mutex lock = new Mutex();
@@ -35,7 +36,10 @@ public final class JdbcDeadLetterGauge {
 				nanoTime);
 	}
 
-	/** Reads any store. Blocks. */
+	/**
+	 * Counts the dead letters of any kind of store; only a JDBC store may answer with an
+	 * earlier count. Blocks.
+	 */
 	public static Reading read(DeadLetterStore store) {
 		return (store instanceof JdbcDeadLetterStore jdbc) ? jdbc.gauge.readPaced(store) : readNow(store);
 	}

@@ -43,7 +43,9 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	/** Topics up to this length are read for a whole slice at once. */
 	private static final int SHORT_TOPIC = 200;
 
-	/** Beyond the times that a long can hold in milliseconds. */
+	/**
+	 * Times are clamped to this many seconds, so that their milliseconds fit into a long.
+	 */
 	private static final long MAX_SECONDS = Long.MAX_VALUE / 1000 - 1;
 
 	private final JdbcStore store;
@@ -52,7 +54,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	private final DeadLetterQuery query;
 
-	/** All that is searched, or {@code null} for the whole table. */
+	/** The only slice that is searched, or {@code null} for the whole table. */
 	private final @Nullable JdbcSlice only;
 
 	private final StringBuilder conditions = new StringBuilder("1 = 1");
@@ -114,8 +116,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	}
 
 	/**
-	 * A {@code %} stands for one level only if the text has no more slashes than the
-	 * pattern.
+	 * Translates a topic filter into LIKE conditions. A {@code +} becomes {@code %},
+	 * which also matches slashes, so the number of levels has to be checked too.
 	 */
 	private void requireTopic(String filter) {
 		if (filter.startsWith("+") || filter.startsWith("#")) {
@@ -138,7 +140,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		return JdbcDeadLetterTable.text("TOPIC", pattern);
 	}
 
-	/** Rounds up, since rows have whole milliseconds. */
+	/** Adds a condition on the time, rounded up since rows have whole milliseconds. */
 	private void requireTime(String condition, @Nullable Instant time) {
 		if (time != null) {
 			long seconds = Math.max(-MAX_SECONDS, Math.min(time.getEpochSecond(), MAX_SECONDS));
@@ -194,7 +196,7 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		return tally.groups();
 	}
 
-	/** The same search in one slice. */
+	/** Returns this search restricted to one slice. */
 	DeadLetterSearch within(JdbcSlice slice) {
 		return new JdbcDeadLetterSearch(this.store, this.table, this.query, slice);
 	}
@@ -212,7 +214,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		select(template, slice, GROUP + ", COUNT(*) AS RECORDS, MIN(FAILED_AT) AS FIRST_AT, MAX(FAILED_AT) AS LAST_AT, "
 				+ latest + " AS LATEST_REDRIVE", " GROUP BY " + GROUP)
 			.query(add);
-		// One more pass for all groups; a statement per group would scan the slice each.
+		// Read the latest failed redrives of all groups together. A statement per group
+		// would scan the slice each time.
 		RowCallbackHandler addRedrive = (row) -> tally.addRedrive(group(row, JdbcDeadLetterTable.redrive(row)));
 		for (List<Long> part : JdbcStatements.parts(List.copyOf(redriveTimes), ROWS_PER_STATEMENT)) {
 			select(template, slice, SINGLE_ROW + ", " + JdbcDeadLetterTable.REDRIVE,
@@ -234,15 +237,17 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 			largest = this.store.call((template) -> topics(template, key, limit));
 		}
 		catch (StoreException ex) {
-			// An exact ranking needs one statement, which may time out. Any other failure
-			// recurs in the first slice.
+			// The exact ranking is one statement over the whole table and may time out,
+			// so count slice by slice instead. Any other failure recurs in the first
+			// slice.
 			return DeadLetterSearch.super.topics(limit);
 		}
 		return TopicTally.largest(largest, limit, count());
 	}
 
 	/**
-	 * One row stands for each topic, so that long topics can be read a page at a time.
+	 * Has the database rank the topics. The ranking returns one row identifier for each
+	 * topic, and the topics, which may be long, are then read a page at a time.
 	 */
 	private List<Count> topics(JdbcTemplate template, String key, int limit) {
 		Map<String, Long> counts = new LinkedHashMap<>();

@@ -50,7 +50,10 @@ final class JdbcDeadLetterTable {
 		return Boolean.TRUE.equals(template.query("SELECT * FROM GOBRIDGE_DEAD_LETTER WHERE 1 = 0", hasColumn));
 	}
 
-	/** From schema version 3. */
+	/**
+	 * Whether the table has the column for the application's name, which schema version 3
+	 * adds.
+	 */
 	boolean recordsApplication(JdbcTemplate template) {
 		if (!this.hasApplicationColumn && hasColumn(template, "APPLICATION_NAME")) {
 			this.hasApplicationColumn = true;
@@ -58,7 +61,10 @@ final class JdbcDeadLetterTable {
 		return this.hasApplicationColumn;
 	}
 
-	/** From schema version 5, whose migration adds this column last. */
+	/**
+	 * Whether the table has the columns for failed redrives. Schema version 5 adds them,
+	 * with {@code REDRIVE_AT} last.
+	 */
 	boolean recordsRedrives(JdbcTemplate template) {
 		if (!this.hasRedriveColumns && hasColumn(template, "REDRIVE_AT")) {
 			this.hasRedriveColumns = true;
@@ -99,7 +105,10 @@ final class JdbcDeadLetterTable {
 		return template.execute((Connection connection) -> Database.of(connection).sql());
 	}
 
-	/** MySQL and MariaDB refuse to compare the ASCII column with other characters. */
+	/**
+	 * Reduces an identifier to printable ASCII, since MySQL and MariaDB refuse to compare
+	 * the ASCII column {@code ID} with other characters.
+	 */
 	static String comparable(String id) {
 		return id.replaceAll("[^ -~]", "~");
 	}

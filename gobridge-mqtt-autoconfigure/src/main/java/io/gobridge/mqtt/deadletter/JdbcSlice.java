@@ -8,22 +8,22 @@ import io.gobridge.mqtt.store.JdbcStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of identifiers in the table of dead letters. Its only index is that of the
- * identifiers, so a search runs slice by slice, and no transaction times out because the
- * table is large. Internal.
+ * A range of identifiers in the table of dead letters. Only the identifiers are indexed,
+ * so a search runs slice by slice, or its transaction could time out on a large table.
+ * Internal.
  *
- * @param after the identifier before the first
+ * @param after the exclusive lower bound
  * @param last the last identifier, or {@code null} for the rest of the table
  */
 public record JdbcSlice(String after, @Nullable String last) {
 
-	/** Small, since a page of a list usually needs no more. */
+	/** The first slice is small, since it usually suffices for one page of a listing. */
 	private static final int FIRST_ROWS = 1_000;
 
 	private static final int ROWS = 10_000;
 
 	/**
-	 * Divides the rows behind an identifier. Each slice is looked up when it is needed.
+	 * Divides the rows after an identifier into slices, each looked up when it is needed.
 	 */
 	public static Stream<JdbcSlice> all(JdbcStore store, String after) {
 		return Stream
@@ -39,7 +39,10 @@ public record JdbcSlice(String after, @Nullable String last) {
 		return new JdbcSlice(after, last.isEmpty() ? null : last.get(0));
 	}
 
-	/** Selects its rows. Takes the {@link #arguments}. */
+	/**
+	 * The SQL condition for the rows of this slice. Its parameters are the
+	 * {@link #arguments}.
+	 */
 	public String condition() {
 		return (this.last != null) ? "ID > ? AND ID <= ?" : "ID > ?";
 	}

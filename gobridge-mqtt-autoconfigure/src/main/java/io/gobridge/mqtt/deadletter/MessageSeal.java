@@ -8,32 +8,40 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the mark of {@link ValueFreeText} with a dead letter: its identifier has form 2,
- * which ends with a checksum of the marked text. So every store keeps the mark, also a
- * custom one, and it is void as soon as any version replaces the text. Records of earlier
- * versions have none.
+ * Records that a dead letter's exception message quotes no value ({@link ValueFreeText}),
+ * and so may be shown to everybody. The seal is a checksum of that message at the end of
+ * the dead letter's identifier. So every store keeps the seal, even a custom store, and
+ * replacing the message invalidates it. Dead letters of earlier versions have no seal.
  */
 final class MessageSeal {
 
-	/** Not a hexadecimal digit, so no other identifier has it. */
+	/**
+	 * Begins the seal. It is no hexadecimal digit, so an unsealed identifier never
+	 * contains it.
+	 */
 	private static final char BEGINNING = 'v';
 
 	private MessageSeal() {
 	}
 
-	/** Whether a record that is being built has a text that everybody may see. */
+	/**
+	 * Whether the exception message or reason of a new dead letter may be shown to
+	 * everybody.
+	 */
 	static boolean applies(DeadLetterCode code, @Nullable Throwable exception) {
 		if (exception != null) {
 			return code != DeadLetterCode.HANDLER_FAILED && ValueFreeText.isMarked(exception);
 		}
-		// No code of the application gives the reason for these.
+		// For these codes, the engine writes the reason, never the application.
 		return switch (code) {
 			case OVER_LIMIT, MALFORMED, PROCESS_CRASHED, ROUTE_MISSING, SUBSCRIPTION_REMOVED, SKIPPED -> true;
 			default -> false;
 		};
 	}
 
-	/** The end of the identifier of a record with this text. */
+	/**
+	 * The seal of an exception message, to be appended to the dead letter's identifier.
+	 */
 	static String of(String message) {
 		CRC32 checksum = new CRC32();
 		checksum.update(message.getBytes(StandardCharsets.UTF_8));

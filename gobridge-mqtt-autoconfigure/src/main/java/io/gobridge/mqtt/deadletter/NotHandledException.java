@@ -8,9 +8,9 @@ public final class NotHandledException extends RuntimeException {
 	private static final long serialVersionUID = 1L;
 
 	/**
-	 * Creates it.
+	 * Wraps the failure of one step of a redrive.
 	 * @param message the step, in the engine's words and without values
-	 * @param cause what was thrown there
+	 * @param cause the exception of that step
 	 */
 	public NotHandledException(String message, Throwable cause) {
 		super(message, cause, false, false);

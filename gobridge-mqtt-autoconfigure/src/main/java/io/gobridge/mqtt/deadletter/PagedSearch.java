@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches by reading metadata page by page, and checking each record.
  *
- * @param source lists at least the records that are meant
+ * @param source lists the selected dead letters, and possibly others
  * @param meant whether a record is selected
  * @param lastRedrives reads the failed redrives of a page
  */

@@ -1,11 +1,11 @@
 package io.gobridge.mqtt.deadletter;
 
 /**
- * A session that takes its dead letters again. Internal.
+ * A session into which dead letters can be redriven. Internal.
  *
  * @param session its name
- * @param provided whether it may be one user's, so that its routes are not offered for
- * the dead letters of others
+ * @param provided whether a topology provider has defined the session. It may then belong
+ * to one user, so its routes are not offered for other sessions' dead letters
  */
 public record RedriveTarget(String session, boolean provided, Redrive redrive) {
 }

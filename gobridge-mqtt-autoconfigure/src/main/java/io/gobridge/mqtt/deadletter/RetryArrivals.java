@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * When the stored retries were received. That time is only in their content, so each is
- * read once and remembered while it is stored.
+ * Caches when the messages in a retry store were received. That time is only in the
+ * encoded message, so each message is read once.
  */
 final class RetryArrivals {
 
@@ -18,7 +18,7 @@ final class RetryArrivals {
 
 	/**
 	 * Finds the earliest arrival.
-	 * @param ids those of all stored retries
+	 * @param ids the identifiers of all stored retries
 	 * @param content reads a retry, unless it has been removed
 	 */
 	Optional<Instant> oldest(List<String> ids, Function<String, Optional<byte[]>> content) {

@@ -14,12 +14,12 @@ import io.gobridge.mqtt.store.JointPoll;
 import io.gobridge.mqtt.store.PollPace;
 
 /**
- * Finds out with one statement whether other instances have added to the empty retry
- * stores of one database. Thread-safe.
+ * Polls the retry stores of all sessions in one database with one statement. It tells a
+ * session whose store was empty that another instance has added messages. Thread-safe.
  */
 public final class RetryWatch {
 
-	/** That in which a session looks at an empty store. */
+	/** How often a session checks its empty retry store. */
 	private static final Duration INTERVAL = Duration.ofSeconds(10);
 
 	private final Supplier<JdbcStore> store;
@@ -29,8 +29,8 @@ public final class RetryWatch {
 	private final PollPace pace;
 
 	/**
-	 * Opens no connection.
-	 * @param store the way to the database for the next statement
+	 * Creates the watch without opening a connection.
+	 * @param store supplies the database access for each poll
 	 */
 	public RetryWatch(Supplier<JdbcStore> store, LongSupplier nanoTime) {
 		this.store = store;
@@ -47,7 +47,10 @@ public final class RetryWatch {
 		this.poll.leave(owner);
 	}
 
-	/** Whether an owner had messages recently; {@code false} while a slow poll rests. */
+	/**
+	 * Whether a recent poll has found retries of this owner; {@code false} during the
+	 * pause that follows a slow poll.
+	 */
 	CompletableFuture<Boolean> hasMessages(JdbcText owner) {
 		return this.poll.next(owner, INTERVAL, this::withMessages).thenApply((found) -> found.contains(owner));
 	}

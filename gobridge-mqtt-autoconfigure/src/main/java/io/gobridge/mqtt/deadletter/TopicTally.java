@@ -19,12 +19,14 @@ import io.gobridge.mqtt.deadletter.DeadLetterTopics.Count;
  */
 final class TopicTally {
 
-	/** Bounds the topics of a result, which may have 64 KiB each. */
+	/**
+	 * Limits the total length of the topics in a result, since one topic may have 64 KiB.
+	 */
 	static final int MAX_LISTED_CHARS = 1 << 20;
 
 	private static final int MAX_BYTES = 8 << 20;
 
-	/** What a topic takes besides its characters. */
+	/** The estimated heap of one counted topic, besides its characters. */
 	private static final int ENTRY_BYTES = 160;
 
 	private static final int SLOT_BITS = 20;
@@ -39,13 +41,19 @@ final class TopicTally {
 
 	private long matching;
 
-	/** Empty for as long as all topics fit. */
+	/**
+	 * The count-min sketch. Empty as long as the exact counts of all topics fit into
+	 * memory.
+	 */
 	private int[] sketch = new int[0];
 
 	/** The estimates of the topics that the second pass counts. */
 	private final TreeSet<Count> candidates = new TreeSet<>(LARGEST_FIRST);
 
-	/** The best estimate that had no room, or none. */
+	/**
+	 * The highest estimate that the second pass has evicted for lack of memory; initially
+	 * below all estimates.
+	 */
 	private Count refused = new Count("", -1);
 
 	private TopicTally() {
@@ -79,7 +87,8 @@ final class TopicTally {
 			chars += count.topic().length();
 			sum += count.count();
 		}
-		// A run may have deleted some between two statements.
+		// The total may be below the sum if dead letters were deleted between the two
+		// queries.
 		return new DeadLetterTopics(listed, Math.max(matching, sum));
 	}
 
@@ -111,7 +120,10 @@ final class TopicTally {
 		return Math.min(this.sketch[slots[0]], this.sketch[slots[1]]);
 	}
 
-	/** A topic that has lost its place never returns, since its count would be short. */
+	/**
+	 * Counts a topic in the second pass. An evicted topic is never admitted again, since
+	 * its count would be too low.
+	 */
 	private void recount(String topic) {
 		this.matching++;
 		if (this.counts.computeIfPresent(topic, (same, count) -> count + 1) != null) {
@@ -132,7 +144,10 @@ final class TopicTally {
 		}
 	}
 
-	/** Not {@link String#hashCode()}, which many short device names have in common. */
+	/**
+	 * Hashes a topic to its two slots in the sketch. {@link String#hashCode()} would
+	 * collide for many short device names.
+	 */
 	private static int[] slots(String topic) {
 		long hash = 0;
 		for (int index = 0; index < topic.length(); index++) {
