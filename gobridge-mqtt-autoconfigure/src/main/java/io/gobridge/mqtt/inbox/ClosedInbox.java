@@ -41,7 +41,7 @@ public final class ClosedInbox implements AutoCloseable {
 
 	private final InboxHealth health;
 
-	/** Opens and locks it. */
+	/** Opens the inbox and locks its directory. */
 	public ClosedInbox(InboxSettings settings) {
 		this.directory = StoreDirectory.lock(settings.directory(), SessionSettings.prefix(settings.session()));
 		this.directory.readErrors().waitWith(settings.sleeper());
@@ -51,12 +51,15 @@ public final class ClosedInbox implements AutoCloseable {
 		JournalReplay.apply(this.log, this.queues, settings.session());
 	}
 
-	/** How many unfinished messages it holds, once for each of their routes. */
+	/**
+	 * How many unfinished messages the inbox holds. A message counts once for each of its
+	 * routes.
+	 */
 	public long backlog() {
 		return this.queues.backlogs().stream().mapToLong(QueueBacklog::messages).sum();
 	}
 
-	/** When the oldest message arrived that may still reach a handler. */
+	/** The arrival time of the oldest message that may still reach a handler. */
 	public Optional<Instant> oldestArrival() {
 		return this.queues.backlogs()
 			.stream()
@@ -67,14 +70,15 @@ public final class ClosedInbox implements AutoCloseable {
 	}
 
 	/**
-	 * Appends its backlog to another inbox, even beyond the maximum size. A segment is
-	 * deleted after its copy is durable, so a crash repeats at most that one. What an
-	 * operator has discarded is left out.
+	 * Appends the backlog to another inbox, even beyond that inbox's maximum size. Each
+	 * segment file is deleted once its copy is durable, so a crash duplicates at most one
+	 * segment. Messages that an operator has discarded are left out.
 	 */
 	public void moveTo(ClosedInbox target) {
 		UnaryOperator<QueueKey> keys = target.queues.history().append(this.queues.history());
 		target.queues.orders().takeOver(this.queues.orders());
-		// An id that an operator has noted must not name another of these messages.
+		// The copies get higher sequence numbers, so that a message id that an operator
+		// has noted cannot name a different message afterwards.
 		target.log.neverUse(this.log.nextSequence() - 1);
 		this.log.space().deleteReserveFile();
 		Qos0Mark mark = new Qos0Mark(this.directory.path());
@@ -82,7 +86,8 @@ public final class ClosedInbox implements AutoCloseable {
 			new Qos0Mark(target.directory.path()).set(true);
 		}
 		try {
-			// Before any record, whose key means nothing without the history.
+			// Store the merged route history before any record, since the records' keys
+			// refer to it.
 			target.log.markDirty();
 			target.log.checkpoint(false);
 			for (Segment<InboxQueue> segment : List.copyOf(this.log.segments().values())) {
@@ -109,7 +114,7 @@ public final class ClosedInbox implements AutoCloseable {
 			this.health.moveEvidenceTo(target.directory.path());
 			return;
 		}
-		// No file can be renamed into or out of a database.
+		// Copy the damaged files, since no file can be renamed into or out of a database.
 		for (Path file : this.health.listEvidence()) {
 			Path copy = target.directory.path().resolve("imported-" + file.getFileName());
 			Files.deleteIfExists(copy);
@@ -119,7 +124,10 @@ public final class ClosedInbox implements AutoCloseable {
 		}
 	}
 
-	/** Leaves the report of a lost inbox for the session that opens this one. */
+	/**
+	 * Records that another inbox is lost, so that the session that opens this inbox
+	 * reports the loss.
+	 */
 	public void reportLossOf(Path inbox) {
 		try {
 			this.health.lost(inbox);

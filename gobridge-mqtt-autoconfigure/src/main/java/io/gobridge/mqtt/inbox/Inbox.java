@@ -51,13 +51,22 @@ import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inbox of a session, from its start to its stop. Safe for any thread, and nothing
- * but {@link #open} waits: all work on the files is done by one task at a time on the
- * given executor, in small steps between the commits.
+ * Stores the messages of a session from their arrival until their routes have settled
+ * them. Safe for any thread, and only {@link #open} blocks: all file work runs as one
+ * task at a time on the given executor, in small steps between the commits.
+ * <p>
+ * A <i>commit</i> appends new messages to a segment file and syncs it. A
+ * <i>checkpoint</i> stores the routes' progress. A <i>sweep</i> ({@link QueueSweep})
+ * reassigns stored messages after the routes have changed. An <i>order</i> is an
+ * operator's request to discard or move a backlog. The <i>reserve</i> is a file that is
+ * deleted to make room on a full disk.
  */
 public final class Inbox {
 
-	/** A power cut repeats what was finished in this time. */
+	/**
+	 * After a power cut, the messages that were settled within this interval are handled
+	 * again.
+	 */
 	static final Duration CHECKPOINT_INTERVAL = Duration.ofMillis(500);
 
 	private static final String WRITTEN = "written";
@@ -72,7 +81,10 @@ public final class Inbox {
 
 	private static final String CLEARED = "cleared";
 
-	/** The time that intake has to itself after an order has had a segment rewritten. */
+	/**
+	 * How long a discard or move pauses after rewriting a segment, so that new messages
+	 * can be stored.
+	 */
 	private static final Duration REST = Duration.ofMillis(250);
 
 	private final InboxSettings settings;
@@ -118,7 +130,7 @@ public final class Inbox {
 
 	private final MemoryBudget.Share memory;
 
-	/** How often there was new work since the running task last looked. */
+	/** Counts the signals of new work. Zero while no task is scheduled or running. */
 	private final AtomicInteger signals = new AtomicInteger();
 
 	private final AtomicBoolean timerSet = new AtomicBoolean();
@@ -127,7 +139,7 @@ public final class Inbox {
 
 	private volatile boolean due;
 
-	/** Whether orders wait while intake catches up. */
+	/** Whether discards and sweeps are paused, so that new messages can be stored. */
 	private volatile boolean resting;
 
 	private volatile boolean blocked;
@@ -146,7 +158,10 @@ public final class Inbox {
 
 	private List<Segment<InboxQueue>> sparse = List.of();
 
-	/** Whether the last step has left work, which a sync must not delay by waiting. */
+	/**
+	 * Whether the last step has left work to do. If so, a commit does not wait for more
+	 * messages.
+	 */
 	private boolean busy;
 
 	private boolean reserveDue;
@@ -164,7 +179,8 @@ public final class Inbox {
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations,
 				settings.damage());
 		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
-		// From here on, no read holds up intake: it is retried between other work.
+		// From here on, a failed read is retried between other work. Sleeping would hold
+		// up new messages.
 		this.readErrors.waitWith(null);
 		FailoverBuffer failover = settings.failover();
 		this.journal = JournalReplay.apply(this.log, this.queues, settings.session())
@@ -201,7 +217,10 @@ public final class Inbox {
 		return inbox;
 	}
 
-	/** Before any route begins, so that the first sort finds them like any backlog. */
+	/**
+	 * Stores again the messages that the database has lost in a failover. This precedes
+	 * all routes, so that the first sweep treats the messages like any backlog.
+	 */
 	private void storeLacking() {
 		if (this.appender.addLacking(this.uncommitted)) {
 			this.qos0Mark.set(true);
@@ -218,12 +237,15 @@ public final class Inbox {
 			return Files.isDirectory(directory) && !LogRecovery.segmentsIn(directory).isEmpty();
 		}
 		catch (IOException ex) {
-			// Unreadable is not empty.
+			// An unreadable directory may hold messages, so it must not count as empty.
 			return true;
 		}
 	}
 
-	/** Whether a directory is in the database of replicas. */
+	/**
+	 * Whether an inbox directory is kept in the database that replicas share, and not on
+	 * a disk.
+	 */
 	public static boolean isShared(Path directory) {
 		return SharedVolume.of(directory) != null;
 	}
@@ -233,28 +255,35 @@ public final class Inbox {
 		return hasSegments(directory) || InboxHealth.reportsLoss(directory);
 	}
 
-	/** Whether a directory has neither segments nor the checkpoint of any start. */
+	/**
+	 * Whether a directory has no trace of an inbox: no segments, and no checkpoint, which
+	 * every start writes.
+	 */
 	public static boolean isGone(Path directory) {
 		return !LogRecovery.mayHaveCheckpoint(directory) && !hasSegments(directory);
 	}
 
-	/** Stores a message for some keys. */
+	/**
+	 * Stores a message once for all its recipients, and tells the callback when it is
+	 * durable.
+	 */
 	public void append(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake) {
 		submit(new InboxAppender.PendingAppend(message, identifiers, keys, intake, this.uncommitted));
 		this.linger.arrived(this.uncommitted.get());
 	}
 
 	/**
-	 * Opens a reader, which begins after a {@link #sort} that knows its key.
-	 * @param available called on the thread of the inbox when it may have entries
+	 * Opens a reader, which gets messages only after a {@link #sort} whose sorter knows
+	 * its key.
+	 * @param available called on the thread of the inbox when the reader may have entries
 	 */
 	public InboxReader reader(QueueKey key, Runnable available) {
 		InboxReader.Callbacks callbacks = new InboxReader.Callbacks(this::signal, this::settled, this::closed);
 		InboxReader reader = new InboxReader(callbacks, key, this.settings.window(), this.memory, available);
 		changeRoutes(() -> {
 			if (this.scheduler.hasPredecessor(reader)) {
-				// That one reads first, so it must get the older queues before they
-				// could go to this one.
+				// The route's previous reader reads first, so assign the older queues to
+				// it before the new reader could get them.
 				beginDueSweep();
 			}
 			this.scheduler.add(reader);
@@ -262,7 +291,7 @@ public final class Inbox {
 		return reader;
 	}
 
-	/** Decides anew about the records that no reader takes. */
+	/** Replaces the sorter, and has it reassign the records that no reader takes. */
 	public void sort(RecordSorter sorter) {
 		changeRoutes(() -> {
 			this.sorter = sorter;
@@ -307,36 +336,46 @@ public final class Inbox {
 		signal();
 	}
 
-	/** Whether the backlog that it was opened with may hold QoS 0 messages. */
+	/**
+	 * Whether the backlog that the inbox had when it was opened may hold QoS 0 messages.
+	 */
 	public boolean beganWithQos0() {
 		return this.beganWithQos0;
 	}
 
-	/** Whether it has dropped a QoS 0 message, and has had no room for them since. */
+	/**
+	 * Whether the inbox has dropped a QoS 0 message, and has had no room for QoS 0 since.
+	 */
 	public boolean isFullForQos0() {
 		return this.fullForQos0;
 	}
 
 	/**
-	 * Whether no message waits to be stored and acknowledged. Those at QoS 0 may never
-	 * cease, and {@link #close} stores them.
+	 * Whether no message waits to be stored and acknowledged. QoS 0 messages do not
+	 * count, since they may never stop arriving and {@link #close} stores them.
 	 */
 	public boolean isIdle() {
 		return this.uncommitted.get() == 0;
 	}
 
-	/** Whether messages wait because it is full, cannot be written or hangs. */
+	/**
+	 * Whether new messages have to wait, because the inbox is full, cannot be written or
+	 * hangs.
+	 */
 	public boolean isBlocked() {
 		return this.blocked || isStalled();
 	}
 
-	/** Whether its disk hangs or its lease has lapsed, which also holds up the lanes. */
+	/**
+	 * Whether the disk hangs or the replica cannot renew its lease. Either also holds up
+	 * the handlers.
+	 */
 	public boolean isStalled() {
 		SharedVolume shared = SharedVolume.of(this.settings.directory());
 		return this.stalls.isStalled() || (shared != null && !shared.isLeased());
 	}
 
-	/** The size of its segments. */
+	/** The total size of the segment files. */
 	public long bytes() {
 		return this.log.bytes();
 	}
@@ -347,14 +386,17 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether the last sort has left a key to a route that may still appear. Only for the
-	 * thread of the inbox.
+	 * Whether the messages of a key are kept for a route that may still be registered.
+	 * Only for the thread of the inbox.
 	 */
 	public boolean awaitsRoute(QueueKey key) {
 		return this.sorter == null || this.sorter.awaitsRoute(key);
 	}
 
-	/** A change of it is stored by the checkpoint after the next {@link #sort}. */
+	/**
+	 * The history of the routes. Changes to it are stored by the checkpoint after the
+	 * next {@link #sort}.
+	 */
 	public RouteHistory history() {
 		return this.queues.history();
 	}
@@ -384,7 +426,10 @@ public final class Inbox {
 		return result;
 	}
 
-	/** The same, complete only when a checkpoint has followed. */
+	/**
+	 * Like {@link #withRecords}, but completes only after a checkpoint has stored the
+	 * job's changes.
+	 */
 	public <T> CompletableFuture<T> withRecordsDurably(SingleRecords.Job<T> job) {
 		return withRecords((records) -> {
 			setTimer();
@@ -419,7 +464,8 @@ public final class Inbox {
 			this.failed.clear();
 			attempt(WRITTEN, this::writeQos0);
 			if (!attemptLastCheckpoint() && this.log.space().isExhausted()) {
-				// The failure has released the reserve, and no timer will try again.
+				// The failure has freed the reserve's disk space. Retry now, since no
+				// timer runs after the close.
 				this.failed.clear();
 				attemptLastCheckpoint();
 			}
@@ -458,7 +504,8 @@ public final class Inbox {
 		this.journal.flush();
 		this.journal.conclude();
 		applySettlements();
-		// Both files, so that either is enough.
+		// Write both alternating checkpoint files, so that either one is enough for the
+		// next start.
 		for (int i = 0; i < 2; i++) {
 			this.log.markDirty();
 			this.log.checkpoint(true);
@@ -466,7 +513,10 @@ public final class Inbox {
 		this.health.dismissSharedEvidence();
 	}
 
-	/** The command sees the effect of all changes before it. */
+	/**
+	 * Runs a command on the thread of the inbox, after all earlier route changes have
+	 * taken effect.
+	 */
 	private void run(Runnable command) {
 		Runnable task = () -> {
 			beginDueSweep();
@@ -476,8 +526,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Changes that wait together share one sweep, since beginning it looks at every
-	 * queue.
+	 * Queues a change of the readers or the sorter. Consecutive changes share one sweep,
+	 * since beginning a sweep visits every queue.
 	 */
 	private void changeRoutes(Runnable change) {
 		submit(change);
@@ -526,7 +576,10 @@ public final class Inbox {
 		}
 	}
 
-	/** Returns whether more can be done at once. */
+	/**
+	 * Does a bounded amount of each kind of work, and returns whether more can be done at
+	 * once.
+	 */
 	private boolean step() {
 		this.stalls.stepped();
 		for (Object task = this.tasks.poll(); task != null; task = this.tasks.poll()) {
@@ -558,14 +611,17 @@ public final class Inbox {
 		checkRoomForQos0();
 		more |= this.scanner.advance();
 		more |= rewrite();
-		// After the rewrite, whose choice of segments it would outdate.
+		// Discard after the rewrite, since a discard may replace the segments chosen for
+		// compaction.
 		more |= discard();
 		if (this.reserveDue) {
-			// After dead letters and compaction have had their chance to use the room.
+			// Restore the reserve last, so that dead letters and compaction can use its
+			// room first.
 			this.reserveDue = false;
 			more |= holdReserve();
 		}
-		// A commit or a rewrite may have left a reader behind that has room.
+		// Fill the readers again, since a commit or a rewrite may have given them unread
+		// records.
 		this.busy = this.scheduler.fill() | more;
 		return this.busy;
 	}
@@ -584,7 +640,8 @@ public final class Inbox {
 	private void checkRoomForQos0() {
 		this.fullForQos0 = this.appender.isDropping();
 		if (this.fullForQos0) {
-			// Only a checkpoint measures the volume, even if there is no backlog.
+			// Keep the timer running even without a backlog: only its checkpoint notices
+			// that the volume has room again.
 			setTimer();
 		}
 	}
@@ -594,14 +651,16 @@ public final class Inbox {
 	}
 
 	private boolean commit() {
-		// An idle inbox has no timer, and a dead letter is logged as kept. Other commits
-		// leave the check to the timer, and so cost no further system call.
+		// Check that the directory still exists at the first commit since the timer ran,
+		// since an idle inbox has no timer, and before a dead letter is logged as kept.
+		// Other commits save the system call.
 		if (!this.directoryChecked || this.appender.hasDeadLetters()) {
 			this.directoryChecked = true;
 			checkDirectory();
 		}
 		boolean more = attempt(WRITTEN, this::writePending) && !this.appender.isEmpty();
-		// A dead letter has settled its message, whose lane may be busy for long.
+		// Storing a dead letter settles its message. Journal that now, since the route's
+		// thread may be busy for long.
 		this.journal.flushWithoutQueueing();
 		this.blocked = !this.appender.isEmpty()
 				&& (this.appender.isFull() || this.failed.contains(WRITTEN) || this.health.isGone());
@@ -641,12 +700,14 @@ public final class Inbox {
 		this.scheduler.retryFailed();
 		this.appender.dropStale();
 		if (this.appender.isFull() || this.log.space().isTight()) {
-			// Its finished part can only be reclaimed once it is sealed.
+			// Seal the active segment, since only then can the space of its finished
+			// records be reclaimed.
 			this.log.seal();
 		}
 		attempt(MAINTAINED, this::checkpoint);
 		this.sparse = SegmentRewriter.chooseSparse(this.log);
-		// Such work may have become unnecessary since it failed.
+		// Clear the reported failures of work that is no longer needed, and so will not
+		// be retried.
 		if (this.appender.isEmpty()) {
 			this.health.succeeded(WRITTEN);
 		}
@@ -658,7 +719,8 @@ public final class Inbox {
 		}
 		if (this.sweep == null) {
 			this.scheduler.forgetFinishedQueues();
-			// Before the first sort, no backlog has its reader.
+			// Report no change before the first sort, when every backlog would seem to
+			// lack a reader.
 			if (this.sorter != null) {
 				this.changed.run();
 			}
@@ -672,7 +734,7 @@ public final class Inbox {
 		if (this.health.isGone()) {
 			throw new NoSuchFileException(this.log.path().toString());
 		}
-		// It may delete a segment that was chosen.
+		// The checkpoint may delete a segment that was chosen for compaction.
 		this.sparse = List.of();
 		try {
 			this.journal.around(() -> {
@@ -707,7 +769,11 @@ public final class Inbox {
 		return attempt(CLEARED, this.operator::discard);
 	}
 
-	/** One commit is only one window, so a run of rewrites would overflow the broker. */
+	/**
+	 * Pauses discards and sweeps if new messages are waiting. A commit stores at most the
+	 * broker's in-flight window, so a rewrite after every commit would overflow the
+	 * broker's queue.
+	 */
 	private void yieldToIntake() {
 		if (!this.tasks.isEmpty()) {
 			this.resting = true;
@@ -726,15 +792,17 @@ public final class Inbox {
 		if (damaged == null && sweep == null && sparse.isEmpty()) {
 			return false;
 		}
-		// Any rewrite outdates the choice.
+		// Any rewrite may replace the segments chosen for compaction, so forget that
+		// choice.
 		this.sparse = List.of();
 		setTimer();
 		boolean rewritten = (damaged != null && attempt(REPAIRED, () -> rewrite(List.of(damaged))))
 				|| (sweep != null && attempt(SORTED, () -> advance(sweep)))
 				|| (!sparse.isEmpty() && attempt(COMPACTED, () -> rewrite(sparse)));
 		if (sweep != null && this.failed.contains(SORTED)) {
-			// Any route might want an unmatched message. Holding all of them back would
-			// keep a full disk full.
+			// While the sweep fails, readers do not wait for unmatched messages. Any
+			// route might get those, so all routes would wait, and a full disk would stay
+			// full.
 			this.scheduler.release(sweep.sorter,
 					(queue) -> sweep.includes(queue) && queue.key().kind() != QueueKey.Kind.UNMATCHED);
 		}
@@ -761,15 +829,20 @@ public final class Inbox {
 		return true;
 	}
 
-	/** A kind of work that fails is reported and waits; the other kinds continue. */
+	/**
+	 * Runs one kind of work. After a failure, which is reported, that kind waits for the
+	 * timer, while the other kinds continue.
+	 */
 	private boolean attempt(String action, Work work) {
-		// The path of a directory that is gone may be another process's by now.
+		// Write nothing once the directory is gone, since another process may use its
+		// path by now.
 		if (this.failed.contains(action) || this.health.isGone()) {
 			return false;
 		}
 		try {
 			boolean more = work.run();
-			// While messages are held back, a commit proves nothing.
+			// After the disk has refused a write, commits take no messages, so their
+			// success does not end the failure.
 			if (!action.equals(WRITTEN) || !this.log.space().isExhausted()) {
 				this.health.succeeded(action);
 			}
@@ -802,8 +875,8 @@ public final class Inbox {
 		public void checkpoint() throws IOException {
 			IOException failure = null;
 			boolean stored = false;
-			// Both files, so that either is enough. A failure for lack of room releases
-			// the reserve for the second.
+			// Write both alternating checkpoint files, so that either one is enough. If
+			// the first write lacks room, the reserve is freed for the second.
 			for (int i = 0; i < 2; i++) {
 				try {
 					Inbox.this.log.markDirty();

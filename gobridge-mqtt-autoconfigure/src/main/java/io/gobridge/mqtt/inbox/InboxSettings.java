@@ -12,23 +12,27 @@ import io.gobridge.mqtt.runtime.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an inbox is, and what it may use.
+ * The location and the limits of an inbox.
  *
  * @param session the name of the session
- * @param directory holds its files and nothing else
+ * @param directory holds the files of the inbox and nothing else
  * @param maxSize the bytes on disk at which it takes no more messages
  * @param window how many messages a route may have unsettled
  * @param memory the bytes that all readers together may hold in memory
- * @param frameLimit lowers the bytes of one commit, while many inboxes share the heap
- * @param sleeper lets time pass while a start or an import waits for unreadable bytes
- * @param failover keeps its last messages, if it is in a database
- * @param damage is told the names of all files that damage has left behind
+ * @param frameLimit limits the bytes of one write, which is lower while many inboxes
+ * share the heap
+ * @param sleeper sleeps between the retries of a failed read, during a start or an import
+ * @param failover keeps the last stored messages in memory, if the inbox is in a database
+ * @param damage is told the names of the files that are kept as evidence of damage
  */
 public record InboxSettings(String session, Path directory, long maxSize, int window, MemoryBudget memory,
 		LongSupplier frameLimit, Consumer<Duration> sleeper, @Nullable FailoverBuffer failover,
 		Consumer<List<String>> damage) {
 
-	/** For an inbox that reports no losses. */
+	/**
+	 * Settings with a fixed memory limit, and with neither a failover buffer nor a damage
+	 * listener.
+	 */
 	public InboxSettings(String session, Path directory, long maxSize, int window, long memory,
 			Consumer<Duration> sleeper) {
 		this(session, directory, maxSize, window, MemoryBudget.fixed(memory), () -> Long.MAX_VALUE, sleeper, null,
@@ -36,7 +40,7 @@ public record InboxSettings(String session, Path directory, long maxSize, int wi
 				});
 	}
 
-	/** Waits in real time. */
+	/** Settings with a fixed memory limit, whose sleeper really blocks the thread. */
 	public InboxSettings(String session, Path directory, long maxSize, int window, long memory) {
 		this(session, directory, maxSize, window, memory, (time) -> LockSupport.parkNanos(time.toNanos()));
 	}

@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An empty file that says that a backlog may hold QoS 0 messages. Only their order after
- * a change of settings depends on it, so it is not synced, and may fail to be written.
+ * An empty marker file which says that the backlog of an inbox may hold QoS 0 messages.
+ * It only serves to keep those messages in order after a change of settings, so it is not
+ * synced, and a failed write is ignored.
  */
 final class Qos0Mark {
 

@@ -9,8 +9,8 @@ import io.gobridge.mqtt.inbox.log.InboxHealth;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
- * Reports a step of the inbox that does not end. It checks on the session's thread, since
- * that of the inbox is the one that hangs.
+ * Reports an inbox that hangs in one step of its file work. The checks run on the
+ * session's thread, since the inbox's own thread is blocked then.
  */
 final class StallWatch {
 
@@ -36,7 +36,7 @@ final class StallWatch {
 		this.working = working;
 	}
 
-	/** Work begins. Checks until there is none. */
+	/** Starts the periodic checks, which continue until the inbox is idle. */
 	void start() {
 		if (!this.watching.get() && this.watching.compareAndSet(false, true)) {
 			checkLater(this.steps.get(), Duration.ZERO);
@@ -61,7 +61,8 @@ final class StallWatch {
 		boolean explained = this.health.isBlockageExplained();
 		this.health.stalled(this.stalled && !explained, age);
 		if (sameStep) {
-			// Once the cause is gone, the step gets its time again.
+			// While another reported problem explains the stall, the step's age restarts
+			// at zero.
 			checkLater(step, explained ? Duration.ZERO : age);
 			return;
 		}

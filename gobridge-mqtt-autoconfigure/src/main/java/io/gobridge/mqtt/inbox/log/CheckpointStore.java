@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the progress of the owners and a summary of each segment, so that a start reads
- * no segment that is unchanged. Two files are overwritten in turn: one is always whole,
- * and a full disk has room for them.
+ * Stores the checkpoint of an inbox: the progress of its queues and a summary of each
+ * segment, so that a start need not read unchanged segments. Two files are overwritten in
+ * turn, so one is always intact, and a full disk needs no new file.
  */
 final class CheckpointStore {
 
@@ -30,7 +30,10 @@ final class CheckpointStore {
 	/** The salt of each file, or {@code null} if the file has to be created. */
 	private final @Nullable Long[] salts = new Long[2];
 
-	/** Which files have an earlier format, whose release must refuse the new content. */
+	/**
+	 * Which files have an earlier format. They get a new header when they are written, so
+	 * that an earlier release refuses the new content.
+	 */
 	private final boolean[] outdated = new boolean[2];
 
 	private long generation;
@@ -77,7 +80,8 @@ final class CheckpointStore {
 				frame = read(index);
 			}
 			catch (IOException ex) {
-				// If the other is whole, the volume works and this one is replaced.
+				// If the other checkpoint file is intact, the volume works, and this file
+				// is simply created again.
 				this.salts[index] = null;
 				failure = ex;
 			}
@@ -104,7 +108,8 @@ final class CheckpointStore {
 		}
 		this.outdated[index] = !this.directory.hasVersion(file(index), FORMAT);
 		try (FrameFile file = this.directory.open(file(index), salt)) {
-			// A process that was killed may not have synced it.
+			// Sync the file before relying on it, since a killed process may not have
+			// done so.
 			file.force();
 			return file.read(FrameFile.START, file.size());
 		}
@@ -113,7 +118,8 @@ final class CheckpointStore {
 	void write(byte[] checkpoint) throws IOException {
 		int index = (int) ((this.generation + 1) % 2);
 		Long salt = this.salts[index];
-		// Not !exists, which a failing volume answers too: a new file needs room.
+		// Use notExists, since !exists is also true on a failing volume, and replacing
+		// the file would need free space.
 		boolean create = salt == null || Files.notExists(file(index));
 		Path temporary = this.directory.path().resolve("progress" + TEMPORARY);
 		if (create) {

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports what keeps an inbox from working. Damage leaves a file behind, and is reported
- * as long as that file exists, across restarts too.
+ * Reports the problems of an inbox, such as a full disk or failing writes. Damage leaves
+ * a {@code .damaged} file behind as <i>evidence</i>, and is reported as long as that file
+ * exists, across restarts too.
  */
 public final class InboxHealth {
 
@@ -33,7 +34,7 @@ public final class InboxHealth {
 
 	private static final String DAMAGED = ".damaged";
 
-	/** Stands in for a whole inbox that was gone at a start. */
+	/** The evidence file which says that a whole inbox was missing at a start. */
 	private static final String LOST = "directory" + DAMAGED;
 
 	private static final String GONE = "gone";
@@ -63,7 +64,7 @@ public final class InboxHealth {
 
 	private boolean gone;
 
-	/** Many readers may fail at once, for one reason. */
+	/** Keeps one failure that hits many readers from being logged for each of them. */
 	private @Nullable Throwable lastLogged;
 
 	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations) {
@@ -72,8 +73,8 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * Creates it for an inbox that a session uses.
-	 * @param damage is told the names of all files that damage has left behind
+	 * Creates the health reporting of a running session's inbox.
+	 * @param damage is told the names of all evidence files
 	 */
 	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations,
 			Consumer<List<String>> damage) {
@@ -92,7 +93,8 @@ public final class InboxHealth {
 			this.directory.copy(file, copy);
 		}
 		catch (IOException ex) {
-			// A second name needs neither room nor readable bytes.
+			// Fall back to a hard link, which needs neither free space nor a readable
+			// file.
 			Files.deleteIfExists(copy);
 			link(copy, file, ex);
 		}
@@ -113,7 +115,10 @@ public final class InboxHealth {
 		}
 	}
 
-	/** An inbox that may have held messages is gone: this one, or that of an old name. */
+	/**
+	 * Reports that an inbox which may have held messages is gone. It is either this
+	 * inbox, or the inbox of the session's earlier name.
+	 */
 	public void lost(Path inbox) throws IOException {
 		logger.error(
 				"Session '{}': the inbox {} is missing or empty, but was not known to be drained, so "
@@ -164,7 +169,10 @@ public final class InboxHealth {
 						+ Runbook.INBOX_DAMAGED);
 	}
 
-	/** Nobody can move files out of a database, so an orderly stop ends their report. */
+	/**
+	 * Deletes the evidence files of an inbox in a database, at an orderly stop. An
+	 * operator could not move them away to end the report.
+	 */
 	public void dismissSharedEvidence() throws IOException {
 		if (this.directory.shared() != null) {
 			for (Path file : listEvidence()) {
@@ -173,7 +181,10 @@ public final class InboxHealth {
 		}
 	}
 
-	/** The report follows the messages to another inbox. */
+	/**
+	 * Moves the evidence files to the inbox that has imported the messages, which then
+	 * reports the damage.
+	 */
 	public void moveEvidenceTo(Path inbox) throws IOException {
 		for (Path file : listEvidence()) {
 			Files.move(file, newEvidencePath(inbox.resolve("imported-" + this.directory.path().getFileName())));
@@ -187,7 +198,7 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * Sets what the next reports of its size say.
+	 * Records the latest measurement, for the reports of a filling or full inbox.
 	 * @param limit the size at which the inbox is full
 	 */
 	public void measured(long limit, boolean mostlyDeadLetters) {
@@ -212,7 +223,7 @@ public final class InboxHealth {
 		return shrink + ", or " + enlarge + ". " + Runbook.INBOX_FULL;
 	}
 
-	/** Like {@link #full}, which also ends it. */
+	/** Reports that the volume is full. {@link #full full(false)} ends the report. */
 	public void volumeFull() {
 		this.degradations.begin(Reason.INBOX_BLOCKED, "full",
 				"the volume of the inbox " + this.directory.path() + " has no room left beyond a reserve for "
@@ -220,12 +231,15 @@ public final class InboxHealth {
 				"It continues when there is room. " + howToMakeRoom(true));
 	}
 
-	/** Whether the session reports why the inbox cannot work. Safe for any thread. */
+	/**
+	 * Whether the session already reports another problem that explains a blocked inbox.
+	 * Safe for any thread.
+	 */
 	public boolean isBlockageExplained() {
 		return Consequences.isExplained(Reason.INBOX_BLOCKED, this.degradations.current());
 	}
 
-	/** Whether work on the files hangs, and for how long. Safe for any thread. */
+	/** Begins or ends the report that file work hangs. Safe for any thread. */
 	public void stalled(boolean stalled, Duration time) {
 		if (!stalled) {
 			this.degradations.end(Reason.INBOX_BLOCKED, "stalled");
@@ -241,7 +255,10 @@ public final class InboxHealth {
 						: "It continues when the disk answers. Check the volume. " + Runbook.INBOX_FULL);
 	}
 
-	/** Called after every commit, so it builds no text unless the inbox is full. */
+	/**
+	 * Begins or ends the report of a full inbox. Called after every write, so it builds
+	 * no text unless the inbox is full.
+	 */
 	public void full(boolean full) {
 		if (!full) {
 			this.degradations.end(Reason.INBOX_BLOCKED, "full");
@@ -253,12 +270,13 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * A kind of work has failed, and is retried.
-	 * @param action completes "could not be"
+	 * Reports that one kind of work has failed and will be retried.
+	 * @param action a participle that completes "the inbox could not be"
 	 */
 	public void failed(String action, Throwable failure) {
 		if (failure instanceof IOException && this.directory.shared() != null) {
-			// The end of the tenure is reported itself.
+			// An inbox in a database fails only when the replica loses its lease, which
+			// is reported separately.
 			logger.debug("Session '{}': the inbox could not be {}", this.session, action, failure);
 			return;
 		}
@@ -300,7 +318,7 @@ public final class InboxHealth {
 		}
 	}
 
-	/** What the last {@link #checkDirectory} has found. */
+	/** Whether the last {@link #checkDirectory} has found the directory gone. */
 	public boolean isGone() {
 		return this.gone;
 	}
@@ -311,12 +329,14 @@ public final class InboxHealth {
 		}
 	}
 
-	/** Whether something has to be looked at again. */
+	/**
+	 * Whether a problem may still apply, so that the periodic checks have to continue.
+	 */
 	public boolean isTroubled() {
 		return this.mayBeDamaged || this.filling || !this.failures.isEmpty();
 	}
 
-	/** The next start finds out anew what still applies. */
+	/** Ends all reports. The next start finds out again which problems apply. */
 	public void closed() {
 		this.degradations.stop();
 	}

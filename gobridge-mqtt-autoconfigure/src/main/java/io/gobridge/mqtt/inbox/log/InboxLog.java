@@ -21,13 +21,17 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of an inbox. Records are appended to the last segment; a sealed one is
- * only ever replaced as a whole. Only for the thread of the inbox, except for
- * {@link #bytes()}.
+ * The segment files of an inbox. Records are appended to the last segment, in checksummed
+ * batches called frames; a sealed segment is only ever replaced as a whole. A record is
+ * kept until all its <i>owners</i>, the queues of its routes, have finished it. Only for
+ * the thread of the inbox, except for {@link #bytes()}.
  */
 public final class InboxLog<O extends RecordOwner> {
 
-	/** A finished segment that is smaller stays in use, which saves creating the next. */
+	/**
+	 * Below this size, the active segment stays in use although all its records are
+	 * finished, which saves creating a new file.
+	 */
 	private static final int WORTH_DELETING = 64 << 10;
 
 	final StoreDirectory directory;
@@ -42,7 +46,10 @@ public final class InboxLog<O extends RecordOwner> {
 
 	final InboxSpace space;
 
-	/** Deleted after the next checkpoint, since a missing segment counts as damage. */
+	/**
+	 * Segment files to delete after the next checkpoint. Until then, a start would take
+	 * their absence for damage.
+	 */
 	private final List<Path> obsolete = new ArrayList<>();
 
 	long nextSequence = 1;
@@ -51,7 +58,10 @@ public final class InboxLog<O extends RecordOwner> {
 
 	private @Nullable Segment<O> active;
 
-	/** Ends with a frame whose write has failed, and which may be whole. */
+	/**
+	 * The segment that still has to be truncated after a failed write, which may have
+	 * left a valid frame.
+	 */
 	private @Nullable Segment<O> untrimmed;
 
 	private volatile long bytes;
@@ -61,7 +71,10 @@ public final class InboxLog<O extends RecordOwner> {
 	/** Whether the last checkpoint is out of date. */
 	private boolean dirty = true;
 
-	/** Whether a rewrite, also of an earlier process, may not be durable yet. */
+	/**
+	 * Whether the directory needs a sync, because this or an earlier process may have
+	 * renamed a rewritten segment.
+	 */
 	private boolean renamed = true;
 
 	InboxLog(StoreDirectory directory, long maxSize, OwnerTable<O> owners, InboxHealth health) {
@@ -72,7 +85,9 @@ public final class InboxLog<O extends RecordOwner> {
 		this.health = health;
 	}
 
-	/** By their first sequence numbers; not to be changed by the caller. */
+	/**
+	 * The segments by their first sequence numbers. The caller must not change the map.
+	 */
 	public NavigableMap<Long, Segment<O>> segments() {
 		return this.segments;
 	}
@@ -82,14 +97,14 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * The sequence number behind the last record that it was opened with, finished or
-	 * not. The next record may skip some.
+	 * The sequence number after the last record, finished or not, that the log had when
+	 * it was opened. The next record may get a higher number.
 	 */
 	public long recoveredEnd() {
 		return this.recoveredEnd;
 	}
 
-	/** No later record gets this sequence number, or a lower one. */
+	/** Makes sure that all later records get a higher sequence number than this. */
 	public void neverUse(long sequence) {
 		this.nextSequence = Math.max(this.nextSequence, sequence + 1);
 	}
@@ -117,7 +132,7 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.space;
 	}
 
-	/** About how many of its bytes are still needed by some owners. */
+	/** Roughly how many bytes the chosen owners have not finished. */
 	public long unfinishedBytes(Predicate<O> owners) {
 		long unfinished = 0;
 		for (Segment<O> segment : this.segments.values()) {
@@ -141,7 +156,8 @@ public final class InboxLog<O extends RecordOwner> {
 			segment.length = end;
 		}
 		catch (IOException ex) {
-			// After a failed sync, nobody knows what another would write.
+			// Write no more to this segment: after a failed sync, a later sync of the
+			// file cannot be trusted.
 			seal();
 			this.untrimmed = segment;
 			try {
@@ -170,7 +186,10 @@ public final class InboxLog<O extends RecordOwner> {
 		return at;
 	}
 
-	/** Its messages are stored again, so the next start would find them twice. */
+	/**
+	 * Truncates the frame of a failed write. Its messages are written again, so the next
+	 * start would otherwise find them twice.
+	 */
 	private void trimFailedWrite() throws IOException {
 		Segment<O> segment = this.untrimmed;
 		if (segment != null && this.segments.get(segment.first) == segment && !Files.notExists(segment.path)) {
@@ -179,7 +198,10 @@ public final class InboxLog<O extends RecordOwner> {
 		this.untrimmed = null;
 	}
 
-	/** Under another name first, so that a segment never lacks its preamble. */
+	/**
+	 * Creates a segment under a temporary name and renames it, so that a crash never
+	 * leaves a segment without its preamble.
+	 */
 	private Segment<O> create(long first) throws IOException {
 		Segment<O> segment;
 		try (FrameFile file = createTemporary()) {
@@ -190,7 +212,7 @@ public final class InboxLog<O extends RecordOwner> {
 			this.directory.replace(temporary(), segment.path);
 		}
 		catch (IOException ex) {
-			// Each attempt has another name.
+			// The next attempt uses another file name, so this file would be left behind.
 			Files.deleteIfExists(segment.path);
 			throw ex;
 		}
@@ -199,7 +221,10 @@ public final class InboxLog<O extends RecordOwner> {
 		return segment;
 	}
 
-	/** Gives the temporary file the name of a segment; the next checkpoint syncs that. */
+	/**
+	 * Renames the temporary file to a segment. The next checkpoint makes the rename
+	 * durable.
+	 */
 	void install(Segment<O> segment) throws IOException {
 		this.renamed = true;
 		this.directory.rename(temporary(), segment.path);
@@ -275,7 +300,8 @@ public final class InboxLog<O extends RecordOwner> {
 
 	/** Stops keeping a record for an owner, unless it is finished already. */
 	public void finish(RecordOwner owner, long sequence, int size, long receivedAt) {
-		// A record that overtakes others says nothing about their age.
+		// A record that finishes out of order says nothing about the age of the oldest
+		// unfinished record.
 		long othersSince = owner.isFirstUnfinished(sequence) ? receivedAt : Long.MIN_VALUE;
 		if (owner.finish(sequence)) {
 			Objects.requireNonNull(this.segments.floorEntry(sequence)).getValue().finished(owner, size, othersSince);
@@ -285,8 +311,9 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * Reads when the first unfinished record of an owner was received. Otherwise that is
-	 * estimated from the last finished one, until a reader has it.
+	 * Reads from disk when the first unfinished record of an owner was received. Without
+	 * this call, the time is estimated from the last finished record until a reader gets
+	 * there.
 	 */
 	public void measureOldest(O owner) throws IOException {
 		for (Segment<O> segment : this.segments.values()) {
@@ -300,18 +327,19 @@ public final class InboxLog<O extends RecordOwner> {
 
 	/**
 	 * Stores the progress, and deletes the segments that are finished.
-	 * @param all whether the last segment goes too, however small
+	 * @param all whether a finished active segment is deleted too, however small
 	 */
 	public void checkpoint(boolean all) throws IOException {
 		if (this.renamed) {
-			// Before the checkpoint names a rewritten segment, and its sources are
-			// deleted.
+			// A rewritten segment must be durable before the checkpoint lists it and its
+			// sources are deleted.
 			this.directory.sync();
 			this.renamed = false;
 		}
 		Segment<O> last = this.active;
 		if (last != null && Files.notExists(last.path)) {
-			// Writes to a deleted file succeed.
+			// The active segment was deleted. Writes to the open file would still
+			// succeed, and be lost.
 			seal();
 			if (!last.shares.isEmpty()) {
 				markDamaged(last);
@@ -353,7 +381,11 @@ public final class InboxLog<O extends RecordOwner> {
 		trimFailedWrite();
 	}
 
-	/** Makes room on the disk while the last checkpoint still lists these segments. */
+	/**
+	 * Replaces obsolete segments with empty marker files, to free space when no
+	 * checkpoint can be written. Deleting them would look like damage, since the last
+	 * checkpoint lists them.
+	 */
 	private void emptyObsolete() throws IOException {
 		for (Path file : this.obsolete) {
 			if (Files.exists(file)) {
@@ -363,7 +395,10 @@ public final class InboxLog<O extends RecordOwner> {
 		}
 	}
 
-	/** Exists in place of a segment that was given up without a checkpoint. */
+	/**
+	 * The empty file that replaces an obsolete segment which the last checkpoint still
+	 * lists.
+	 */
 	static Path finishedMarker(Path segment) {
 		return segment.resolveSibling(segment.getFileName() + ".finished");
 	}
@@ -393,17 +428,23 @@ public final class InboxLog<O extends RecordOwner> {
 		return listed;
 	}
 
-	/** Without one, a start takes segments for a sign that the progress is lost. */
+	/**
+	 * Whether a checkpoint exists. One must precede the first segment, or the next start
+	 * would report the progress as lost.
+	 */
 	public boolean hasCheckpoint() {
 		return this.checkpoints.hasCheckpoint();
 	}
 
-	/** If so, a checkpoint creates no file, for which a full disk has no room. */
+	/**
+	 * Whether both checkpoint files exist, so that a checkpoint needs no new file on a
+	 * full disk.
+	 */
 	public boolean hasBothCheckpointFiles() {
 		return this.checkpoints.hasBothFiles();
 	}
 
-	/** Something has changed that only the checkpoint holds. */
+	/** Notes a change that the next checkpoint has to store. */
 	public void markDirty() {
 		this.dirty = true;
 	}

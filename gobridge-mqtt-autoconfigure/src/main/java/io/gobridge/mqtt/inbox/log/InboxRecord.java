@@ -12,14 +12,15 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message in a segment, as the list of its frame describes it. The list begins with the
- * keys of its owners, so that a segment can be read without any other file. A reader
+ * Describes one message in a segment. A frame of the segment has a <i>list</i> of these
+ * records, followed by their <i>values</i>, the encoded messages. The list begins with
+ * the keys of the owners, so that a segment can be read without any other file. A reader
  * skips the values of other owners without decoding or checking them.
  *
  * @param <O> the type of its owners
  * @param sequence its place in the order of arrival
  * @param receivedAt in milliseconds of the epoch
- * @param owners those for whom it is kept
+ * @param owners the queues for which the message is kept
  * @param at where its value begins in the file; unknown before it is written
  * @param length the length of its value
  * @param checksum the checksum of its value
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt, List<O> owners, long at, int length,
 		int checksum) {
 
-	/** The bytes in the list of a record with one owner. */
+	/** The bytes that a record with one owner takes in the list of its frame. */
 	public static final int LIST_BYTES = 32;
 
 	public int size() {
@@ -38,7 +39,7 @@ public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt,
 		return new InboxRecord<>(this.sequence, this.receivedAt, owners, this.at, this.length, this.checksum);
 	}
 
-	/** The owners that have not finished it. */
+	/** The owners that have not finished this record. */
 	public List<O> unfinishedOwners() {
 		List<O> unfinished = new ArrayList<>(this.owners.size());
 		for (O owner : this.owners) {

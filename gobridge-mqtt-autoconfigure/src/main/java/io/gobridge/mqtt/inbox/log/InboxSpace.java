@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how far a log may grow: to its maximum size, and to a reserve before the end of
- * its volume. Draining needs that reserve for compaction, checkpoints and dead letters.
- * Since others can fill the volume too, a {@link ReserveFile} holds a part of it while
- * there is a backlog.
+ * Decides how far the log of an inbox may grow: up to its maximum size, as long as a
+ * reserve stays free on the volume. Working off a backlog needs that reserve for
+ * compaction, checkpoints and dead letters. Since other programs can fill the volume too,
+ * a {@link ReserveFile} occupies a part of the reserve while there is a backlog.
  * <p>
- * The volume is measured with each checkpoint, so that a commit costs no system call.
- * Only for the thread of the inbox.
+ * The volume is measured with each checkpoint, so that an append needs no extra system
+ * call. Only for the thread of the inbox.
  */
 public final class InboxSpace {
 
@@ -35,7 +35,7 @@ public final class InboxSpace {
 
 	private static final long RESERVE_FILE_STEP = 16 << 10;
 
-	/** Small enough to be added to without an overflow. */
+	/** Stands for unlimited space, but is small enough that sums do not overflow. */
 	private static final long UNLIMITED = 1L << 60;
 
 	private final StoreDirectory directory;
@@ -50,12 +50,12 @@ public final class InboxSpace {
 
 	private long reserve;
 
-	/** At the last measurement, like the limit. */
+	/** The usable bytes of the volume at the last measurement. */
 	private long usable = UNLIMITED;
 
 	private long limit;
 
-	/** Since the last measurement. */
+	/** The bytes appended since the last measurement. */
 	private long appended;
 
 	private boolean writeRefused;
@@ -70,7 +70,7 @@ public final class InboxSpace {
 		divide(0);
 	}
 
-	/** Finds the volume. One that does not tell its size counts as unlimited. */
+	/** Finds the volume. A volume that does not report its size counts as unlimited. */
 	public void open(String session) {
 		this.reserveFile.open();
 		try {
@@ -112,7 +112,8 @@ public final class InboxSpace {
 		long capacity = bytes + this.usable + this.reserveFile.size();
 		long usualSegment = Math.min(LARGEST_SEGMENT, this.maxSize / 16);
 		this.segmentSize = Math.min(usualSegment, Math.max(SMALLEST_SEGMENT, capacity / 16));
-		// A repair writes a segment and a copy of it, while a third waits to be deleted.
+		// Three segments: a repair writes a new segment and a copy of the damaged one,
+		// while a third waits to be deleted.
 		this.reserve = Math.min(3 * usualSegment + OTHER_FILES, capacity / 4);
 		this.limit = Math.min(this.maxSize, capacity - this.reserve);
 	}
@@ -138,14 +139,18 @@ public final class InboxSpace {
 		return Math.min(this.maxSize - bytes, this.usable + this.reserveFile.size() - this.reserve - this.appended);
 	}
 
-	/** The same for QoS 0, which leaves the last fifth to the other messages. */
+	/**
+	 * How many bytes of QoS 0 messages the log can still take. The last fifth is kept for
+	 * QoS 1 and 2.
+	 */
 	public long roomForQos0(long bytes) {
 		return roomForMessages(bytes) - this.limit / 5;
 	}
 
 	/**
-	 * The same for dead letters. Each lets a record finish, so they may pass the maximum
-	 * size by an eighth, and leave on the volume only what a compaction needs.
+	 * How many bytes of dead letters the log can still take. Each dead letter lets a
+	 * record finish, so they may exceed the maximum size by an eighth, and use all of the
+	 * volume that a compaction does not need.
 	 */
 	public long roomForDeadLetters(long bytes) {
 		long forCompaction = Math.min(this.segmentSize, this.usable / 2);
@@ -157,7 +162,7 @@ public final class InboxSpace {
 		return this.exhausted || this.limit < this.maxSize;
 	}
 
-	/** Whether the reserve is in use. */
+	/** Whether less than the reserve is free, or the volume has refused a write. */
 	public boolean isTight() {
 		return this.exhausted || this.usable < this.reserve;
 	}
@@ -166,7 +171,10 @@ public final class InboxSpace {
 		return this.exhausted;
 	}
 
-	/** Work has failed. If it lacked room, it gets that of the reserve file. */
+	/**
+	 * Handles a failed write. If the volume was full, this stops new messages and deletes
+	 * the reserve file to make room.
+	 */
 	public void failed(IOException failure) {
 		if (this.directory.explain("written", failure).getKind() == StoreException.Kind.FULL) {
 			this.writeRefused = true;
@@ -189,12 +197,14 @@ public final class InboxSpace {
 	}
 
 	/**
-	 * Fits the reserve file to the backlog. A quota does not show in the usable space, so
-	 * after a refused write only this tells whether there is room again.
-	 * @return whether messages are taken again
+	 * Resizes the reserve file to suit the backlog. A disk quota does not show in the
+	 * usable space, so after a refused write only writing this file shows that there is
+	 * room again.
+	 * @return whether the log takes messages again, after a refused write
 	 */
 	public boolean holdReserve(long backlogBytes) {
-		// Deleted rows give a full database no room.
+		// An inbox in a database has no reserve file, since deleting rows frees no space
+		// there.
 		long wanted = (this.directory.shared() != null) ? 0
 				: Math.min(Math.min(backlogBytes / 8, this.reserve / 4), LARGEST_SEGMENT / 2);
 		wanted -= wanted % RESERVE_FILE_STEP;

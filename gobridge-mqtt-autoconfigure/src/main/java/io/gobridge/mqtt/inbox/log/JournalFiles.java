@@ -17,8 +17,9 @@ import io.gobridge.mqtt.store.SharedVolume;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbered files of checksummed chunks that are never synced: they survive the process,
- * and a power cut may take any part of them. For one thread at a time.
+ * The numbered files of an inbox's journal, which consist of checksummed chunks. They are
+ * never synced, so they survive a crash of the process, but a power cut may lose any part
+ * of them. For one thread at a time.
  */
 public final class JournalFiles {
 
@@ -42,7 +43,10 @@ public final class JournalFiles {
 		this.directory = directory;
 	}
 
-	/** Visits the chunks of all files in order, up to the first damaged one of each. */
+	/**
+	 * Visits the chunks of all files in order. Each file is read up to its first damaged
+	 * chunk.
+	 */
 	public void read(Consumer<ByteBuffer> visitor) throws IOException {
 		try (Stream<Path> files = Files.list(this.directory)) {
 			files.map((file) -> String.valueOf(file.getFileName()))
@@ -73,13 +77,16 @@ public final class JournalFiles {
 		this.length = 0;
 	}
 
-	/** There is a write for each message, and the stream of java.io adds least to it. */
+	/**
+	 * Prefers {@link FileOutputStream}, which has the least overhead, since each message
+	 * causes a write.
+	 */
 	private static OutputStream create(Path file) throws IOException {
 		return (file.getFileSystem() == FileSystems.getDefault()) ? new FileOutputStream(file.toFile())
 				: Files.newOutputStream(file);
 	}
 
-	/** Their volume if replicas share it, or {@code null} on a disk. */
+	/** The volume that replicas share, or {@code null} if the files are on a disk. */
 	public @Nullable SharedVolume shared() {
 		return SharedVolume.of(this.directory);
 	}
@@ -115,7 +122,10 @@ public final class JournalFiles {
 		}
 	}
 
-	/** Includes the number of the file, whose blocks may have held an older one. */
+	/**
+	 * The checksum includes the file's number, so that chunks of an older file in reused
+	 * disk blocks are invalid.
+	 */
 	private int checksum(long number, byte[] bytes, int from, int size) {
 		this.checksum.reset();
 		this.checksum.update(bytes, from, size);
@@ -144,7 +154,8 @@ public final class JournalFiles {
 			}
 		}
 		catch (IOException ex) {
-			// The checkpoint is what counts.
+			// A failed close loses no message: the checkpoint is the durable record of
+			// progress.
 		}
 	}
 

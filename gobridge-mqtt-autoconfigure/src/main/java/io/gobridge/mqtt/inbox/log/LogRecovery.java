@@ -120,7 +120,7 @@ public final class LogRecovery<O extends RecordOwner> {
 				(salt != null) ? salt : Objects.requireNonNull(known).salt);
 		segment.length = Files.size(file);
 		segment.damaged = salt == null;
-		// A crash cannot have torn the bytes before this offset.
+		// The bytes before this offset were synced, so a crash cannot have torn them.
 		long synced = newest ? 0 : segment.length;
 		if (known != null && known.salt == segment.salt) {
 			if (known.length == segment.length) {
@@ -134,14 +134,15 @@ public final class LogRecovery<O extends RecordOwner> {
 			boolean intact = segment.scan((number, key) -> this.log.owners.recover(number, key, this.checkpointEnd),
 					(record) -> segment.add(record.withOwners(record.unfinishedOwners())));
 			if (!intact || segment.length < synced) {
-				// Not left to the repair: the checkpoint before it forgets what is
-				// missing.
+				// Report the damage now. The repair runs after the next checkpoint, which
+				// no longer shows that records are missing.
 				this.log.health.damaged(file, "a part is unreadable");
 				segment.damaged = true;
 				segment.damageReported = true;
 				skipUnseenNumbers(segment);
 			}
-			// A process that was killed may not have synced it.
+			// Sync the segment before relying on it, since a killed process may not have
+			// done so.
 			segment.file().force();
 		}
 		finally {
@@ -151,7 +152,9 @@ public final class LogRecovery<O extends RecordOwner> {
 	}
 
 	/**
-	 * The unreadable records may return before the repair. Each takes at least a byte.
+	 * Skips the sequence and owner numbers that unreadable records may have, since those
+	 * records may become readable before the repair. The segment's length in bytes bounds
+	 * their count.
 	 */
 	private void skipUnseenNumbers(Segment<O> segment) {
 		this.log.neverUse(Math.max(segment.first, segment.last) + segment.length);
@@ -168,7 +171,7 @@ public final class LogRecovery<O extends RecordOwner> {
 			}
 			long nextFrame = segment.file().find(at + 1, segment.length, -1);
 			if (segment.hasBadSectors()) {
-				// What cannot be read may well have been synced and acknowledged.
+				// Do not truncate: the unreadable sectors may hold acknowledged messages.
 				segment.damaged = true;
 				return;
 			}

@@ -6,11 +6,14 @@ import java.util.Map;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
-/** The owners of a log's records, by number. Their progress is part of a checkpoint. */
+/**
+ * The {@link RecordOwner owners} of a log's records, which are the inbox's queues, by
+ * number. Their progress is part of each checkpoint.
+ */
 public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLookup<O> {
 
 	/**
-	 * Finds or recreates an owner that a frame names.
+	 * Finds or recreates the owner of a stored record, while the log is being opened.
 	 * @param checkpointEnd the first sequence number that the checkpoint did not know
 	 */
 	O recover(long number, byte[] encodedKey, long checkpointEnd);
@@ -20,15 +23,15 @@ public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLook
 	/** Restores the owners that a checkpoint lists, and returns them by number. */
 	Map<Long, O> read(FieldReader checkpoint);
 
-	/** Writes what follows the segments in a checkpoint, if anything. */
+	/** Writes optional data at the end of a checkpoint, after the list of segments. */
 	default void writeTrailer(FieldWriter checkpoint) {
 	}
 
-	/** Restores that, for the log in a directory. */
+	/** Reads the data that {@link #writeTrailer} has written. */
 	default void readTrailer(FieldReader checkpoint, Path directory) {
 	}
 
-	/** No new owner gets one of the next numbers, which unreadable records may use. */
+	/** Skips the next owner numbers, since unreadable records may already use them. */
 	default void skipNumbers(long count) {
 	}
 

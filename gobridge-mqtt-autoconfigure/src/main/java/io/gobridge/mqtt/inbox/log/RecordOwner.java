@@ -3,8 +3,9 @@ package io.gobridge.mqtt.inbox.log;
 import java.util.Set;
 
 /**
- * One of those for whom the log keeps a record. The owner knows which of its records are
- * finished, and the log counts the others. Any thread may read the counts.
+ * A recipient for which the log keeps records, such as the queue of a route. The owner
+ * knows which of its records are finished, and the log counts the unfinished records. Any
+ * thread may read the counts.
  */
 public abstract class RecordOwner {
 
@@ -18,17 +19,20 @@ public abstract class RecordOwner {
 		this.number = number;
 	}
 
-	/** How many of its records are unfinished. */
+	/** How many records this owner has not finished. */
 	public long backlog() {
 		return this.backlog;
 	}
 
-	/** When the oldest unfinished one was received, in milliseconds of the epoch. */
+	/** When the oldest unfinished record was received, in milliseconds of the epoch. */
 	public long oldest() {
 		return this.oldest;
 	}
 
-	/** Stored in each frame, so that recovery can recreate the owner. */
+	/**
+	 * The owner's identity, which is stored with its records so that recovery can
+	 * recreate the owner.
+	 */
 	protected abstract byte[] encodedKey();
 
 	protected abstract boolean isUnfinished(long sequence);
@@ -38,13 +42,19 @@ public abstract class RecordOwner {
 
 	protected abstract boolean wasHandedOut(long sequence);
 
-	/** Returns whether the record was unfinished. */
+	/** Marks a record as finished, and returns whether it was unfinished before. */
 	protected abstract boolean finish(long sequence);
 
-	/** Forgets the records in a range that a rewrite could not copy. */
+	/**
+	 * After a segment was rewritten, forgets the records in its range that were not
+	 * copied.
+	 */
 	protected abstract void retain(long first, long last, Set<Long> copied);
 
-	/** When the oldest record in use was received, or the estimate if none is in use. */
+	/**
+	 * When the oldest record that a reader has taken was received, or the estimate if
+	 * there is no such record.
+	 */
 	protected abstract long oldestInUseOr(long estimate);
 
 }

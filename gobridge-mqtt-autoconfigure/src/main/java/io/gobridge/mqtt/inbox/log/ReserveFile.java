@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Takes up room that nothing else can then fill, to be given back when the volume is
- * full. Its content is never read.
+ * A file that occupies disk space, and is deleted to make room when the volume is full.
+ * Its content is never read.
  */
 final class ReserveFile {
 
@@ -38,13 +38,14 @@ final class ReserveFile {
 		return this.size;
 	}
 
-	/** After a failure, the file is gone unless it cannot be deleted either. */
+	/** Grows or shrinks the file. After a failure, the file is deleted if possible. */
 	void resize(long bytes) throws IOException {
 		try (FileChannel channel = FileChannel.open(this.path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
 			channel.truncate(bytes);
 			byte[] piece = new byte[PIECE];
 			for (long at = channel.size(); at < bytes;) {
-				// Zeros would take no room on a file system that compresses.
+				// Write random bytes, since zeros would take no room on a file system
+				// that compresses.
 				ThreadLocalRandom.current().nextBytes(piece);
 				at += channel.write(ByteBuffer.wrap(piece, 0, (int) Math.min(PIECE, bytes - at)), at);
 			}
@@ -62,7 +63,7 @@ final class ReserveFile {
 			this.size = 0;
 		}
 		catch (IOException ex) {
-			// The next checkpoint finds out about the disk, and reports it.
+			// If the disk is failing, the next checkpoint reports it.
 		}
 	}
 

@@ -15,8 +15,9 @@ import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the log, and how much of it each owner has not finished. Records are in the
- * order of their sequence numbers; each frame carries that of its first.
+ * One file of the inbox's log, and how much of it each owner (a queue) has not finished.
+ * Records are written in checksummed batches called frames, in the order of their
+ * sequence numbers. Each frame carries the number of its first record.
  */
 public final class Segment<O extends RecordOwner> {
 
@@ -26,14 +27,14 @@ public final class Segment<O extends RecordOwner> {
 
 	public final Path path;
 
-	/** No record has a lower sequence number; the name of the file. */
+	/** The lower bound of the segment's sequence numbers, which is also its file name. */
 	public final long first;
 
 	final long salt;
 
 	final Map<O, Share> shares = new LinkedHashMap<>();
 
-	/** How much of the file is on the disk. */
+	/** How many bytes of the file are synced. */
 	long length = FrameFile.START;
 
 	/** The sequence number of the last record. */
@@ -42,13 +43,16 @@ public final class Segment<O extends RecordOwner> {
 	/** The bytes of all records, finished or not. */
 	long recordBytes;
 
-	/** Whether a record was finished since the last look for sparse segments. */
+	/** Whether a record was finished since segments were last chosen for compaction. */
 	boolean advancing;
 
-	/** Whether it has to be rewritten without what is unreadable. */
+	/** Whether the segment has to be rewritten without its unreadable parts. */
 	boolean damaged;
 
-	/** Whether its damage was reported, by a rewrite that may have failed later. */
+	/**
+	 * Whether the damage was reported, so that a repeated repair does not report it
+	 * again.
+	 */
 	boolean damageReported;
 
 	private final StoreDirectory directory;
@@ -74,7 +78,10 @@ public final class Segment<O extends RecordOwner> {
 		return this.damaged;
 	}
 
-	/** No unfinished record of an owner is after this one; -1 if it has none here. */
+	/**
+	 * The upper bound of an owner's unfinished sequence numbers in this segment, or -1 if
+	 * it has none.
+	 */
 	public long lastSequenceOf(RecordOwner owner) {
 		Share share = this.shares.get(owner);
 		return (share != null) ? share.last : -1;
@@ -104,7 +111,7 @@ public final class Segment<O extends RecordOwner> {
 			}
 		}
 		catch (IOException ex) {
-			// Everything that counts was synced.
+			// A failed close loses nothing, since every stored record was synced.
 		}
 	}
 
@@ -132,7 +139,10 @@ public final class Segment<O extends RecordOwner> {
 		this.advancing = true;
 	}
 
-	/** Corrects and returns the time of the first record of an owner that has some. */
+	/**
+	 * Reads, remembers and returns the arrival time of an owner's first unfinished record
+	 * in this segment.
+	 */
 	long measureOldest(O owner, InboxRecord.OwnerLookup<O> owners) throws IOException {
 		Share share = Objects.requireNonNull(this.shares.get(owner));
 		for (FrameFile.Frame frame = frameAt(FrameFile.START); frame != null; frame = frameAt(frame.end())) {
@@ -191,14 +201,17 @@ public final class Segment<O extends RecordOwner> {
 		return intact && !hasBadSectors();
 	}
 
-	/** They count as damage even if they held only finished records. */
+	/**
+	 * Whether a part of the file stays unreadable. That counts as damage even if the part
+	 * held only finished records.
+	 */
 	boolean hasBadSectors() {
 		return this.directory.readErrors().hasGivenUp(this.path);
 	}
 
 	void write(FieldWriter fields) {
-		// The shares may lack what was unreadable. With another length, a start counts
-		// again.
+		// The counts of a damaged segment may lack its unreadable records. Storing a
+		// wrong length makes the next start scan it again.
 		fields.writeLong(this.first)
 			.writeLong(this.salt)
 			.writeLong(this.damageReported ? FrameFile.START : this.length)
@@ -235,10 +248,10 @@ public final class Segment<O extends RecordOwner> {
 
 		long bytes;
 
-		/** None has a higher sequence number. */
+		/** The upper bound of the unfinished records' sequence numbers. */
 		long last;
 
-		/** When the first was received, approximately. */
+		/** Roughly when the first unfinished record was received. */
 		long oldest;
 
 	}

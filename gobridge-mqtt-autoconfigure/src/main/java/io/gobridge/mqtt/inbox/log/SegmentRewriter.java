@@ -31,7 +31,10 @@ public final class SegmentRewriter<O extends RecordOwner> {
 
 	private final List<byte[]> values = new ArrayList<>();
 
-	/** The copied records that a reader has or had. */
+	/**
+	 * For each owner, the sequence numbers of the copied records that were already handed
+	 * to its reader.
+	 */
 	private final Map<O, Set<Long>> handedOut = new HashMap<>();
 
 	private int buffered;
@@ -46,7 +49,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 	/**
 	 * Chooses segments to be merged: those that are mostly finished and in which nothing
 	 * was finished since the last call, with their small neighbours. With little room on
-	 * the volume, it chooses only the one that needs the least.
+	 * the volume, it chooses only the segment with the fewest bytes to copy.
 	 */
 	public static <O extends RecordOwner> List<Segment<O>> chooseSparse(InboxLog<O> log) {
 		List<Segment<O>> chosen = log.space.isTight() ? sparsest(log) : sparseRun(log);

@@ -1,10 +1,11 @@
 package io.gobridge.mqtt.inbox.queue;
 
 /**
- * How many messages a selection had.
+ * The result of counting a part of a route's backlog.
  *
- * @param messages their number
- * @param selection ends with what the route had when the count began
+ * @param messages how many messages were selected
+ * @param selection the selection, limited to the messages that the route had when the
+ * count began
  */
 public record BacklogCount(long messages, BacklogSelection selection) {
 

@@ -14,17 +14,20 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through the unfinished records of one route in small steps. Its place is a
+ * Walks through the unfinished records of one route in small steps. Its position is a
  * sequence number, so segments may be rewritten or deleted between two steps, and an
  * abandoned cursor keeps no file. It ends with the last record that was stored at its
  * first step. Only the thread of the inbox moves it.
  */
 public final class BacklogCursor {
 
-	/** The bytes that a step gets through before intake has its turn. */
+	/** The bytes that one step may read before the inbox stores new messages again. */
 	private static final int BUDGET = 128 << 10;
 
-	/** What a frame counts for besides its list, since small ones cost time too. */
+	/**
+	 * Charged to the budget for each frame, on top of its bytes, since small frames cost
+	 * time too.
+	 */
 	private static final int FRAME_COST = 256;
 
 	private final long after;
@@ -34,26 +37,35 @@ public final class BacklogCursor {
 	/** All records before this sequence number have been visited. */
 	private volatile long position;
 
-	/** Saves searching for the position, as long as this segment exists. */
+	/**
+	 * The segment that {@link #offset} refers to. Both save searching for the position at
+	 * each step.
+	 */
 	private @Nullable Segment<InboxQueue> segment;
 
 	private long offset;
 
 	private long budget;
 
-	/** Creates a cursor that begins behind a sequence number. */
+	/** Creates a cursor that begins after a sequence number. */
 	public BacklogCursor(BacklogSelection selection, long after) {
 		this.selection = selection;
 		this.after = after;
 		this.position = after + 1;
 	}
 
-	/** A cursor with the same start and end, once no request uses this one. */
+	/**
+	 * Returns a fresh cursor over the same range. Call it only while no request uses this
+	 * cursor.
+	 */
 	public BacklogCursor again() {
 		return new BacklogCursor(this.selection, this.after);
 	}
 
-	/** Grows as long as the cursor advances. For any thread. */
+	/**
+	 * The next sequence number to visit. Any thread may read it, to see whether the
+	 * cursor advances.
+	 */
 	public long position() {
 		return this.position;
 	}
@@ -67,7 +79,10 @@ public final class BacklogCursor {
 		return Objects.requireNonNull(this.segment);
 	}
 
-	/** Leaves out the queues from a number on, unless it has such an end already. */
+	/**
+	 * Excludes the queues from the given number on, unless the selection already has such
+	 * a limit.
+	 */
 	void endWithQueue(LongSupplier number) {
 		if (this.selection.endQueue() == Long.MAX_VALUE) {
 			this.selection = this.selection.endingAt(this.selection.endSequence(), number.getAsLong());
@@ -79,7 +94,9 @@ public final class BacklogCursor {
 		this.segment = null;
 	}
 
-	/** Visits some of the records that a queue of the selection has not finished. */
+	/**
+	 * Takes one step, which visits the next unfinished records of the selected queues.
+	 */
 	Step advance(InboxLog<InboxQueue> log, QueueTable queues, Visitor visitor) throws IOException {
 		if (this.selection.endSequence() == Long.MAX_VALUE) {
 			this.selection = this.selection.endingAt(log.nextSequence(), this.selection.endQueue());
@@ -163,7 +180,7 @@ public final class BacklogCursor {
 				&& (this.selection.topicFilter() == null || this.selection.matches(value(record)));
 	}
 
-	/** The value of the record that is being visited. */
+	/** Reads the encoded message of the record that is being visited. */
 	byte[] value(InboxRecord<InboxQueue> record) throws IOException {
 		this.budget -= record.length();
 		byte[] value = segment().value(record);

@@ -13,13 +13,14 @@ import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores and carries out the orders of an inbox. It does a discard itself, a move is part
- * of the next {@link QueueSweep}, and dead letters are written by a reader. Any thread
- * may attach the routes, submit or end an order; the rest is for the thread of the inbox.
+ * Stores and carries out <i>orders</i>: an operator's requests to discard, move or
+ * dead-letter the backlog of a route. This class runs the discards, a move is part of the
+ * next {@link QueueSweep}, and a reader writes the dead letters. Any thread may attach
+ * the routes, submit or end an order; the rest is for the thread of the inbox.
  * <p>
- * A discard spares what a move or a rename brings after its first request. The target of
- * a move gets the messages ahead of its newer ones, except those that it has already
- * taken into memory.
+ * A discard spares messages that a move or a rename adds after the operator's count. The
+ * target route of a move gets the moved messages ahead of its newer messages, except
+ * those that it has already taken into memory.
  */
 public final class BacklogOperator {
 
@@ -35,7 +36,7 @@ public final class BacklogOperator {
 
 	private final Queue<BacklogOrder> submitted = new ConcurrentLinkedQueue<>();
 
-	/** They run one after the other. */
+	/** The unfinished discards, which run one after the other. */
 	private final Deque<QueueDiscard> discards = new ArrayDeque<>();
 
 	private volatile @Nullable OperatedRoutes routes;
@@ -50,7 +51,10 @@ public final class BacklogOperator {
 		this.host = host;
 	}
 
-	/** Continues the discards of an earlier run. Call it once, before any new order. */
+	/**
+	 * Sets the routes, and resumes the discards that a restart has interrupted. Call it
+	 * once, before any new order.
+	 */
 	public void attach(OperatedRoutes routes) {
 		this.routes = routes;
 		List<BacklogOrder> resumed = this.orders.running(Action.DISCARD);
@@ -82,14 +86,17 @@ public final class BacklogOperator {
 		}
 	}
 
-	/** How many messages of a route no feed of it reads. */
+	/**
+	 * How many messages are stored under a route's id, but are not read by a running
+	 * route.
+	 */
 	public long stranded(String route) {
 		return this.queues.strandedOf(route);
 	}
 
 	/**
 	 * Has an order stored, and then carried out.
-	 * @throws IllegalStateException if another for its route has not ended
+	 * @throws IllegalStateException if another order for the same route is running
 	 */
 	public void submit(BacklogOrder order) {
 		this.orders.add(order);
@@ -115,7 +122,8 @@ public final class BacklogOperator {
 			}
 			if (order.stored().isDone()) {
 				this.orders.remove(order);
-				// A reader may have stayed held for it.
+				// The order has failed or was cancelled, so release any reader that waits
+				// for it.
 				this.host.changed();
 			}
 			else {
@@ -154,7 +162,10 @@ public final class BacklogOperator {
 		return !running(Action.MOVE).isEmpty();
 	}
 
-	/** Whether a sweep has to wait, since it could save records from a discard. */
+	/**
+	 * Whether a sweep has to wait, since it could move away records that a running
+	 * discard is to delete.
+	 */
 	public boolean delays(QueueSweep sweep) {
 		return running(Action.DISCARD).stream().anyMatch((order) -> sweep.includesPartOf(order.selection()));
 	}
@@ -179,7 +190,8 @@ public final class BacklogOperator {
 
 	private void endDiscard(BacklogOrder order) {
 		if (order.isResumed()) {
-			// A crash loses the count of the last steps, but none of the total is left.
+			// A crash loses the last updates of the progress, so count all messages as
+			// discarded.
 			order.progress(order.total());
 		}
 		long spared = order.total() - order.done();
@@ -187,7 +199,10 @@ public final class BacklogOperator {
 				(spared > 0) ? spared + " of the counted messages were in a handler, or had left the backlog" : null);
 	}
 
-	/** Ends the moves that a finished sweep has decided. */
+	/**
+	 * Ends the move orders that a finished sweep has carried out, or whose target route
+	 * is gone.
+	 */
 	public void swept(RecordSorter sorter) {
 		for (BacklogOrder move : running(Action.MOVE)) {
 			RecordSorter.MoveResult result = sorter.resultOf(move);
@@ -226,7 +241,7 @@ public final class BacklogOperator {
 		}
 	}
 
-	/** What it needs of its inbox. */
+	/** The operations of the inbox that the {@link BacklogOperator} needs. */
 	public interface Host {
 
 		/** Runs a command on the thread of the inbox, unless that is closed. */
@@ -237,10 +252,16 @@ public final class BacklogOperator {
 		/** Stores the progress and the orders now. */
 		void checkpoint() throws IOException;
 
-		/** A long step is over, so messages may have piled up at the broker. */
+		/**
+		 * Pauses the discard after a long step, so that messages which have piled up at
+		 * the broker can be stored.
+		 */
 		void yieldToIntake();
 
-		/** An order is gone or has ended, which readers may have waited for. */
+		/**
+		 * Called when an order was removed or has ended, so that readers which waited for
+		 * it can continue.
+		 */
 		void changed();
 
 	}

@@ -10,8 +10,8 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one route's backlog that an operator has asked for, and how far it is. Any
- * thread may read it.
+ * An operator's request to discard, move or dead-letter the backlog of one route, and its
+ * progress. Any thread may read it.
  */
 public final class BacklogOrder {
 
@@ -31,10 +31,10 @@ public final class BacklogOrder {
 
 	private volatile @Nullable Outcome outcome;
 
-	/** Whether an earlier run has begun it. */
+	/** Whether the order was read from a checkpoint after a restart. */
 	private boolean resumed;
 
-	/** Whether it is stored, and no longer refused. */
+	/** Whether the order is stored, and can no longer be refused. */
 	private volatile boolean accepted;
 
 	/**
@@ -83,7 +83,7 @@ public final class BacklogOrder {
 		return this.startedAt;
 	}
 
-	/** How it has ended, or {@code null} while it runs. */
+	/** How the order has ended, or {@code null} while it runs. */
 	public @Nullable Outcome outcome() {
 		return this.outcome;
 	}
@@ -93,8 +93,8 @@ public final class BacklogOrder {
 	}
 
 	/**
-	 * Completes once it survives a crash. Cancel it to withdraw an order that waits for
-	 * the disk.
+	 * Completes once the order is durable. Cancel the future to withdraw an order that
+	 * still waits for the disk.
 	 */
 	public CompletableFuture<Void> stored() {
 		return this.stored;
@@ -116,9 +116,9 @@ public final class BacklogOrder {
 		return this.action == action && this.outcome == null;
 	}
 
-	/** The same order for the inbox that has imported its messages. */
+	/** Copies this order for an inbox that has imported its messages. */
 	BacklogOrder imported() {
-		// The import has left out what was to be discarded.
+		// A discard selects nothing any more, since the import has left out its messages.
 		BacklogSelection rest = (this.action == Action.DISCARD) ? this.selection.endingAt(0, 0) : this.selection;
 		BacklogOrder order = new BacklogOrder(this.action, rest, this.target, this.total, this.startedAt);
 		order.done = this.done;
@@ -180,8 +180,8 @@ public final class BacklogOrder {
 	 * How an order has ended.
 	 *
 	 * @param completed {@code false} if it has failed
-	 * @param at when
-	 * @param message why it has failed, or what it has left
+	 * @param at when it has ended
+	 * @param message why it has failed, or which messages it has left in the backlog
 	 */
 	public record Outcome(boolean completed, Instant at, @Nullable String message) {
 

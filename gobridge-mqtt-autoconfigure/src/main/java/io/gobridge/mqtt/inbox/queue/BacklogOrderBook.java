@@ -11,21 +11,21 @@ import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.StoreException;
 
 /**
- * The running orders of an inbox, and the last that have ended. They are the end of its
- * checkpoint, so they need no new file on a full volume, and never get ahead of the
- * progress. Safe for any thread.
+ * The running and the recently ended {@link BacklogOrder orders} of an inbox, which are
+ * operators' requests such as a discard. They are stored at the end of the checkpoint, so
+ * they need no new file on a full volume, and always match the stored progress. Safe for
+ * any thread.
  */
 public final class BacklogOrderBook {
 
-	/** The number of the format in which they are stored. */
+	/** The version of the format in which the orders are stored. */
 	private static final int FORMAT = 1;
 
 	private static final int ENDED_KEPT = 20;
 
-	/** Oldest first. */
 	private final List<BacklogOrder> orders = new CopyOnWriteArrayList<>();
 
-	/** Oldest first. */
+	/** The running and the recently ended orders, oldest first. */
 	public List<BacklogOrder> all() {
 		return Collections.unmodifiableList(this.orders);
 	}
@@ -37,7 +37,7 @@ public final class BacklogOrderBook {
 
 	/**
 	 * Adds an order.
-	 * @throws IllegalStateException if another for its route has not ended
+	 * @throws IllegalStateException if another order for the same route is running
 	 */
 	synchronized void add(BacklogOrder order) {
 		for (BacklogOrder other : this.orders) {
@@ -61,7 +61,10 @@ public final class BacklogOrderBook {
 		this.orders.removeAll(others.subList(0, Math.max(0, others.size() + 1 - ENDED_KEPT)));
 	}
 
-	/** Whether a reader has to wait for an order, which takes or adds older records. */
+	/**
+	 * Whether a reader has to wait for a running discard from its route, or a move to its
+	 * route.
+	 */
 	boolean holds(QueueKey reader) {
 		for (BacklogOrder order : this.orders) {
 			boolean discards = order.isRunning(BacklogOrder.Action.DISCARD) && order.route().equals(reader.route());
@@ -97,7 +100,10 @@ public final class BacklogOrderBook {
 		this.orders.clear();
 	}
 
-	/** Without orders, the checkpoint ends as that of a release that knew none. */
+	/**
+	 * Writes nothing if there are no orders, so that the checkpoint keeps the form of
+	 * earlier releases.
+	 */
 	void write(FieldWriter checkpoint) {
 		List<BacklogOrder> orders = List.copyOf(this.orders);
 		if (!orders.isEmpty()) {

@@ -7,15 +7,16 @@ import io.gobridge.mqtt.message.MqttDelivery;
 /**
  * Some messages of a backlog, oldest first.
  *
- * @param messages none only at the end of the backlog
- * @param more whether others follow
+ * @param messages empty only at the end of the backlog
+ * @param more whether more messages follow
  */
 public record BacklogPage(List<Message> messages, boolean more) {
 
 	/**
 	 * A message that its route has not settled.
 	 *
-	 * @param sequence its place in the order of arrival, which no rewrite changes
+	 * @param sequence its position in the order of arrival, which compaction does not
+	 * change
 	 * @param delivery its content
 	 */
 	public record Message(long sequence, MqttDelivery delivery) {

@@ -12,7 +12,8 @@ import io.gobridge.mqtt.inbox.log.InboxRecord;
 
 /**
  * Lists and counts backlogs. Any thread may ask, and may cancel the future. The requests
- * take turns on the thread of the inbox, one small step between two commits.
+ * take turns on the thread of the inbox, with one small step between two writes of new
+ * messages.
  */
 public final class BacklogScanner {
 
@@ -47,7 +48,7 @@ public final class BacklogScanner {
 		return submit(new PageScan(cursor, limit));
 	}
 
-	/** Counts what is left for a cursor. */
+	/** Counts the selected messages from the cursor's position to its end. */
 	public CompletableFuture<BacklogCount> count(BacklogCursor cursor) {
 		return submit(new CountScan(cursor));
 	}
@@ -101,7 +102,10 @@ public final class BacklogScanner {
 			this.cursor = cursor;
 		}
 
-		/** Returns {@code false} if it has to wait for a repair. */
+		/**
+		 * Takes one step. Returns {@code false} if the scan has to wait for the repair of
+		 * a damaged segment.
+		 */
 		boolean advance() {
 			try {
 				BacklogCursor.Step step = this.cursor.advance(BacklogScanner.this.log, BacklogScanner.this.queues,
@@ -169,7 +173,8 @@ public final class BacklogScanner {
 
 		@Override
 		boolean advance() {
-			// Or a discard would also take what a running move brings after the count.
+			// Limit the selection to the present queues. Otherwise a discard based on
+			// this count would also delete messages that a running move adds later.
 			this.cursor.endWithQueue(BacklogScanner.this.queues::sealQueues);
 			return super.advance();
 		}

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A part of one route's backlog.
  *
- * @param route the id of the route, which may be missing
+ * @param route the id of the route, which need not be registered
  * @param topicFilter only the messages whose topic it matches
  * @param olderThan only those that were received before then
  * @param endSequence only those with a lower sequence number
- * @param endQueue only those in a queue with a lower number, which leaves out what the
- * route takes over later
+ * @param endQueue only those in a queue with a lower number, which leaves out messages
+ * that the route takes over later
  */
 public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan,
 		long endSequence, long endQueue) {
 
-	/** Without an end. */
+	/** Creates a selection with no limit on sequence or queue numbers. */
 	public static BacklogSelection of(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan) {
 		return new BacklogSelection(route, topicFilter, olderThan, Long.MAX_VALUE, Long.MAX_VALUE);
 	}
@@ -34,10 +34,12 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 	}
 
 	/**
-	 * Whether it includes a record of its queues, as far as the list of a frame tells.
+	 * Whether a record's sequence number and arrival time are selected. The topic is not
+	 * checked.
 	 */
 	boolean mayInclude(long sequence, long receivedAt) {
-		// A record knows only its millisecond, so all of that must be over.
+		// Arrival times are truncated to milliseconds, so the whole millisecond must
+		// precede the limit.
 		return sequence < this.endSequence
 				&& (this.olderThan == null || !Instant.ofEpochMilli(receivedAt + 1).isAfter(this.olderThan));
 	}
@@ -50,12 +52,18 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 		return includes(queue) && mayInclude(record.sequence(), record.receivedAt()) && matches(value);
 	}
 
-	/** Whether it is known to include an entry; one that was let go has no topic. */
+	/**
+	 * Whether an entry is known to be selected. A released entry has no topic, and so
+	 * matches no topic filter.
+	 */
 	boolean includes(InboxEntry entry) {
 		return includes(entry.sequence, entry.topicIfHeld(), entry.receivedAt);
 	}
 
-	/** Whether it is known to include a message of its route. */
+	/**
+	 * Whether a message of the route is known to be selected. An unknown topic matches no
+	 * topic filter.
+	 */
 	public boolean includes(long sequence, @Nullable String topic, long receivedAt) {
 		return mayInclude(sequence, receivedAt)
 				&& (this.topicFilter == null || (topic != null && this.topicFilter.matches(topic)));

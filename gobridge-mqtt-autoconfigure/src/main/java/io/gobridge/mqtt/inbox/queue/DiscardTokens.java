@@ -44,7 +44,8 @@ public final class DiscardTokens {
 	}
 
 	/**
-	 * The count that a token was issued for, or {@code null} if it is not for this one.
+	 * The count that a token was issued for, or {@code null} if the token is not valid
+	 * for this selection.
 	 */
 	public @Nullable BacklogCount redeem(String token, BacklogSelection selection) {
 		if (!token.matches("([0-9a-z]{1,12}-){3}[0-9a-f]+")) {
@@ -67,7 +68,10 @@ public final class DiscardTokens {
 		}
 	}
 
-	/** Drawn at its first use, so that no start waits for it. */
+	/**
+	 * The signing key, generated on first use so that the start does not wait for
+	 * {@link SecureRandom}.
+	 */
 	private synchronized byte[] secret() {
 		byte[] known = this.secret;
 		if (known == null) {

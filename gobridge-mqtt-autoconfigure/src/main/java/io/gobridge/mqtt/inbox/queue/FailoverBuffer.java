@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The messages that a leader has stored last, in case its database loses them. It lasts
- * as long as the replica leads, and gives an inbox that is opened again what that lacks.
- * Thread-safe.
+ * Keeps in memory the messages that the leading replica has stored last, in case the
+ * database loses them in a failover. In the <i>recovery</i> that follows, the inbox is
+ * closed and reopened, and stores the missing messages again. The buffer lasts as long as
+ * the replica leads. Thread-safe.
  */
 public final class FailoverBuffer implements FailoverMemory.Buffer {
 
@@ -29,7 +30,10 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	/** The heap that a message takes besides its value. */
 	private static final int OVERHEAD = 80;
 
-	/** About a second. */
+	/**
+	 * A {@link Mark} is added after this many renewals of the lease, which take about a
+	 * second.
+	 */
 	private static final int RENEWALS_PER_MARK = 4;
 
 	private static final int MAX_MARKS = 1024;
@@ -44,10 +48,13 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 
 	private final Deque<Kept> kept = new ArrayDeque<>();
 
-	/** Outlast their messages, so that a report can say when those were stored. */
+	/**
+	 * Samples of when messages were stored. They outlast evicted messages, so that a loss
+	 * report can give times.
+	 */
 	private final Deque<Mark> marks = new ArrayDeque<>();
 
-	/** What the closed inbox has not stored, in order. */
+	/** The messages that the closed inbox had not stored yet, in order. */
 	private final List<Unstored> unstored = new ArrayList<>();
 
 	private @Nullable SharedVolume volume;
@@ -56,13 +63,19 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 
 	private long bytes;
 
-	/** The sequence number behind the last stored message. */
+	/** The sequence number after the last stored message. */
 	private long end;
 
-	/** The first sequence number that was not stored before this replica took over. */
+	/**
+	 * The first sequence number that this replica has stored. Lower numbers are from
+	 * earlier leaders.
+	 */
 	private long ownFrom = Long.MAX_VALUE;
 
-	/** The sequence number behind the last message that it does not have. */
+	/**
+	 * The sequence number from which the buffer has every message. Earlier messages were
+	 * evicted, or never buffered.
+	 */
 	private long evictedEnd = Long.MAX_VALUE;
 
 	private final Instant tookOver;
@@ -106,8 +119,9 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * Offers none while a recovery could need it, since the first session to recover
-	 * stores at once all that has waited.
+	 * Offers no message for eviction while a recovery could need it. The first session to
+	 * recover stores a burst of waiting messages, which would evict those of the other
+	 * sessions.
 	 */
 	@Override
 	public synchronized OptionalLong oldestBeyond(long floor) {
@@ -134,13 +148,19 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 		return this.recovering;
 	}
 
-	/** Takes a message from an inbox that closes, if another may follow. */
+	/**
+	 * Keeps a message that a closing inbox has not stored, if a reopened inbox may store
+	 * it. Returns whether the message was kept.
+	 */
 	synchronized boolean takes(Unstored message) {
 		return !this.closed && (this.recovering || message.intake instanceof Acknowledged)
 				&& this.unstored.add(message);
 	}
 
-	/** The broker has taken those back, so storing them would double them. */
+	/**
+	 * Gives up the unstored messages that the broker will send again, since storing them
+	 * would create duplicates.
+	 */
 	public synchronized void leaveUnacknowledged() {
 		Predicate<Unstored> hasCopy = (
 				message) -> !(message.intake instanceof Acknowledged || message.intake instanceof Qos0Callback);
@@ -150,9 +170,9 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * An inbox has been read from the database.
-	 * @param next the first sequence number that it lacks
-	 * @return what it has to store before any new message
+	 * Called when an inbox has been opened from the database.
+	 * @param next the first sequence number that the inbox lacks
+	 * @return the messages that the inbox has to store before any new message
 	 */
 	synchronized List<Unstored> opened(@Nullable SharedVolume volume, RouteHistory history, long next) {
 		if (this.history != null) {
@@ -179,7 +199,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 					this.session, lacking.stream().filter((message) -> message.intake instanceof Acknowledged).count(),
 					reportMissing(next));
 		}
-		// The renewals of the next tenure count from 0.
+		// The new lease counts its renewals from 0, so the surviving marks must lose
+		// their counts.
 		List<Mark> earlier = this.marks.stream().filter((mark) -> mark.sequence < next).toList();
 		this.marks.clear();
 		earlier.forEach((mark) -> this.marks.add(new Mark(mark.sequence, Long.MIN_VALUE, mark.time)));
@@ -192,10 +213,14 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 		return List.copyOf(lacking);
 	}
 
-	/** The replica leads no longer, so nothing is stored again. May be called again. */
+	/**
+	 * Empties the buffer when the replica stops leading, and reports messages that a
+	 * failover may have lost. May be called again.
+	 */
 	public synchronized void close() {
 		long surviving = (this.volume != null) ? this.volume.survivingRenewals() : Long.MAX_VALUE;
-		// A renewal may have been under way, so only the one after it follows a frame.
+		// A message is safe if the database has kept a later renewal of the lease. Add 1,
+		// since a renewal may have been under way when the message was stored.
 		this.marks.stream()
 			.filter((mark) -> mark.renewals + RENEWALS_PER_MARK + 1 > surviving)
 			.findFirst()
@@ -212,7 +237,10 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 		this.closed = true;
 	}
 
-	/** Counts and describes the messages from a sequence number on that it lacks too. */
+	/**
+	 * Counts and describes the lost messages, from a sequence number on, that the buffer
+	 * lacks too.
+	 */
 	private String reportMissing(long from) {
 		String earlier = "";
 		if (from < this.ownFrom) {
@@ -251,15 +279,24 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	private record Kept(long sequence, long receivedAt, List<QueueKey> keys, byte[] value, long arrival) {
 	}
 
-	/** The first message that was stored after some renewals of the lease. */
+	/**
+	 * A sample of one stored message: its sequence number, the number of lease renewals
+	 * so far, and the time.
+	 */
 	private record Mark(long sequence, long renewals, Instant time) {
 	}
 
-	/** A message for the next inbox, with the keys of an earlier one. */
+	/**
+	 * A message that the reopened inbox has to store, with the keys that it had in the
+	 * closed inbox.
+	 */
 	record Unstored(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake) {
 	}
 
-	/** The intake of a message that its source no longer has. */
+	/**
+	 * The callback of a message that was already acknowledged to the broker, and so is
+	 * lost if it is refused.
+	 */
 	record Acknowledged(Losses losses) implements IntakeCallback {
 
 		@Override

@@ -11,15 +11,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.gobridge.mqtt.runtime.MemoryBudget;
 
 /**
- * The heap of some failover buffers. They never drain by themselves, and a failover loses
- * the newest commits of all. So the oldest message makes room, whichever session has it,
- * except that each buffer keeps a floor. Thread-safe; its monitor is taken before that of
- * a buffer.
+ * The memory limit that the {@link FailoverBuffer failover buffers} of several sessions
+ * share. The buffers never drain by themselves, and a failover loses the newest commits
+ * of all sessions. So the oldest message of any session is evicted first, except that
+ * each buffer keeps a minimum size, its <i>floor</i>. Thread-safe; this monitor is taken
+ * before a buffer's monitor.
  */
 public final class FailoverMemory {
 
 	/**
-	 * Room is made for one part in this many, so that few messages pay for the search.
+	 * An eviction frees an extra {@code 1/STEPS} of the limit, so that the search for the
+	 * oldest messages runs rarely.
 	 */
 	private static final int STEPS = 256;
 
@@ -54,8 +56,9 @@ public final class FailoverMemory {
 	}
 
 	/**
-	 * Restores the limit after a buffer has taken a message. Only while others offer
-	 * nothing, as before their recovery, may its floor exceed the limit.
+	 * Evicts messages if a buffer's new message has exceeded the limit. That buffer keeps
+	 * its floor, so the total can stay above the limit while other buffers refuse
+	 * eviction, as before their recovery.
 	 */
 	void makeRoom(Buffer taker) {
 		if (isExceeded()) {
@@ -95,11 +98,15 @@ public final class FailoverMemory {
 	interface Buffer {
 
 		/**
-		 * The number of its oldest message, if that may make room for another session.
+		 * The arrival number of the buffer's oldest message, if that message may be
+		 * evicted for another session.
 		 */
 		OptionalLong oldestBeyond(long floor);
 
-		/** Returns {@code false} if it holds no more than the floor. */
+		/**
+		 * Evicts the oldest message, or returns {@code false} if the buffer holds no more
+		 * than the floor.
+		 */
 		boolean evictOldest(long floor);
 
 	}

@@ -21,26 +21,36 @@ import io.gobridge.mqtt.store.SharedVolume;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits the messages that have arrived since the last sync as one frame. Those that do
- * not fit, or could not be written, stay unacknowledged in memory; the broker's window
- * bounds them. Dead letters go first and have more room, since each lets a record finish:
- * behind messages that do not fit, they would keep a full inbox full.
+ * Writes the messages that have arrived since the last sync as one batch, a <i>frame</i>.
+ * Messages that do not fit, or could not be written, stay unacknowledged in memory; the
+ * broker's in-flight window bounds them. Dead letters go first and have more room, since
+ * each lets a record finish: behind messages that do not fit, they would keep a full
+ * inbox full.
  * <p>
- * QoS 0 messages share the line of the others, which keeps the order. They have less room
- * and never wait for it, since they would hold up messages that fit. Only for the thread
- * of the inbox.
+ * QoS 0 messages queue together with QoS 1 and 2, which keeps the order. They have less
+ * room and are dropped when it runs out, since they would hold up messages that fit. Only
+ * for the thread of the inbox.
  */
 public final class InboxAppender {
 
 	private static final int FRAME_BYTES = 1 << 20;
 
-	/** A route with this backlog does not get to a new message soon. */
+	/**
+	 * A route with a backlog of this many messages will not reach a new message soon, so
+	 * the sync may wait.
+	 */
 	private static final int BEHIND = 32;
 
-	/** No window bounds QoS 0 messages, and they have no other copy. */
+	/**
+	 * A sync stops waiting at this many QoS 0 messages, since no window limits them and a
+	 * crash would lose them.
+	 */
 	private static final int MOST_WAITING_QOS0 = 16;
 
-	/** For the header and the keys of a frame, which no estimate of a record includes. */
+	/**
+	 * The bytes allowed for the header and the keys of a frame, which the records'
+	 * estimates do not include.
+	 */
 	private static final int FRAME_OVERHEAD = 1024;
 
 	private final Deque<PendingAppend> pending = new ArrayDeque<>();
@@ -74,9 +84,9 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Adds the messages of this leader's earlier inbox that the database lacks. Called
-	 * before the first checkpoint, so that the history learns their keys as it does those
-	 * of a frame.
+	 * Queues the messages from the failover buffer that the database has lost. Call it
+	 * before the first checkpoint, while the route history still restores keys as it does
+	 * for stored records.
 	 * @return whether there are QoS 0 messages among them
 	 */
 	public boolean addLacking(AtomicInteger uncommitted) {
@@ -98,18 +108,23 @@ public final class InboxAppender {
 	public void add(PendingAppend append, @Nullable RecordSorter sorter) {
 		for (int i = 0; sorter != null && i < append.keys.size(); i++) {
 			if (append.keys.get(i).ended) {
-				// The reader has looked up its routes just before they changed.
+				// The routes have changed since the connection's thread matched this
+				// message to them.
 				giveToHeirs(append, sorter);
 				break;
 			}
 		}
-		// Also here, since it may not reach the head of the line for long.
+		// Drop a QoS 0 message without room right away, since it could wait long behind
+		// blocked messages.
 		if (!dropsForRoom(append, 0)) {
 			lineOf(append).add(append);
 		}
 	}
 
-	/** Drops a QoS 0 message that does not fit behind some bytes of its batch. */
+	/**
+	 * Drops a QoS 0 message that does not fit on top of the bytes already batched, and
+	 * returns whether it did.
+	 */
 	private boolean dropsForRoom(PendingAppend append, long batched) {
 		if (!(append.intake instanceof Qos0Callback intake) || append.keys.isEmpty()
 				|| FRAME_OVERHEAD + batched + append.size() <= this.log.space().roomForQos0(this.log.bytes())) {
@@ -122,8 +137,8 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Whether a QoS 0 message was dropped, and less than a hundredth of the inbox is free
-	 * for them since.
+	 * Whether a QoS 0 message was dropped, and the room for QoS 0 has stayed within a
+	 * hundredth of the inbox since.
 	 */
 	public boolean isDropping() {
 		InboxSpace space = this.log.space();
@@ -143,14 +158,17 @@ public final class InboxAppender {
 		return !this.deadLetters.isEmpty();
 	}
 
-	/** Whether a message found no room, and not all have been stored since. */
+	/**
+	 * Whether a message found no room, and some messages have been waiting ever since.
+	 */
 	public boolean isFull() {
 		return this.full;
 	}
 
 	/**
-	 * Whether more messages can come, and no route would get to these soon. A sync now
-	 * would only take the disk and a processor from the handlers.
+	 * Whether the sync may wait for more messages: the broker can send more, and no route
+	 * would reach the pending messages soon. A sync now would only take disk and CPU time
+	 * from the handlers.
 	 */
 	public boolean mayWaitForMore() {
 		if (this.pending.isEmpty() || this.full || !this.deadLetters.isEmpty()) {
@@ -174,7 +192,7 @@ public final class InboxAppender {
 		return (int) appends.stream().filter((append) -> !append.isQos0() && !append.isDeadLetter()).count();
 	}
 
-	/** Returns whether anything was stored. */
+	/** Writes and syncs the next batch, and returns whether anything was stored. */
 	public boolean commit() throws IOException {
 		List<PendingAppend> batch = take();
 		this.linger.ended(countUnacknowledged(batch));
@@ -207,7 +225,8 @@ public final class InboxAppender {
 				this.failover.stored(records.get(i).sequence(), records.get(i).receivedAt(), batch.get(i).keys,
 						values.get(i));
 			}
-			// Backwards, so that the acknowledgements leave together.
+			// Acknowledgements are sent in order of arrival, so confirming the first
+			// message last sends them together.
 			for (int i = batch.size() - 1; i >= 0; i--) {
 				batch.get(i).number(records.get(i).sequence());
 				batch.get(i).intake.stored();
@@ -228,7 +247,10 @@ public final class InboxAppender {
 		return batch;
 	}
 
-	/** Adds to a batch of some bytes, and returns how many it has then. */
+	/**
+	 * Moves the messages that fit into the batch, and returns the new size of the batch
+	 * in bytes.
+	 */
 	private long take(Deque<PendingAppend> line, long room, List<PendingAppend> batch, long batched) {
 		long bytes = batched;
 		long limit = Math.min(FRAME_BYTES, this.frameLimit.getAsLong());
@@ -259,7 +281,10 @@ public final class InboxAppender {
 		return bytes;
 	}
 
-	/** A message larger than the inbox is taken alone, or it would block it forever. */
+	/**
+	 * Whether a message is stored although it does not fit, since no backlog is left to
+	 * make room. A message larger than the inbox would otherwise block it forever.
+	 */
 	private boolean isTakenAlone(PendingAppend append) {
 		return append.isDeadLetter() ? this.queues.backlogOf(append.keys.get(0)) == 0 : !this.queues.hasBacklog();
 	}
@@ -275,7 +300,10 @@ public final class InboxAppender {
 		return List.of(queues);
 	}
 
-	/** Drops stale messages, or each reconnect would add a window to a full inbox. */
+	/**
+	 * Drops the messages of ended connections, which the broker sends again. Otherwise
+	 * they would pile up with each reconnect while the inbox is full.
+	 */
 	public void dropStale() {
 		for (Deque<PendingAppend> line : List.of(this.deadLetters, this.pending)) {
 			line.removeIf((append) -> {
@@ -288,7 +316,10 @@ public final class InboxAppender {
 		}
 	}
 
-	/** Sorts the messages without a route that are not on the disk yet. */
+	/**
+	 * Has the sorter reassign the pending messages that have no route, or whose route has
+	 * changed.
+	 */
 	public void sort(RecordSorter sorter) {
 		for (PendingAppend append : this.pending) {
 			if (append.keys.isEmpty() || append.keys.get(0).kind() == QueueKey.Kind.ROUTE) {
@@ -306,8 +337,9 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * A sweep sees only stored records. So a message whose route has changed meanwhile
-	 * would be stranded, and later messages would pass it.
+	 * Reassigns a pending message from routes that have ended to their successors. A
+	 * {@link QueueSweep} sees only stored records, so the message would otherwise be left
+	 * without a reader, and later messages would overtake it.
 	 */
 	private static void giveToHeirs(PendingAppend append, RecordSorter sorter) {
 		List<QueueKey> unread = append.keys.stream().filter(sorter::concerns).toList();
@@ -322,9 +354,10 @@ public final class InboxAppender {
 		append.reassign(List.copyOf(byRoute.values()));
 	}
 
-	/** Refuses all that has another copy, which leaves the QoS 0 messages. */
+	/** Refuses all pending messages except those at QoS 0, which have no other copy. */
 	public void keepOnlyQos0() {
-		// A recovery takes all, in their order.
+		// After a failover, QoS 0 messages also go to the reopened inbox, so that the
+		// order is kept.
 		boolean recovering = this.failover != null && this.failover.isRecovering();
 		refuseIf((append) -> recovering || !append.isQos0());
 	}
@@ -341,7 +374,10 @@ public final class InboxAppender {
 		}
 	}
 
-	/** Ends a message that is in no line, because the inbox closes. */
+	/**
+	 * Hands a message to the failover buffer or refuses it, because the inbox closes. The
+	 * message must not be queued.
+	 */
 	public void refuse(PendingAppend append) {
 		if (this.failover == null || !this.failover
 			.takes(new FailoverBuffer.Unstored(append.message, append.identifiers, append.keys, append.intake))) {
@@ -381,13 +417,17 @@ public final class InboxAppender {
 			return this.intake instanceof Qos0Callback;
 		}
 
-		/** Whether it is stored again after a failover, and so cannot wait for room. */
+		/**
+		 * Whether the message is already acknowledged, and stored again after a failover.
+		 * It then cannot wait for room.
+		 */
 		private boolean isAcknowledged() {
 			return this.intake instanceof FailoverBuffer.Acknowledged;
 		}
 
 		/**
-		 * About its bytes on disk; at QoS 0 rather more, since that limit is promised.
+		 * The estimated size on disk. A QoS 0 message is overestimated, so that QoS 0
+		 * never exceeds its documented share of the inbox.
 		 */
 		private long size() {
 			int lists = isQos0() ? 1 + this.keys.size() : 1;

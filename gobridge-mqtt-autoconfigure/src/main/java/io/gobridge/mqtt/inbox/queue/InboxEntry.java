@@ -15,25 +15,34 @@ public final class InboxEntry {
 
 	final long sequence;
 
-	/** Its bytes on disk. */
+	/** The size of the record on disk, in bytes. */
 	final int size;
 
 	final long receivedAt;
 
-	/** Its bytes in memory. */
+	/** The estimated size of the message on the heap, in bytes. */
 	final int weight;
 
 	final int checksum;
 
-	/** Whether it was parked and has been read again. */
+	/**
+	 * Whether the message was dropped from memory (parked), and has been read from disk
+	 * again.
+	 */
 	final boolean recalled;
 
-	/** Where its value is in its segment. Only for the thread of the inbox. */
+	/**
+	 * The offset of the encoded message in its segment file. Only for the thread of the
+	 * inbox.
+	 */
 	long at;
 
 	private final QueueKey key;
 
-	/** Dropped when settled, since the inbox looks at settlements only now and then. */
+	/**
+	 * Cleared on release to free the payload at once, since the inbox processes settled
+	 * entries only periodically.
+	 */
 	private @Nullable MqttDelivery delivery;
 
 	InboxEntry(RecordOwner owner, QueueKey key, InboxRecord<?> record, MqttDelivery delivery, boolean recalled) {
@@ -54,7 +63,7 @@ public final class InboxEntry {
 		return Objects.requireNonNull(this.delivery);
 	}
 
-	/** Its topic, or {@code null} once it is released. */
+	/** The message's topic, or {@code null} once the entry is released. */
 	@Nullable String topicIfHeld() {
 		MqttDelivery held = this.delivery;
 		return (held != null) ? held.topic() : null;
@@ -64,12 +73,12 @@ public final class InboxEntry {
 		return this.key;
 	}
 
-	/** Its place in the order of arrival. */
+	/** The message's position in the order of arrival. */
 	public long sequence() {
 		return this.sequence;
 	}
 
-	/** Returns whether it was not released before. */
+	/** Drops the message from memory, and returns whether this was the first release. */
 	boolean release() {
 		boolean first = this.delivery != null;
 		this.delivery = null;

@@ -2,7 +2,10 @@ package io.gobridge.mqtt.inbox.queue;
 
 import org.jspecify.annotations.Nullable;
 
-/** The records that carry one number: their progress, and the reader that takes them. */
+/**
+ * A numbered queue of inbox records for one {@link QueueKey}: its progress, and the
+ * reader that takes the records.
+ */
 public final class InboxQueue extends QueueProgress {
 
 	volatile @Nullable InboxReader reader;

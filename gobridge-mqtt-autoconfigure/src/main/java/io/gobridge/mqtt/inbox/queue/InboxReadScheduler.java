@@ -17,8 +17,9 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the queues of a log to the open readers, and has these filled. Only for the
- * thread of the inbox.
+ * Assigns the queues of an inbox to the open readers, and has the readers filled with
+ * records. A reader is <i>held</i> while a {@link QueueSweep} or an operator's order may
+ * still change its older records. Only for the thread of the inbox.
  */
 public final class InboxReadScheduler {
 
@@ -32,7 +33,10 @@ public final class InboxReadScheduler {
 
 	private final RecordRecall recall;
 
-	/** By recipient, oldest first: a route may be registered again while it finishes. */
+	/**
+	 * The open readers of each recipient, oldest first. A route has several if it is
+	 * registered again while its previous version finishes.
+	 */
 	private final Map<String, List<InboxReader>> open = new LinkedHashMap<>();
 
 	public InboxReadScheduler(InboxLog<InboxQueue> log, QueueTable queues, InboxHealth health, String session) {
@@ -43,7 +47,10 @@ public final class InboxReadScheduler {
 		this.recall = new RecordRecall(log, queues, health, session);
 	}
 
-	/** Whether a reader that is about to be added has to wait for another. */
+	/**
+	 * Whether a reader that is about to be added has to wait for an older reader of the
+	 * same recipient.
+	 */
 	public boolean hasPredecessor(InboxReader reader) {
 		return this.open.containsKey(reader.key.recipient());
 	}
@@ -73,7 +80,10 @@ public final class InboxReadScheduler {
 		}
 	}
 
-	/** A route that has lost a filter gets its earlier records only through a sweep. */
+	/**
+	 * Finds the open reader that takes all records of a key. A route that has lost a
+	 * filter does not qualify, and gets its earlier records only through a sweep.
+	 */
 	private @Nullable InboxReader readerOf(QueueKey key) {
 		InboxReader found = null;
 		for (InboxReader reader : this.open.getOrDefault(key.recipient(), List.of())) {
@@ -90,8 +100,8 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Lets each reader begin that cannot get any older records.
-	 * @param unsorted whether a sweep has yet to get through a queue
+	 * Releases each held reader to which no older records can be moved any more.
+	 * @param unsorted whether the running sweep has yet to finish a queue
 	 */
 	public void release(RecordSorter sorter, Predicate<InboxQueue> unsorted) {
 		List<InboxReader> held = this.open.values()
@@ -133,7 +143,10 @@ public final class InboxReadScheduler {
 		return routes;
 	}
 
-	/** Holds the readers of a route until the next {@link #release} after their order. */
+	/**
+	 * Holds the readers of a route during a discard or move, until the first
+	 * {@link #release} after its end.
+	 */
 	void hold(String route) {
 		for (List<InboxReader> readers : this.open.values()) {
 			readers.stream().filter((reader) -> reader.key.route().equals(route)).forEach(InboxReader::rewind);
@@ -177,7 +190,8 @@ public final class InboxReadScheduler {
 		for (List<InboxReader> readers : this.open.values()) {
 			InboxReader reader = readers.get(0);
 			if (!reader.failed) {
-				// A repair may have left it nothing to read.
+				// Clear an earlier read failure here, since a repair may have left the
+				// reader nothing to read.
 				this.health.succeeded(reader.action);
 			}
 			reader.failed = false;
@@ -193,7 +207,8 @@ public final class InboxReadScheduler {
 	void appended(List<InboxRecord<InboxQueue>> records, List<MqttDelivery> messages, long at) {
 		Set<InboxReader> readers = new LinkedHashSet<>();
 		Segment<InboxQueue> segment = this.log.segments().lastEntry().getValue();
-		// The values are the end of the frame.
+		// The encoded messages are at the end of the frame, so count back to the offset
+		// of the first.
 		long valueAt = segment.length();
 		for (InboxRecord<InboxQueue> record : records) {
 			valueAt -= record.length();
@@ -232,7 +247,10 @@ public final class InboxReadScheduler {
 				&& record.owners().stream().filter((queue) -> queue.reader == reader).count() > 1;
 	}
 
-	/** A rewrite may have given records to queues that are being read, or taken some. */
+	/**
+	 * Checks again which readers have unread records, since rewriting a segment may add
+	 * or remove some.
+	 */
 	public void rewritten() {
 		for (List<InboxReader> readers : this.open.values()) {
 			for (InboxReader reader : readers) {

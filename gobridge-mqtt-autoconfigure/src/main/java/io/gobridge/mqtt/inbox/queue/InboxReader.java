@@ -16,40 +16,50 @@ import io.gobridge.mqtt.runtime.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the records of one recipient in order of arrival. It reads ahead by a bounded
- * number of messages and bytes; the rest of the backlog is only on disk. Its consumer may
- * park an entry there again, and recall it later by its sequence number.
+ * Hands out the records of one recipient, such as a route, in order of arrival. It reads
+ * ahead by a bounded number of messages and bytes; the rest of the backlog is only on
+ * disk. The consumer may <i>park</i> an entry, which drops it from memory, and
+ * <i>recall</i> it from disk later by its sequence number.
  */
 public final class InboxReader {
 
 	final QueueKey key;
 
-	/** Names its work in reports of failures. */
+	/** Names this reader in failure reports, after "the inbox could not be". */
 	final String action;
 
-	/** Only for the thread of the inbox, like the four fields below. */
+	/**
+	 * The queues that this reader reads. Only for the thread of the inbox, like the four
+	 * fields below.
+	 */
 	final List<QueueProgress> queues = new ArrayList<>();
 
-	/** No unread record is before this offset in this segment. */
+	/**
+	 * Where reading continues: no unread record is before {@link #offset} in this
+	 * segment.
+	 */
 	@Nullable Segment<?> segment;
 
 	long offset;
 
-	/** Whether reading has failed, and waits for the timer. */
+	/** Whether a read has failed, and waits for the inbox's periodic retry. */
 	boolean failed;
 
-	/** Whether its queues have been taken from it. */
+	/** Whether the reader is closed and has given up its queues. */
 	boolean detached;
 
-	/** Set before it gets its first entry. */
+	/**
+	 * Serves the requests to park and recall. Set before the reader gets its first entry.
+	 */
 	volatile @Nullable Parking parking;
 
 	/**
-	 * Whether it waits for older records that may yet become its own, or for a discard.
+	 * Whether reading is suspended, because older records may still be moved to this
+	 * reader, or a discard is running.
 	 */
 	volatile boolean held = true;
 
-	/** Whether records are on disk that it has not read. */
+	/** Whether this reader has unread records on disk. */
 	volatile boolean behind;
 
 	private final Callbacks inbox;
@@ -65,12 +75,17 @@ public final class InboxReader {
 
 	private final AtomicInteger readyCount = new AtomicInteger();
 
-	/** Of the entries that are ready or unsettled. */
+	/**
+	 * The heap bytes of the entries that are ready or unsettled, except recalled entries.
+	 */
 	private final AtomicLong bytes = new AtomicLong();
 
 	private final Queue<Recalled> recalled = new ConcurrentLinkedQueue<>();
 
-	/** Counted apart, since entries that are ready may have to wait for these. */
+	/**
+	 * The heap bytes of the recalled entries. They have their own limit, since entries
+	 * that were read ahead may be waiting for a recall.
+	 */
 	private final AtomicLong recalledBytes = new AtomicLong();
 
 	private volatile boolean recallStarved;
@@ -105,7 +120,10 @@ public final class InboxReader {
 		}
 	}
 
-	/** Lets go of an entry that stays unfinished until it is recalled and settled. */
+	/**
+	 * Drops an entry from memory. Its record stays unfinished until it is recalled and
+	 * settled.
+	 */
 	public void park(InboxEntry entry) {
 		release(entry);
 		Objects.requireNonNull(this.parking).park(this, entry);
@@ -118,17 +136,20 @@ public final class InboxReader {
 		this.inbox.refill().run();
 	}
 
-	/** Whether it answers no more recalls before a recalled entry is let go. */
+	/** Whether recalls wait for memory, until a recalled entry is released. */
 	public boolean isRecallStarved() {
 		return this.recallStarved;
 	}
 
-	/** Takes the next answer, in the order of the recalls, if one is ready. */
+	/** Takes the answer to the oldest recall, if it is ready. */
 	public @Nullable Recalled pollRecalled() {
 		return this.recalled.poll();
 	}
 
-	/** Lets go of an entry that stays in the inbox for the next reader. */
+	/**
+	 * Frees the memory of an entry without settling it, so its record stays for the next
+	 * reader.
+	 */
 	public void release(InboxEntry entry) {
 		if (entry.release()) {
 			(entry.recalled ? this.recalledBytes : this.bytes).addAndGet(-entry.weight);
@@ -137,8 +158,8 @@ public final class InboxReader {
 	}
 
 	/**
-	 * Lets go of the entries that are ready and chosen. Their records stay unfinished.
-	 * Not at the same time as {@link #poll()}.
+	 * Removes the chosen entries that were read ahead. Their records stay unfinished.
+	 * Must not run concurrently with {@link #poll()}.
 	 */
 	public void withdraw(LongPredicate chosen) {
 		for (Iterator<InboxEntry> entries = this.ready.iterator(); entries.hasNext();) {
@@ -152,13 +173,17 @@ public final class InboxReader {
 		this.inbox.refill().run();
 	}
 
-	/** Whether it has handed out everything that is on the disk for it. */
+	/** Whether the reader has handed out all of its stored records. */
 	public boolean isExhausted() {
-		// In the order in which a message passes these stages.
+		// Check in the order in which a message passes these stages, or a message that
+		// moves on meanwhile could be missed.
 		return !this.held && !this.behind && this.ready.isEmpty();
 	}
 
-	/** Whether a message for it waits to be stored. Ask before {@link #isExhausted()}. */
+	/**
+	 * Whether a message for this reader waits to be stored. Call it before
+	 * {@link #isExhausted()}, so as not to miss a message that is stored in between.
+	 */
 	public boolean isExpecting() {
 		return this.key.uncommitted.get() > 0;
 	}
@@ -167,17 +192,20 @@ public final class InboxReader {
 		return this.held;
 	}
 
-	/** Whether it reads no more before something is settled, for lack of memory. */
+	/** Whether reading waits for memory, until an entry is settled. */
 	public boolean isStarved() {
 		return this.behind && this.ready.isEmpty() && !hasMemory();
 	}
 
-	/** Leaves what is unsettled to the next reader of the same recipient. */
+	/**
+	 * Closes the reader. The next reader of the same recipient gets the unsettled
+	 * records.
+	 */
 	public void close() {
 		this.inbox.closed().accept(this);
 	}
 
-	/** Whether it has to be filled from the disk, and can be. */
+	/** Whether the reader has unread records on disk, and can take some now. */
 	boolean needsFill() {
 		return this.behind && !this.held && !this.failed && wantsMore();
 	}
@@ -190,14 +218,18 @@ public final class InboxReader {
 		return this.readyCount.get() < this.capacity && hasMemory();
 	}
 
-	/** It may take as much as it leaves to the others, and always one message. */
+	/**
+	 * A reader may hold as much memory as it leaves free for other readers, and always
+	 * one message.
+	 */
 	private boolean hasMemory() {
 		long held = this.bytes.get();
 		return held == 0 || held < this.memory.free();
 	}
 
 	boolean hasRoomForRecall() {
-		// Before the bytes are read, so that no settlement goes unnoticed.
+		// Set the flag before reading the byte count, so that a concurrent settlement
+		// triggers a refill.
 		this.recallStarved = true;
 		long held = this.recalledBytes.get();
 		boolean room = held == 0 || held < this.memory.free();
@@ -234,13 +266,19 @@ public final class InboxReader {
 		this.ready.add(entry);
 	}
 
-	/** Journals a copy that its consumer does not get, or a crash would bring it back. */
+	/**
+	 * Settles a duplicate of a record that is in several of this reader's queues. Without
+	 * the journal entry, a crash would bring the duplicate back.
+	 */
 	void skipped(InboxEntry copy) {
 		copy.release();
 		this.inbox.settled().accept(copy);
 	}
 
-	/** Waits for older records. What is ready is read again behind them. */
+	/**
+	 * Suspends reading and puts back the entries that were read ahead, so that older
+	 * records can come first.
+	 */
 	void rewind() {
 		this.held = true;
 		// An entry that is polled in between would overtake those that are put back.
@@ -257,7 +295,7 @@ public final class InboxReader {
 		this.behind = hasUnread();
 	}
 
-	/** Tells its consumer to look. */
+	/** Notifies the consumer that entries may be ready. */
 	void announce() {
 		this.behind = hasUnread();
 		this.available.run();
@@ -277,7 +315,10 @@ public final class InboxReader {
 		this.queues.forEach(QueueProgress::detach);
 	}
 
-	/** Takes requests from any thread to that of the inbox, in their order. */
+	/**
+	 * Passes requests to park and recall from any thread to the thread of the inbox, in
+	 * order.
+	 */
 	interface Parking {
 
 		void park(InboxReader reader, InboxEntry entry);
@@ -289,7 +330,7 @@ public final class InboxReader {
 	/**
 	 * The answer to a recall.
 	 *
-	 * @param sequence what was asked for
+	 * @param sequence the sequence number that was recalled
 	 * @param entry {@code null} if the record is gone, as after damage
 	 */
 	public record Recalled(long sequence, @Nullable InboxEntry entry) {

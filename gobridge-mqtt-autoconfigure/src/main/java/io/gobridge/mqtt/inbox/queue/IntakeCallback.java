@@ -1,20 +1,30 @@
 package io.gobridge.mqtt.inbox.queue;
 
-/** What the source of a message is owed while the inbox stores it. */
+/**
+ * Tells the source of a message, usually the broker connection, whether the inbox has
+ * stored the message.
+ */
 public interface IntakeCallback {
 
-	/** No record has this sequence number. */
+	/** The sequence number that is reported for a message that was not stored. */
 	long NOT_STORED = 0;
 
-	/** Whether the source has taken the message back. */
+	/**
+	 * Whether the message need not be stored, because its source will send it again, as
+	 * after a lost connection.
+	 */
 	boolean isStale();
 
-	/** The inbox is about to write the message; {@code false} if it must not. */
+	/**
+	 * Called just before the inbox writes the message. Returns {@code false} if the
+	 * message must not be written.
+	 */
 	boolean claim();
 
 	/**
-	 * Tells its sequence number before a reader can get it, or {@link #NOT_STORED} when
-	 * the inbox lets it go without one. Called once by each inbox that has it.
+	 * Reports the message's sequence number before a reader can get the message, or
+	 * {@link #NOT_STORED} if the inbox does not store it. Called once by each inbox that
+	 * is given the message.
 	 */
 	default void numbered(long sequence) {
 	}

@@ -3,32 +3,37 @@ package io.gobridge.mqtt.inbox.queue;
 import java.nio.ByteBuffer;
 
 /**
- * What the journal says about a record. An entry is the code of its event, the number of
- * a queue and a sequence number. The codes are stored, and must never change.
+ * The events in the journal of an inbox. An entry is the code of its event, the number of
+ * a queue and the sequence number of a message. A <i>suspect</i> is a message that was in
+ * a handler when the process crashed. The codes are stored, and must never change.
  */
 enum JournalEvent {
 
 	/**
-	 * Voids all earlier events except {@link #FINISHED}. Those that still hold follow.
+	 * Cancels all earlier events except {@link #FINISHED}. The events that still apply
+	 * are written again after it.
 	 */
 	RESTATED(0),
 
-	/** A handler was called with it. */
+	/** A handler was called with the message. */
 	CALLED(1),
 
-	/** A handler was called with it, and with no other suspect. */
+	/** A handler was called with the message while no other suspect was running. */
 	CALLED_ALONE(2),
 
-	/** That call has ended. */
+	/** The handler's call with the message has ended. */
 	RETURNED(3),
 
-	/** It is settled. */
+	/** The message is settled. */
 	FINISHED(4),
 
-	/** It was in a handler when the process crashed. */
+	/** The message was in a handler when the process crashed. */
 	SUSPECTED(5),
 
-	/** The process crashed while it ran alone; one entry for each time. */
+	/**
+	 * The process crashed while the message was the only running suspect. There is one
+	 * entry for each crash.
+	 */
 	CRASHED_ALONE(6);
 
 	static final int ENTRY_BYTES = 17;
@@ -54,7 +59,7 @@ enum JournalEvent {
 		throw new IllegalArgumentException("Unknown event in the journal of the inbox: " + code);
 	}
 
-	/** A record, as one queue has it. */
+	/** Identifies the message that an event is about, in one queue. */
 	record Subject(long queue, long sequence) {
 
 	}

@@ -21,14 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds what the journal of a crashed process knows to a log that was just recovered. What
- * cannot be read is left out, which only repeats work. Replaying twice changes nothing.
+ * Applies the journal of a crashed process to a log that was just recovered. It finishes
+ * the records settled since the last checkpoint, and finds the <i>suspects</i>: the
+ * messages that were in a handler. Unreadable parts are left out, which only repeats
+ * work. Replaying twice changes nothing.
  */
 public final class JournalReplay {
 
 	private static final Logger logger = LoggerFactory.getLogger(JournalReplay.class);
 
-	/** How many suspects the log names. */
+	/** The maximum number of suspects that the warning names. */
 	private static final int NAMED = 100;
 
 	private final InboxLog<InboxQueue> log;
@@ -72,7 +74,8 @@ public final class JournalReplay {
 				finishRecords(segment);
 			}
 			catch (IOException ex) {
-				// Going on would move these queues past records that were not seen.
+				// Stop the replay for the queues of this segment, or they would skip its
+				// unread records.
 				this.finished.keySet().removeIf((queue) -> segment.lastSequenceOf(queue) >= 0);
 				warn(ex);
 			}
@@ -88,7 +91,8 @@ public final class JournalReplay {
 		while (chunk.hasRemaining()) {
 			JournalEvent event = JournalEvent.ofCode(chunk.get());
 			Subject subject = new Subject(chunk.getLong(), chunk.getLong());
-			// Its record may be lost. A later one with this number would be skipped.
+			// The record may be lost. A new record with the same number would be taken
+			// for finished.
 			this.log.neverUse(subject.sequence());
 			switch (event) {
 				case RESTATED -> {
@@ -111,7 +115,10 @@ public final class JournalReplay {
 		}
 	}
 
-	/** Reads a segment only as far as the journal has settlements. */
+	/**
+	 * Finishes the settled records of a segment, and reads no further than the last of
+	 * them.
+	 */
 	private void finishRecords(Segment<InboxQueue> segment) throws IOException {
 		long last = -1;
 		for (Map.Entry<InboxQueue, NavigableSet<Long>> queue : this.finished.entrySet()) {
@@ -145,8 +152,8 @@ public final class JournalReplay {
 
 	/**
 	 * Logs the messages that were in a handler, and continues the journal.
-	 * @param mayHaveCrashed {@code false} if this process wrote it, and a failover has
-	 * lost its end
+	 * @param mayHaveCrashed {@code false} if this process wrote the journal, and a
+	 * database failover has lost its end
 	 */
 	public ProgressJournal resume(boolean mayHaveCrashed) {
 		if (!mayHaveCrashed) {
@@ -182,7 +189,8 @@ public final class JournalReplay {
 			}
 		}
 		catch (IOException ex) {
-			// The reader that gets there reports it.
+			// The warning just names fewer messages. The route's reader reports the
+			// unreadable segment.
 		}
 		if (named.size() < this.running.size()) {
 			named.add((this.running.size() - named.size()) + " not named here");

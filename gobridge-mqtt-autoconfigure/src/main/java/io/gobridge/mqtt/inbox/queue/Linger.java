@@ -11,14 +11,17 @@ import org.jspecify.annotations.Nullable;
  * send. A broker does not disclose its window, and waiting while that is full would slow
  * intake until the broker's queue overflows.
  * <p>
- * The widest frame is proof of a window that wide. A sync waits for half of it, so the
- * broker can send the other half meanwhile. A wait that times out discards the proof,
- * since the window may have shrunk. Only for the thread of the inbox, except for
- * {@link #arrived}.
+ * The largest batch (frame) synced so far shows that the window is at least that large. A
+ * sync waits for half as many messages, so the broker can send the other half meanwhile.
+ * A wait that times out resets the estimate, since the window may have shrunk. Only for
+ * the thread of the inbox, except for {@link #arrived}.
  */
 public final class Linger {
 
-	/** The inbox looks after each turn whether a route would get to the messages. */
+	/**
+	 * The length of one wait. After each turn, the inbox checks whether a route will soon
+	 * need the messages.
+	 */
 	private static final Duration TURN = Duration.ofMillis(1);
 
 	static final int MAX_TURNS = 20;
@@ -30,7 +33,10 @@ public final class Linger {
 
 	private int turns;
 
-	/** Whether a sync of so many unacknowledged messages is to wait another turn. */
+	/**
+	 * Whether the sync should wait another turn, given the number of unacknowledged
+	 * messages.
+	 */
 	boolean wantsMore(int unacknowledged) {
 		return this.turns < MAX_TURNS && !isEnough(unacknowledged);
 	}
@@ -52,7 +58,10 @@ public final class Linger {
 		this.waiting = null;
 	}
 
-	/** A message has arrived, and so many now wait for the sync. For any thread. */
+	/**
+	 * Called when a message arrives. Ends the wait if enough messages are unacknowledged.
+	 * For any thread.
+	 */
 	public void arrived(int unacknowledged) {
 		Thread thread = this.waiting;
 		if (thread != null && isEnough(unacknowledged)) {
@@ -60,7 +69,10 @@ public final class Linger {
 		}
 	}
 
-	/** A frame with so many unacknowledged messages is about to be synced. */
+	/**
+	 * Updates the estimate of the broker's window from the batch that is about to be
+	 * synced.
+	 */
 	void ended(int unacknowledged) {
 		this.widest = (this.turns < MAX_TURNS) ? Math.max(this.widest, unacknowledged) : unacknowledged;
 		this.turns = 0;

@@ -12,7 +12,10 @@ import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
-/** The stored form of a message, in the inbox. Format 1 has no QoS 0. */
+/**
+ * Encodes and decodes the messages in an inbox. Files of format 1 contain no QoS 0
+ * messages.
+ */
 final class MessageCodec {
 
 	private static final int QOS_2 = 1;
@@ -39,7 +42,8 @@ final class MessageCodec {
 				| (message.payloadIsUtf8() ? UTF_8 : 0) | (properties ? PROPERTIES : 0);
 		byte[] topic = message.topic().getBytes(StandardCharsets.UTF_8);
 		byte[] payload = message.payload();
-		// After properties, the writer grows to exactly what a large payload needs.
+		// With properties, the size is unknown, so start small: the writer then grows to
+		// fit a large payload exactly.
 		FieldWriter fields = new FieldWriter(
 				9 + topic.length + 4 * identifiers.length + (properties ? 256 : payload.length))
 			.writeByte(flags)

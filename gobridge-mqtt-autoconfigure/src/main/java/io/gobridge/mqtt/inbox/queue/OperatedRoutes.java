@@ -5,7 +5,8 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
- * What orders need of the routes that read the inbox. Called on the thread of the inbox.
+ * The routes that read an inbox, as the {@link BacklogOperator} needs them to discard or
+ * move a backlog. Called on the thread of the inbox.
  */
 public interface OperatedRoutes {
 
@@ -13,7 +14,8 @@ public interface OperatedRoutes {
 
 	/**
 	 * Takes messages away from a route, wherever they wait in memory.
-	 * @return the sequence numbers of those that a handler keeps
+	 * @return the sequence numbers of the messages that cannot be withdrawn, as when a
+	 * handler is running
 	 */
 	Set<Long> withdraw(String route, LongPredicate chosen);
 

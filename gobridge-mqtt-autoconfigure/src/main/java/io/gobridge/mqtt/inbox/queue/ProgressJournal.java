@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
  * Records which messages are in a handler, and which were settled since the last
  * checkpoint. Safe for any thread. Recording never waits for the disk; {@link #flush()}
  * may. A journal that cannot be written stops nothing: the checkpoints remain.
+ * <p>
+ * A <i>suspect</i> is a message that was in a handler when the process crashed. Suspects
+ * then run <i>alone</i>, one at a time, so that a further crash counts against one
+ * message.
  */
 public final class ProgressJournal {
 
@@ -28,7 +32,10 @@ public final class ProgressJournal {
 	/** A larger file is replaced at the next checkpoint. */
 	private static final int FILE_BYTES = 256 << 10;
 
-	/** Bounds a file while no checkpoint can be written. */
+	/**
+	 * A file is closed at this size, so that it cannot grow forever while checkpoints
+	 * fail.
+	 */
 	private static final int MAX_FILE_BYTES = 16 << 20;
 
 	private final String session;
@@ -45,13 +52,14 @@ public final class ProgressJournal {
 	private final Map<InboxEntry, JournalEvent> running = new IdentityHashMap<>();
 
 	/**
-	 * Those of the running ones whose handler ends the process. They stay as they are.
+	 * The running messages whose handler is ending the process. They stay recorded as
+	 * running, even if the call returns.
 	 */
 	private final Set<InboxEntry> exiting = Collections.newSetFromMap(new IdentityHashMap<>());
 
 	private ByteBuffer unwritten = newChunk(1024);
 
-	/** Guards the three fields below. Taken before the other lock. */
+	/** Guards the three fields below. Taken before {@link #recording}. */
 	private final Mutex writing = new Mutex();
 
 	private final JournalFiles files;
@@ -75,7 +83,10 @@ public final class ProgressJournal {
 		return this.followsCrash;
 	}
 
-	/** Whether replicas share it: then a flush does not outlast the process yet. */
+	/**
+	 * Whether the journal is in the database that replicas share. Flushed entries then
+	 * survive a crash only after {@link #awaitStored}.
+	 */
 	public boolean isShared() {
 		return this.files.shared() != null;
 	}
@@ -111,7 +122,7 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * A handler has a message.
+	 * Records that a handler is called with a message.
 	 * @param alone whether a crash counts against the message
 	 */
 	public void called(InboxEntry entry, boolean alone) {
@@ -123,8 +134,9 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * The handler that has a message ends the process. The next start takes that for a
-	 * crash, and as its cause is known, it counts against a suspect even out of turn.
+	 * Records that the handler of a message is ending the process, as with
+	 * {@code System.exit}. The next start treats that as a crash. Since the cause is
+	 * known, it counts against a suspect even if that was not running alone.
 	 */
 	public void exits(InboxEntry entry) {
 		this.recording.run(() -> {
@@ -133,7 +145,10 @@ public final class ProgressJournal {
 		});
 	}
 
-	/** Call it after the settlement is on its way to the next checkpoint. */
+	/**
+	 * Records a settlement. Call it only after the settlement is queued for the next
+	 * checkpoint, which may delete the journal file.
+	 */
 	public void finished(InboxEntry entry) {
 		record(JournalEvent.FINISHED, entry);
 		if (!this.suspects.isEmpty()) {
@@ -167,7 +182,7 @@ public final class ProgressJournal {
 		event.write(this.unwritten, queue, sequence);
 	}
 
-	/** Returns when the operating system has all that was recorded. */
+	/** Hands all recorded events to the operating system, without a sync. */
 	public void flush() {
 		this.writing.lock();
 		writeAndUnlock();
@@ -175,8 +190,9 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * Has all that was recorded written, by another thread if that is writing now. A busy
-	 * lane takes the lock for each message, so waiting for it would hold up intake.
+	 * Flushes, or leaves that to the thread that is writing now. Handler threads take the
+	 * write lock for each message, so waiting for it would delay the storing of new
+	 * messages.
 	 */
 	public void flushWithoutQueueing() {
 		this.due = true;
@@ -268,7 +284,8 @@ public final class ProgressJournal {
 	}
 
 	private void failed(IOException failure) {
-		// A shared volume fails only at the end of a tenure, which is reported itself.
+		// A journal in a database fails only when the replica loses its lease, which is
+		// reported separately.
 		if (!this.failing && !isShared()) {
 			logger.warn("Session '{}': the journal of the inbox cannot be written ({}). Until it can, a crash repeats "
 					+ "the work since the last checkpoint. Check the disk", this.session, failure.toString());
@@ -277,8 +294,9 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * Called during the last checkpoint, which then leaves no file behind. If a handler
-	 * ends the process, one file stays, in which only its messages are running.
+	 * Ends the journal during the last checkpoint, which then deletes its files. If a
+	 * handler is ending the process, one file stays, which lists only that handler's
+	 * messages as running.
 	 */
 	public void conclude() {
 		boolean exits = this.recording.get(() -> {
@@ -288,7 +306,7 @@ public final class ProgressJournal {
 		this.writing.run(exits ? this::beginFile : this.files::close);
 	}
 
-	/** Records nothing more. */
+	/** Closes the file. Later events are not written. */
 	public void close() {
 		this.writing.run(this.files::close);
 	}

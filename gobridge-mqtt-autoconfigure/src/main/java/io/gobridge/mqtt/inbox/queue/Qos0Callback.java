@@ -1,6 +1,6 @@
 package io.gobridge.mqtt.inbox.queue;
 
-/** The intake of a message that its source neither waits for nor sends again. */
+/** The callback of a QoS 0 message, which the broker never sends again. */
 public interface Qos0Callback extends IntakeCallback {
 
 	/** The inbox has no room for the message, which is lost. */

@@ -3,9 +3,9 @@ package io.gobridge.mqtt.inbox.queue;
 import java.time.Instant;
 
 /**
- * The unfinished messages of one key.
+ * A snapshot of the unfinished messages in one queue of the inbox.
  *
- * @param key whom they are for
+ * @param key their recipient, such as a route
  * @param messages how many there are
  * @param oldest when the oldest was received
  * @param read whether a reader takes them

@@ -11,19 +11,25 @@ import io.gobridge.mqtt.inbox.log.InboxRecord;
 import io.gobridge.mqtt.inbox.log.SegmentRewriter;
 
 /**
- * Removes a selection from the queues of one route, whose readers are held meanwhile.
- * Only for the thread of the inbox.
+ * Discards the selected messages from the queues of one route, whose readers are
+ * suspended meanwhile. Only for the thread of the inbox.
  * <p>
  * A record at the head of its queue is finished as if it were handled, which needs no
- * room on the disk. Behind a record that stays, that would cost memory for each such
- * record, so the segment is rewritten instead, unless that keeps failing.
+ * room on the disk. Further back, the queue would have to remember each earlier record
+ * that stays. So the segment is rewritten instead, unless that keeps failing.
  */
 final class QueueDiscard implements BacklogCursor.Visitor {
 
-	/** The first failure releases the reserve, which may be all that it takes. */
+	/**
+	 * A rewrite gets a second attempt, since a failure on a full disk frees the reserved
+	 * space.
+	 */
 	private static final int REWRITE_ATTEMPTS = 2;
 
-	/** Each withdrawal looks at all parked records, so there are only about so many. */
+	/**
+	 * Roughly the number of batches in which records are withdrawn from the route. Each
+	 * withdrawal scans all records that the route has parked on disk.
+	 */
 	private static final int WITHDRAWALS = 64;
 
 	private final InboxLog<InboxQueue> log;
@@ -38,10 +44,16 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 
 	private final BacklogCursor cursor;
 
-	/** The queues whose first unread record stays. */
+	/**
+	 * The queues whose first unread record is not discarded, so that discarding later
+	 * records needs a rewrite.
+	 */
 	private final Set<InboxQueue> blocked = new HashSet<>();
 
-	/** Selected records that the route has, or has parked. */
+	/**
+	 * Selected records that were already handed to the route, and have yet to be
+	 * withdrawn from it.
+	 */
 	private final List<InUse> inUse = new ArrayList<>();
 
 	private int parked;
@@ -65,7 +77,10 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		return this.order;
 	}
 
-	/** Takes what the route has in memory, before any step. */
+	/**
+	 * Discards the selected messages that the route has in memory. Called before the
+	 * first step.
+	 */
 	void begin() {
 		BacklogSelection selection = this.order.selection();
 		for (InboxQueue queue : this.queues.all()) {
@@ -80,7 +95,10 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		withdraw();
 	}
 
-	/** Takes a small step. After {@code STOPPED}, {@link #rewrite()} is due. */
+	/**
+	 * Discards the next few records. After {@code STOPPED}, the caller has to call
+	 * {@link #rewrite()}.
+	 */
 	BacklogCursor.Step advance() throws IOException {
 		BacklogCursor.Step step = this.cursor.advance(this.log, this.queues, this);
 		if (step == BacklogCursor.Step.ENDED || this.inUse.size() > this.parked / WITHDRAWALS) {
@@ -100,7 +118,8 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 				}
 			}
 			catch (IOException ex) {
-				// The estimate stays, and whoever reads the record reports the failure.
+				// The backlog keeps its estimated age. The route's reader will report the
+				// read failure.
 			}
 		}
 	}
@@ -152,8 +171,8 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		catch (IOException ex) {
 			this.failedRewrites++;
 			if (!mayRewrite()) {
-				// From the start, since a queue can only pass all of its records in
-				// order.
+				// Continue without rewrites, from the start: the queues must now remember
+				// every record that stays, in order.
 				this.blocked.clear();
 				this.cursor.restart();
 			}
@@ -179,7 +198,8 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		Set<Long> chosen = new HashSet<>();
 		this.inUse.forEach((record) -> chosen.add(record.sequence));
 		Set<Long> kept = this.routes.withdraw(this.order.route(), chosen::contains);
-		// What the route has just handled is not discarded.
+		// Apply the settlements first, so that messages which the route has just handled
+		// do not count as discarded.
 		this.applySettlements.run();
 		for (InUse record : this.inUse) {
 			if (!kept.contains(record.sequence) && record.queue.isUnfinished(record.sequence)) {

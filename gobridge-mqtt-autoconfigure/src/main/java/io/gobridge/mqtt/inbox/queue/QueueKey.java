@@ -14,17 +14,21 @@ import io.gobridge.mqtt.store.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a record of the inbox is for. Compared by identity: each registration of a route
- * has its own.
+ * The recipient of inbox records, usually one registration of a route. Compared by
+ * identity: each registration has its own key. A <i>tick</i> is a point in the logical
+ * time of the {@link RouteHistory}.
  */
 public final class QueueKey {
 
-	/** Stands where format 1 has the number of peers, and announces the ticks. */
+	/**
+	 * In an encoded key, says that ticks follow. Format 1 has the number of peer routes
+	 * in this position.
+	 */
 	private static final int TICKS = -1;
 
 	private static final Predicate<QueueKey> UNCONTESTED = (older) -> false;
 
-	/** How many messages wait to be appended. */
+	/** How many messages for this key wait to be appended. */
 	final AtomicInteger uncommitted = new AtomicInteger();
 
 	/** Whether its route gets no more new messages under this key. */
@@ -77,7 +81,10 @@ public final class QueueKey {
 		return new QueueKey(Kind.ROUTE, route, filters, declared, tick, tick, Set.of(), contested);
 	}
 
-	/** The key of a reader that takes what no route with this id takes. */
+	/**
+	 * The key of the reader that makes dead letters of a route's stranded messages, which
+	 * no registered route takes.
+	 */
 	public static QueueKey givingUp(String route) {
 		return new QueueKey(Kind.GIVEN_UP, route, List.of(), false);
 	}
@@ -96,7 +103,10 @@ public final class QueueKey {
 		return this.route;
 	}
 
-	/** The filters of the route, those that cover the message, or the removed one. */
+	/**
+	 * The route's filters or, for messages without a route, the wanted or removed filters
+	 * that match them.
+	 */
 	public List<String> filters() {
 		return this.filters;
 	}
@@ -110,17 +120,22 @@ public final class QueueKey {
 		return this.registeredAt;
 	}
 
-	/** None of its records arrived before this tick. */
+	/** The earliest tick at which a record with this key may have arrived. */
 	public long since() {
 		return this.since;
 	}
 
-	/** The ids of the routes that left its records unhandled to its route. */
+	/**
+	 * The ids of the routes from which this route has inherited the records unhandled.
+	 */
 	public Set<String> earlierOwners() {
 		return this.earlierOwners;
 	}
 
-	/** Whether its reader takes all records of an older key with the same recipient. */
+	/**
+	 * Whether this key's reader takes all records of an older key with the same
+	 * recipient, without checking each record.
+	 */
 	public boolean continues(QueueKey older) {
 		return older == this || older.kind != Kind.ROUTE
 				|| (this.filters.containsAll(older.filters) && !this.contested.test(older));
@@ -139,7 +154,10 @@ public final class QueueKey {
 				UNCONTESTED);
 	}
 
-	/** Equal for keys whose readers take each other's records. */
+	/**
+	 * Names the recipient across registrations: keys whose readers may take each other's
+	 * records have the same name.
+	 */
 	String recipient() {
 		return ((this.kind == Kind.DEAD_LETTER) ? Kind.GIVEN_UP : this.kind).code + this.route;
 	}
@@ -169,8 +187,9 @@ public final class QueueKey {
 	}
 
 	/**
-	 * Reads a key of either format.
-	 * @param peers gets the routes that shared a filter with it, which format 1 lists
+	 * Decodes a key of the current format or of format 1.
+	 * @param peers receives the routes that shared a filter with the key's route, which
+	 * only format 1 lists
 	 */
 	static QueueKey decode(byte[] encoded, List<String> peers) {
 		FieldReader fields = new FieldReader(encoded);
@@ -199,16 +218,22 @@ public final class QueueKey {
 	/** The kinds of key. Their codes are stored, and must never change. */
 	public enum Kind {
 
-		/** A route, which may be missing now. */
+		/** Messages for a route, which may no longer be registered. */
 		ROUTE(0),
 
-		/** Wanted, but no route took it. */
+		/** Messages that match a wanted filter, but that no route has taken. */
 		COVERED(1),
 
-		/** Not wanted when it arrived, during the grace window. */
+		/**
+		 * Messages that matched no wanted filter, but arrived while routes could still be
+		 * registered (the grace window).
+		 */
 		UNMATCHED(2),
 
-		/** To become a dead letter, because its filter was removed. */
+		/**
+		 * Messages that are to become dead letters, because their filter was removed or
+		 * an operator has asked for it.
+		 */
 		GIVEN_UP(3),
 
 		/**

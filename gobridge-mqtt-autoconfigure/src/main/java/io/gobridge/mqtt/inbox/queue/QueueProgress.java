@@ -15,18 +15,28 @@ import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
 /**
- * Which records of a queue are unread, handed out, parked or finished. Its size depends
- * on what has been read, not on the backlog. Only for the thread of the inbox.
+ * Tracks which records of a queue are unread, handed out to the reader, finished, or
+ * <i>parked</i>: dropped from memory until the reader recalls them. Its size depends on
+ * what has been read, not on the backlog. Only for the thread of the inbox.
  */
 class QueueProgress extends RecordOwner {
 
-	/** In place of the offset of a record whose segment was rewritten. */
+	/**
+	 * Replaces a record's offset when a rewrite of its segment has made the offset
+	 * unknown.
+	 */
 	static final long MOVED = -1;
 
-	/** Stands for the number of unfinished records, and announces packed ones. */
+	/**
+	 * Stored in place of the number of unfinished records, to say that packed sequence
+	 * numbers follow.
+	 */
 	private static final int PACKED = -1;
 
-	/** So many unfinished records are worth packing. */
+	/**
+	 * Above this many returned and parked records, the checkpoint packs their sequence
+	 * numbers.
+	 */
 	private static final int MANY = 1024;
 
 	final QueueKey key;
@@ -41,8 +51,8 @@ class QueueProgress extends RecordOwner {
 	private final SequenceTable returned = new SequenceTable(0);
 
 	/**
-	 * The records that its reader has put back and will recall, until they are finished.
-	 * Each has its time, its offset, and its length with its checksum.
+	 * The parked records, which stay here until they are finished. The three values are
+	 * the arrival time, the offset, and the length combined with the checksum.
 	 */
 	private final SequenceTable parked = new SequenceTable(3);
 
@@ -117,14 +127,17 @@ class QueueProgress extends RecordOwner {
 		return this.handedOut.values();
 	}
 
-	/** Makes a record unread again, whose entry no consumer has seen. */
+	/** Makes a record unread again. No consumer may have seen its entry. */
 	void putBack(InboxEntry entry) {
 		if (this.handedOut.remove(entry.sequence, entry)) {
 			this.returned.put(entry.sequence);
 		}
 	}
 
-	/** Keeps only the place of an entry, if that is one that it has handed out. */
+	/**
+	 * Keeps only the disk location of an entry. Ignores an entry that this queue has not
+	 * handed out.
+	 */
 	void park(InboxEntry entry) {
 		if (this.handedOut.remove(entry.sequence, entry)) {
 			park(entry.sequence, entry.receivedAt, entry.at, entry.size - InboxRecord.LIST_BYTES, entry.checksum);
@@ -202,7 +215,10 @@ class QueueProgress extends RecordOwner {
 		return sequence < this.next;
 	}
 
-	/** The next reader gets what this one has not finished. */
+	/**
+	 * Makes all unfinished records unread again when the reader closes, so that the next
+	 * reader gets them.
+	 */
 	void detach() {
 		this.parked.forEach(this.returned::put);
 		this.parked.clear();

@@ -52,7 +52,7 @@ public final class QueueSweep {
 		return this.sources.contains(queue);
 	}
 
-	/** Whether it could move records of a selection out of its reach. */
+	/** Whether this sweep could move records out of the queues of a selection. */
 	boolean includesPartOf(BacklogSelection selection) {
 		return this.sources.stream().anyMatch(selection::includes);
 	}
@@ -96,7 +96,10 @@ public final class QueueSweep {
 		return record.owners().stream().filter((queue) -> isToBeSorted(record, queue)).map(InboxQueue::key).toList();
 	}
 
-	/** A record that is being skipped stays where the skip looks for it. */
+	/**
+	 * Excludes barred records: an operator is skipping them, and the skip must still find
+	 * them in their queue.
+	 */
 	private boolean isToBeSorted(InboxRecord<InboxQueue> record, InboxQueue queue) {
 		return this.sources.contains(queue) && record.sequence() < this.end && queue.isUnfinished(record.sequence())
 				&& !queue.barred.contains(record.sequence());

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** The queues of an inbox. Only for its thread, except for {@link #backlogs()}. */
 public final class QueueTable implements OwnerTable<InboxQueue> {
 
-	/** Stands where format 1 has the number of queues, and announces the history. */
+	/**
+	 * In a checkpoint, says that the route history follows. Format 1 has the number of
+	 * queues in this position.
+	 */
 	private static final int HISTORY = -1;
 
 	private final RouteHistory history = new RouteHistory();
@@ -31,7 +34,7 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	private long nextNumber = 1;
 
-	/** The first number that the checkpoint did not know. */
+	/** The first queue number that was unused when the loaded checkpoint was written. */
 	private long firstNewNumber = 1;
 
 	private long sealedBelow;
@@ -44,7 +47,10 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		return this.orders;
 	}
 
-	/** How many records of a route no feed of it reads. For any thread. */
+	/**
+	 * How many records are stored under a route's id, but are not read by a running
+	 * route. For any thread.
+	 */
 	long strandedOf(String route) {
 		long stranded = 0;
 		for (InboxQueue queue : all()) {
@@ -58,8 +64,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	}
 
 	/**
-	 * Has all records that are moved from now on go to new queues.
-	 * @return a number that only such later queues reach
+	 * Closes the existing queues to records that are moved from other queues.
+	 * @return the lowest number that a later queue can get
 	 */
 	long sealQueues() {
 		this.sealedBelow = this.nextNumber;
@@ -95,7 +101,10 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		return all().stream().anyMatch((queue) -> queue.backlog() > 0);
 	}
 
-	/** Without parked records, which are not ahead of a new one. */
+	/**
+	 * How many records of a key are ahead of a new record. Records that the route has set
+	 * aside (parked) do not count.
+	 */
 	long backlogOf(QueueKey key) {
 		InboxQueue queue = this.appending.get(key);
 		return (queue != null) ? queue.backlog() - queue.parkedCount() : 0;
@@ -122,7 +131,10 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		return this.byNumber.get(number);
 	}
 
-	/** A queue that the checkpoint knew and does not list had no backlog then. */
+	/**
+	 * Finds or recreates a queue. An unlisted queue that is older than the checkpoint had
+	 * no backlog then, so its earlier records count as finished.
+	 */
 	@Override
 	public InboxQueue recover(long number, byte[] encodedKey, long checkpointEnd) {
 		this.nextNumber = Math.max(this.nextNumber, number + 1);
@@ -136,7 +148,10 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		this.nextNumber += count;
 	}
 
-	/** Leaves out an appending queue without a backlog, which recovery can recreate. */
+	/**
+	 * Writes the route history and the queues. An empty queue that takes new records is
+	 * left out, since recovery can recreate it.
+	 */
 	@Override
 	public void write(FieldWriter checkpoint) {
 		List<InboxQueue> listed = all().stream()

@@ -21,16 +21,20 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills the readers that are behind from the disk. They take turns within one budget, so
- * that the time between two commits does not grow with their number, and those that are
- * at the same place share a pass over it. Only for the thread of the inbox.
+ * Reads records from disk for the readers that have fallen behind. The readers take turns
+ * within one budget of bytes, so that more readers do not delay the storing of new
+ * messages. Readers at the same position share one pass over the segment. Only for the
+ * thread of the inbox.
  */
 final class ReadAhead {
 
-	/** The bytes that all readers together get through before other work has its turn. */
+	/** The bytes that all readers together may read before the inbox does other work. */
 	private static final int BUDGET = 1 << 20;
 
-	/** What a frame counts for besides its list, since small ones cost time too. */
+	/**
+	 * Charged to the budget for each frame, on top of its bytes, since small frames cost
+	 * time too.
+	 */
 	private static final int FRAME_COST = 1024;
 
 	private static final int READER_COST = 16;
@@ -43,13 +47,19 @@ final class ReadAhead {
 
 	private final String session;
 
-	/** A handler of an earlier run may have had the records before this one. */
+	/**
+	 * Records below this sequence number predate this start, so they are delivered as
+	 * possible duplicates.
+	 */
 	private final long firstSequence;
 
-	/** In the order of their turns. */
+	/** The readers with unread records on disk, in the order in which they are served. */
 	private final Set<InboxReader> behind = new LinkedHashSet<>();
 
-	/** A reader that runs out of room in a frame continues with the same one. */
+	/**
+	 * Caches the last decoded frame, since a reader that ran out of room continues within
+	 * that frame.
+	 */
 	private @Nullable DecodedFrame lastFrame;
 
 	private long budget;
@@ -62,7 +72,7 @@ final class ReadAhead {
 		this.firstSequence = log.nextSequence();
 	}
 
-	/** A reader may have fallen behind. */
+	/** Queues a reader to be filled, if it has unread records on disk. */
 	void track(InboxReader reader) {
 		if (reader.behind) {
 			this.behind.add(reader);
@@ -73,7 +83,10 @@ final class ReadAhead {
 		this.behind.remove(reader);
 	}
 
-	/** Returns whether a reader could get more at once. */
+	/**
+	 * Fills the readers within one budget, and returns whether a reader could get more at
+	 * once.
+	 */
 	boolean fill() {
 		this.behind.removeIf((reader) -> !reader.behind);
 		if (this.behind.isEmpty()) {
@@ -132,8 +145,8 @@ final class ReadAhead {
 	}
 
 	/**
-	 * Reads a segment for one reader, as long as that has room. The readers whose places
-	 * it passes get their records too.
+	 * Reads a segment for one reader, until that reader is full. Other readers get their
+	 * records too, once the pass reaches their position.
 	 */
 	private final class Pass {
 
@@ -187,7 +200,9 @@ final class ReadAhead {
 			return this.members.stream().filter((reader) -> reader.offset <= this.offset).toList();
 		}
 
-		/** The reader continues with the current frame next time. */
+		/**
+		 * Takes a reader out of this pass. It continues with the current frame next time.
+		 */
 		private void leave(InboxReader reader) {
 			this.members.remove(reader);
 			this.served.add(reader);
@@ -238,7 +253,10 @@ final class ReadAhead {
 			});
 		}
 
-		/** The readers that get a record now. One without room for it leaves. */
+		/**
+		 * The readers that get a record now. A reader without room for the record leaves
+		 * the pass.
+		 */
 		private Map<InboxReader, List<InboxQueue>> takers(InboxRecord<InboxQueue> record) {
 			Map<InboxReader, List<InboxQueue>> takers = new LinkedHashMap<>();
 			for (InboxQueue queue : record.owners()) {
@@ -256,7 +274,10 @@ final class ReadAhead {
 			return takers;
 		}
 
-		/** A failure concerns only the readers of this record. */
+		/**
+		 * Reads and decodes a message, or returns {@code null}. A read failure is charged
+		 * only to the readers of this record.
+		 */
 		private @Nullable MqttDelivery load(InboxRecord<InboxQueue> record, Set<InboxReader> takers) {
 			ReadAhead.this.budget -= record.length();
 			try {

@@ -19,16 +19,19 @@ import io.gobridge.mqtt.inbox.log.Segment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parks the records that readers put back, and reads each from its place in its segment
- * when it is recalled. Any thread may make a request; the rest is for the thread of the
- * inbox.
+ * Serves the readers' requests to <i>park</i> a record, which keeps only its disk
+ * location in memory, and to <i>recall</i> it, which reads it again. Any thread may make
+ * a request; the rest is for the thread of the inbox.
  */
 final class RecordRecall implements InboxReader.Parking {
 
-	/** The bytes that all readers together get before other work has its turn. */
+	/** The bytes that all recalls together may read before the inbox does other work. */
 	private static final int BUDGET = 1 << 20;
 
-	/** What a record counts for besides its value, since each may take a read. */
+	/**
+	 * Charged to the budget for each record, on top of its bytes, since each may need its
+	 * own disk read.
+	 */
 	private static final int RECORD_COST = 4096;
 
 	private final InboxLog<InboxQueue> log;
@@ -39,13 +42,22 @@ final class RecordRecall implements InboxReader.Parking {
 
 	private final String session;
 
-	/** A handler of an earlier run may have had the records before this one. */
+	/**
+	 * Records below this sequence number predate this start, so they are delivered as
+	 * possible duplicates.
+	 */
 	private final long firstSequence;
 
-	/** One queue for both kinds, so that a record is parked before it is recalled. */
+	/**
+	 * Park and recall requests share one queue, so that a record is parked before it is
+	 * recalled.
+	 */
 	private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
 
-	/** What each reader has recalled, in the order of their turns. */
+	/**
+	 * The sequence numbers that each reader has recalled. The readers are served in this
+	 * order.
+	 */
 	private final Map<InboxReader, Deque<Long>> wanted = new LinkedHashMap<>();
 
 	private long budget;
@@ -68,7 +80,10 @@ final class RecordRecall implements InboxReader.Parking {
 		this.requests.add(() -> this.wanted.computeIfAbsent(reader, (absent) -> new ArrayDeque<>()).add(sequence));
 	}
 
-	/** Returns whether a reader could get more at once. */
+	/**
+	 * Serves the requests within one budget, and returns whether a reader could get more
+	 * at once.
+	 */
 	boolean fill() {
 		for (Runnable request = this.requests.poll(); request != null; request = this.requests.poll()) {
 			request.run();
@@ -89,7 +104,7 @@ final class RecordRecall implements InboxReader.Parking {
 		return false;
 	}
 
-	/** Answers in the order of the requests, and returns whether none is left. */
+	/** Answers a reader's recalls in order, and returns whether all are answered. */
 	private boolean serve(InboxReader reader, Deque<Long> sequences) {
 		int before = sequences.size();
 		while (!sequences.isEmpty() && this.budget > 0 && answer(reader, sequences.element())) {
@@ -102,8 +117,8 @@ final class RecordRecall implements InboxReader.Parking {
 	}
 
 	/**
-	 * Returns {@code false} if it has to wait for memory, an order, a repair or the
-	 * timer.
+	 * Answers one recall. Returns {@code false} if it has to wait: for memory, a discard
+	 * or move, a repair, or the retry of a failed read.
 	 */
 	private boolean answer(InboxReader reader, long sequence) {
 		if (reader.failed || reader.held || !reader.hasRoomForRecall()) {
@@ -151,7 +166,10 @@ final class RecordRecall implements InboxReader.Parking {
 		return null;
 	}
 
-	/** Finds all records that a rewrite has moved, so this happens once for each. */
+	/**
+	 * Updates the offsets of all parked and handed-out records of a rewritten segment, so
+	 * that each rewrite needs only one scan.
+	 */
 	private void locate(Segment<InboxQueue> segment) throws IOException {
 		this.budget -= segment.length();
 		segment.scan(this.queues, (record) -> record.owners().forEach((queue) -> queue.locate(record)));

@@ -8,12 +8,15 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of records that no reader takes, after the routes or the coverage
- * have changed. Called on the thread of the inbox, possibly more than once for a record.
+ * Decides what becomes of inbox records that no reader takes, after the routes or the
+ * wanted filters have changed. A {@link QueueSweep} applies it to the stored records.
+ * Called on the thread of the inbox, possibly more than once for a record.
  */
 public interface RecordSorter {
 
-	/** Whether the records of a key are worth looking at. */
+	/**
+	 * Whether this sorter may reassign records of a key, so that they have to be read.
+	 */
 	boolean concerns(QueueKey key);
 
 	/**
@@ -23,7 +26,7 @@ public interface RecordSorter {
 	@Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message);
 
 	/**
-	 * The same for a record on disk, which may wait for several keys.
+	 * Decides about a record that may be sorted for several keys at once.
 	 * @param waiting all keys for which the record is being sorted
 	 */
 	default @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {
@@ -33,15 +36,17 @@ public interface RecordSorter {
 	/** Called when a record is dropped. */
 	void dropped(MqttDelivery message);
 
-	/** Whether a key belongs to the routes that it decides for. */
+	/** Whether this sorter takes the route with this key into account. */
 	boolean knows(QueueKey route);
 
-	/** What a finished sweep with this sorter means for a move. */
+	/** The result of an operator's move, once a sweep with this sorter has finished. */
 	default MoveResult resultOf(BacklogOrder move) {
 		return MoveResult.UNDECIDED;
 	}
 
-	/** Whether the next sorter will decide about the records of a key that it leaves. */
+	/**
+	 * Whether this sorter leaves the decision about a key's records to the next sorter.
+	 */
 	default boolean defers(QueueKey key) {
 		return false;
 	}
@@ -54,10 +59,13 @@ public interface RecordSorter {
 	/** The routes to which records of these keys may go, now or later. */
 	Set<QueueKey> takers(Collection<QueueKey> keys);
 
-	/** What a sweep has made of a move. */
+	/** The result of an operator's request to move a backlog. */
 	enum MoveResult {
 
-		/** The sorter is older than the order, or the target may still appear. */
+		/**
+		 * The sorter predates the move request, or the target route may still be
+		 * registered.
+		 */
 		UNDECIDED,
 
 		MOVED, TARGET_MISSING

@@ -17,10 +17,10 @@ import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
 /**
- * Which routes an inbox has had, and when. It tells who else may have handled a message
- * that waits for a missing route. Its time is a tick that advances with each
- * registration; everything that format 1 knew has the tick 0. Stored with the checkpoint.
- * Safe for any thread.
+ * Records which routes an inbox has had, and when. Before a route <i>takes over</i> the
+ * backlog of a missing route, this shows whether it may already have handled those
+ * messages. Time is a <i>tick</i> that advances with each registration; data of format 1
+ * has the tick 0. Stored with the checkpoint. Safe for any thread.
  */
 public final class RouteHistory {
 
@@ -35,20 +35,23 @@ public final class RouteHistory {
 
 	private final Map<QueueKey, Registration> running = new HashMap<>();
 
-	/** The routes of the previous run, which a restart alone does not interrupt. */
+	/**
+	 * The registrations of the previous run. A route that is registered unchanged after
+	 * the restart continues its registration.
+	 */
 	private final Map<RouteIdentity, Registration> resumable = new HashMap<>();
 
 	private long tick;
 
-	/** The tick that the checkpoint knew. */
+	/** The latest tick in the loaded checkpoint. */
 	private long storedTick;
 
 	private boolean recovering = true;
 
 	/**
 	 * Records a route that is being registered, and returns its key.
-	 * @param contested whether an older key with its id has to be sorted although the
-	 * route has all its filters
+	 * @param contested whether the records of an older key with the same id have to be
+	 * checked one by one, although the route has all filters of that key
 	 */
 	public synchronized QueueKey begin(String id, List<String> filters, boolean declared,
 			Predicate<QueueKey> contested) {
@@ -68,7 +71,8 @@ public final class RouteHistory {
 		Registration registration = this.running.remove(route);
 		if (registration != null) {
 			put(registration, this.tick);
-			// A route that came back now would seem to have run beside this one.
+			// Resume no more registrations: a route resumed now would seem to have run
+			// beside the route that has just ended.
 			this.resumable.clear();
 		}
 	}
@@ -95,9 +99,11 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Records a takeover, and returns the key under which the route gets the records. It
-	 * keeps their age, so that a later heir is judged by the same routes.
-	 * @param earlierIds the ids under which the route is known not to have handled them
+	 * Records that a route takes over a backlog, and returns the key under which it gets
+	 * the records. The key keeps their original tick, so that a further takeover is
+	 * checked against the same routes.
+	 * @param earlierIds the route's earlier ids, under which it is known not to have
+	 * handled the records
 	 */
 	public synchronized QueueKey takeOver(QueueKey source, QueueKey route, List<String> earlierIds) {
 		QueueKey key = route.inheriting(source, earlierIds);
@@ -105,7 +111,10 @@ public final class RouteHistory {
 		return key;
 	}
 
-	/** Records that a route may be another one under a new id, or a part of it. */
+	/**
+	 * Records that a route may be an earlier route under a new id, or may have been split
+	 * off from it.
+	 */
 	public synchronized void suspect(QueueKey route, String earlierId) {
 		put(new Registration(RouteIdentity.of(route), route.registeredAt(), Set.of(earlierId), true),
 				route.registeredAt());
@@ -117,7 +126,7 @@ public final class RouteHistory {
 		return periods;
 	}
 
-	/** The periods of some routes. */
+	/** The periods of the routes with these ids. */
 	public synchronized List<Period> periodsOf(Set<String> ids) {
 		return ids.stream()
 			.flatMap((id) -> this.byId.getOrDefault(id, Set.of()).stream())
@@ -143,7 +152,10 @@ public final class RouteHistory {
 		}
 	}
 
-	/** Decodes a stored key, and records what it knows beyond the checkpoint. */
+	/**
+	 * Decodes a stored key, and adds the registrations that it implies and the checkpoint
+	 * lacks.
+	 */
 	synchronized QueueKey restore(byte[] encoded) {
 		List<String> peers = new ArrayList<>();
 		QueueKey key = QueueKey.decode(encoded, peers);
@@ -165,9 +177,9 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Restores the key of a message that the database has lost. No stored backlog has
-	 * kept its period, so that may be forgotten, and then counts as lasting until now: a
-	 * route that may have run beside it must not seem its heir.
+	 * Restores the key of a message that the database has lost. The period of its route
+	 * may be forgotten, and then counts as lasting until now. Otherwise a route that ran
+	 * at the same time could be mistaken for the successor.
 	 */
 	synchronized QueueKey restoreLost(QueueKey lost) {
 		QueueKey key = restore(lost.encode());
@@ -215,7 +227,10 @@ public final class RouteHistory {
 		return (tick == 0) ? 0 : tick + offset;
 	}
 
-	/** The routes of the previous run end together, since their order is unknown. */
+	/**
+	 * Ends all registrations of the previous run at the same tick, since the order of
+	 * their ends is unknown.
+	 */
 	private synchronized void endRecovery() {
 		if (this.recovering) {
 			this.recovering = false;
@@ -252,15 +267,17 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * The ticks in which a route was registered, or one takeover by it.
+	 * The range of ticks in which a route was registered, or the route's takeover of a
+	 * backlog.
 	 *
 	 * @param id the id of the route
 	 * @param filters its filters
 	 * @param declared whether it existed from the start
 	 * @param first the tick of its registration
 	 * @param last its last tick, or {@link #PRESENT}
-	 * @param takenFrom the earlier owners of what it took over; empty for a registration
-	 * @param suspected whether it only may be one of those routes under a new id
+	 * @param takenFrom the earlier owners of the backlog; empty for a registration
+	 * @param suspected whether the route is merely suspected to be such an owner under a
+	 * new id
 	 */
 	public record Period(String id, List<String> filters, boolean declared, long first, long last,
 			Set<String> takenFrom, boolean suspected) {
@@ -269,7 +286,7 @@ public final class RouteHistory {
 			return !this.takenFrom.isEmpty();
 		}
 
-		/** Whether it has one of the ticks of a range, whose ends both count. */
+		/** Whether this period shares a tick with an inclusive range. */
 		public boolean overlaps(long from, long to) {
 			return this.first <= to && this.last >= from;
 		}

@@ -16,14 +16,14 @@ public final class SequenceTable {
 
 	private static final int CHUNK_ROWS = 128;
 
-	/** In ascending order. None is empty. */
+	/** The chunks in ascending order of their sequence numbers. No chunk is empty. */
 	private final List<Chunk> chunks = new ArrayList<>(0);
 
 	private final int width;
 
 	private int size;
 
-	/** Creates a table with so many values for each sequence number. */
+	/** Creates a table with {@code columns} values for each sequence number. */
 	public SequenceTable(int columns) {
 		this.width = 1 + columns;
 	}
@@ -56,7 +56,8 @@ public final class SequenceTable {
 		if (row < 0) {
 			row = -row - 1;
 			if (chunk.rows == CHUNK_ROWS) {
-				// Ascending numbers leave full chunks behind.
+				// An append starts a new chunk instead of halving the full one, so that
+				// ascending numbers waste no space.
 				int kept = (row == CHUNK_ROWS) ? CHUNK_ROWS : CHUNK_ROWS / 2;
 				Chunk upper = chunk.splitAt(kept);
 				this.chunks.add(index + 1, upper);
@@ -78,7 +79,7 @@ public final class SequenceTable {
 		return Arrays.copyOfRange(chunk.cells, from + 1, from + this.width);
 	}
 
-	/** Returns whether it was in the table. */
+	/** Removes a sequence number, and returns whether it was in the table. */
 	public boolean remove(long sequence) {
 		if (isEmpty()) {
 			return false;
@@ -115,7 +116,10 @@ public final class SequenceTable {
 		return Long.MAX_VALUE;
 	}
 
-	/** Visits the sequence numbers in ascending order. The action changes nothing. */
+	/**
+	 * Visits the sequence numbers in ascending order. The action must not change the
+	 * table.
+	 */
 	void forEach(LongConsumer action) {
 		for (Chunk chunk : this.chunks) {
 			for (int row = 0; row < chunk.rows; row++) {
@@ -125,8 +129,8 @@ public final class SequenceTable {
 	}
 
 	/**
-	 * The sequence numbers as their distances from each other, seven bits to a byte with
-	 * the lowest first. The top bit of a byte announces another.
+	 * Encodes the differences between the sequence numbers as variable-length integers:
+	 * seven bits to a byte, lowest first. The top bit says that another byte follows.
 	 */
 	byte[] pack() {
 		ByteArrayOutputStream packed = new ByteArrayOutputStream(this.size);
@@ -191,7 +195,10 @@ public final class SequenceTable {
 			return row * SequenceTable.this.width;
 		}
 
-		/** Answers like {@link Arrays#binarySearch(long[], long)}. */
+		/**
+		 * Finds the row of a sequence number, with the result convention of
+		 * {@link Arrays#binarySearch(long[], long)}.
+		 */
 		int find(long sequence) {
 			int low = 0;
 			int high = this.rows - 1;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes single records out of the backlog of a route, wherever they are in it. Other
- * routes keep their share of such a record. Only for the thread of the inbox.
+ * routes still get such a record. Only for the thread of the inbox.
  */
 public final class SingleRecords {
 
@@ -29,7 +29,7 @@ public final class SingleRecords {
 	private final Runnable removed;
 
 	/**
-	 * Creates it for one inbox.
+	 * Gives access to the records of one inbox.
 	 * @param applySettlements finishes the records that readers have settled by now
 	 * @param removed runs after a removal, which may have replaced a segment
 	 */
@@ -79,7 +79,7 @@ public final class SingleRecords {
 
 		private final Segment<InboxQueue> segment;
 
-		/** With the queues of the route as its only owners. */
+		/** The record, with the queues of the route as its only owners. */
 		private final InboxRecord<InboxQueue> record;
 
 		private Found(String route, Segment<InboxQueue> segment, InboxRecord<InboxQueue> record) {
@@ -98,7 +98,8 @@ public final class SingleRecords {
 		}
 
 		/**
-		 * Keeps readers from getting it, until it is removed or the inbox is closed.
+		 * Keeps readers from getting the record, until it is removed or the inbox is
+		 * closed.
 		 * @return {@code false} if it has been settled in the meantime
 		 */
 		public boolean bar() {
@@ -108,16 +109,22 @@ public final class SingleRecords {
 			return !unfinished.isEmpty();
 		}
 
-		/** Finishes it for the route. That is durable with the next checkpoint. */
+		/**
+		 * Removes the record from the route's backlog. That is durable with the next
+		 * checkpoint.
+		 */
 		public void remove() throws IOException {
 			finish();
-			// The progress of a queue cannot name a record that it has yet to read.
+			// A queue cannot finish a record beyond its read position, so rewrite the
+			// segment without the record.
 			if (!this.record.unfinishedOwners().isEmpty()) {
 				try {
 					rewrite();
 				}
 				catch (IOException ex) {
-					// Such as for lack of room. This costs memory instead.
+					// The rewrite has failed, as on a full disk. Advance the read
+					// position instead, which costs memory for each unread record before
+					// it.
 					passUnread();
 					finish();
 				}
