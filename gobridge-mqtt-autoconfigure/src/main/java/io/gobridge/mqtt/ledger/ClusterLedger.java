@@ -17,36 +17,47 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ledger of one session, whose history follows it when {@code cluster-id} is set,
- * renamed or removed.
+ * The ledger of one session, whose <i>history</i> (its recorded subscriptions) follows it
+ * when {@code cluster-id} is set, renamed or removed.
  * <p>
- * A cluster takes over the history of each of its addresses and leaves a forward there
- * (see {@link StoredHistory}). A session that finds a forward to another history copies
- * that one. Nothing is removed before its copy is durable, and each step can be repeated,
- * so the next read completes an interrupted move. Only the methods that every
- * {@link SubscriptionLedger} has are needed.
+ * A cluster takes over the history of each of its broker addresses, and leaves a
+ * <i>forward</i> there, which points to the cluster's history (see
+ * {@link StoredHistory}). A session that finds a forward copies the history that it
+ * points to. Nothing is removed before its copy is durable, and each step can be
+ * repeated, so the next read completes an interrupted move. This works with any
+ * {@link SubscriptionLedger}.
  */
 public final class ClusterLedger implements SubscriptionLedger {
 
 	private final SubscriptionLedger ledger;
 
-	/** Changes the session's own history, which it may have taken over. */
+	/**
+	 * The ledger for the session's own history. After {@link #takeOver}, it is the view
+	 * that the takeover has returned.
+	 */
 	private final SubscriptionLedger own;
 
 	private final List<String> addresses;
 
 	private final String clientId;
 
-	/** Set for a session that instances use in turn. */
+	/**
+	 * Says whether this instance still leads the session. Set only after
+	 * {@link #takeOver}.
+	 */
 	private final @Nullable BooleanSupplier ours;
 
-	/** Forwards to nothing usable. They keep a history unknown until it is recorded. */
+	/**
+	 * Forwards that point to no usable history. They stay until filters are recorded, so
+	 * that the history counts as unknown and not as empty.
+	 */
 	private final Map<LedgerIdentity, List<TopicFilter>> deadEnds = new ConcurrentHashMap<>();
 
 	/**
-	 * Creates it.
+	 * Wraps a ledger for one session.
 	 * @param ledger where the histories are kept
-	 * @param addresses those of the session's cluster; empty without a cluster
+	 * @param addresses the broker addresses of the session's cluster; empty without a
+	 * cluster
 	 * @param clientId the client identifier as it is sent
 	 */
 	public ClusterLedger(SubscriptionLedger ledger, List<String> addresses, String clientId) {
@@ -62,7 +73,7 @@ public final class ClusterLedger implements SubscriptionLedger {
 		this.ours = ours;
 	}
 
-	/** Changes nothing, and follows no forward. */
+	/** Reads a history without following forwards or moving anything. */
 	@Override
 	public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity) {
 		return this.own.read(identity).thenApply((found) -> StoredHistory.of(identity, this.own, found).content());
@@ -70,7 +81,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 
 	@Override
 	public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity, @Nullable LedgerIdentity earlier) {
-		// Earlier versions had no clusters: what they recorded belongs to an address.
+		// Earlier versions recorded by address only, so a cluster's history has no
+		// earlier identity.
 		return this.own.read(identity, this.addresses.isEmpty() ? earlier : null).thenCompose((found) -> {
 			StoredHistory target = StoredHistory.of(identity, this.own, found);
 			return (this.addresses.isEmpty() && target.forwards().isEmpty())
@@ -112,7 +124,10 @@ public final class ClusterLedger implements SubscriptionLedger {
 		return this.ledger.place();
 	}
 
-	/** One after the other, since concurrent calls of a ledger have no order. */
+	/**
+	 * Runs a step for each item, one after the other, since concurrent calls of a ledger
+	 * have no order.
+	 */
 	private static <T> CompletableFuture<Void> each(Collection<T> items, Function<T, CompletableFuture<Void>> step) {
 		CompletableFuture<Void> steps = done();
 		for (T item : items) {
@@ -125,7 +140,10 @@ public final class ClusterLedger implements SubscriptionLedger {
 		return CompletableFuture.completedFuture(null);
 	}
 
-	/** Brings into one history what others record of the same session. */
+	/**
+	 * Merges the histories that one session has under other identities into its current
+	 * history.
+	 */
 	private final class Move {
 
 		private final StoredHistory target;
@@ -163,14 +181,16 @@ public final class ClusterLedger implements SubscriptionLedger {
 			}
 			SubscriptionLedger shared = ClusterLedger.this.ledger;
 			BooleanSupplier leads = ClusterLedger.this.ours;
-			// The previous leader may have had other settings, and used this history.
+			// Take this history over too: the previous leader may have had other
+			// settings, and used it.
 			return ((leads != null) ? shared.takeOver(identity, leads) : CompletableFuture.completedFuture(shared))
 				.thenCompose((taken) -> taken.read(identity, earlier)
 					.thenAccept((found) -> histories.put(identity, StoredHistory.of(identity, taken, found))));
 		}
 
 		private CompletableFuture<Void> move() {
-			// Its copy has changed since, so filters may be missing from it.
+			// Ignore a superseded history: the session has continued with a copy, so
+			// filters may be missing here.
 			this.followed.values().removeIf((history) -> history.isSuperseded() || history.content().isEmpty());
 			List<LedgerHistory> sources = new ArrayList<>();
 			this.listed.values().forEach((history) -> history.content().ifPresent(sources::add));
@@ -178,11 +198,15 @@ public final class ClusterLedger implements SubscriptionLedger {
 			return (sources.isEmpty() ? done() : merge(sources))
 				.thenCompose((done) -> each(this.listed.values(), (old) -> old.forwardTo(this.target.identity())))
 				.thenCompose((done) -> dropForwards(!sources.isEmpty() || this.target.content().isPresent()))
-				// Its filters stay: a session with other addresses may still use them.
+				// A former cluster's history keeps its filters, since a session with
+				// other addresses may still use them.
 				.thenCompose((done) -> each(this.followed.values(), StoredHistory::supersede));
 		}
 
-		/** Where histories disagree, the one that was in use last is right. */
+		/**
+		 * Merges histories into the target. Where they disagree, the most recently used
+		 * history wins.
+		 */
 		private CompletableFuture<Void> merge(List<LedgerHistory> sources) {
 			List<LedgerHistory> oldestFirst = new ArrayList<>(sources);
 			this.target.content().ifPresent(oldestFirst::add);
@@ -196,7 +220,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 			}
 			LastSeen lastSeen = oldestFirst.get(oldestFirst.size() - 1).lastSeen();
 			LedgerIdentity identity = this.target.identity();
-			// The protocol first: it belongs to the filters.
+			// Record the protocol level first, so that a crash cannot leave the filters
+			// with the wrong level.
 			return ((protocolLevel != this.target.protocolLevel()) ? speaks(identity, protocolLevel) : done())
 				.thenCompose((done) -> this.target.ledger().remember(identity, List.copyOf(entries.values())))
 				.thenCompose((done) -> (lastSeen != null) ? seen(identity, lastSeen) : done());

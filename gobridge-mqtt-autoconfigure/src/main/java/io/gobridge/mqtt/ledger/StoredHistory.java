@@ -11,8 +11,9 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history as a ledger holds it, with the marks that a move leaves. They are ordinary
- * values, so that every ledger can keep them. In format 1:
+ * The recorded subscriptions (history) of a session as a ledger stores them, with the
+ * markers that {@link ClusterLedger} leaves when it moves a history. The markers are
+ * ordinary values, so that every ledger can keep them. In format 1:
  * <ul>
  * <li>a <em>forward</em> is an entry {@code $gobridge/moved/1/<key>}, with the key of the
  * identity under which the history continues. The built-in ledgers store it with an
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * @param identity whose history it is
- * @param ledger changes it
+ * @param ledger the ledger through which the history is changed
  * @param stored what was read, or {@code null} if there is no history
  */
 record StoredHistory(LedgerIdentity identity, SubscriptionLedger ledger, @Nullable LedgerHistory stored) {
@@ -39,7 +40,7 @@ record StoredHistory(LedgerIdentity identity, SubscriptionLedger ledger, @Nullab
 		return new StoredHistory(identity, ledger, found.orElse(null));
 	}
 
-	/** The history without the marks; empty if it has nothing but forwards. */
+	/** The history without the markers; empty if it has nothing but forwards. */
 	Optional<LedgerHistory> content() {
 		if (this.stored == null) {
 			return Optional.empty();
@@ -61,7 +62,7 @@ record StoredHistory(LedgerIdentity identity, SubscriptionLedger ledger, @Nullab
 		return filters().stream().filter(StoredHistory::isForward).toList();
 	}
 
-	/** Where the forwards lead. */
+	/** The identities that the forwards point to. */
 	List<LedgerIdentity> successors() {
 		return forwards().stream().map(this::successor).toList();
 	}
@@ -75,8 +76,8 @@ record StoredHistory(LedgerIdentity identity, SubscriptionLedger ledger, @Nullab
 	}
 
 	/**
-	 * Replaces the entries by one forward. The forward comes first: an empty history
-	 * would say that the broker holds nothing.
+	 * Replaces the entries with one forward. The forward is written first, since after a
+	 * crash an empty history would say that the broker has no subscriptions.
 	 */
 	CompletableFuture<Void> forwardTo(LedgerIdentity successor) {
 		TopicFilter forward = TopicFilter.of(FORWARD + FORMAT + successor.key());
