@@ -15,7 +15,10 @@ import io.gobridge.mqtt.runtime.SessionClock;
 @RunsOn(RunsOn.Kind.SESSION)
 final class CredentialRenewal {
 
-	/** How long after a renewal that did not help only allowed topics cause another. */
+	/**
+	 * After fresh credentials did not help, only topics that the broker has accepted
+	 * before cause a reconnect for this long.
+	 */
 	private static final long SUSPENSION = Duration.ofMinutes(5).toNanos();
 
 	private static final int MAX_TOPICS = 4096;
@@ -49,7 +52,7 @@ final class CredentialRenewal {
 	}
 
 	/**
-	 * Called for each such refusal.
+	 * Decides whether to retry a message that the broker has refused as not authorized.
 	 * @param renewing whether a new connection is on its way already
 	 */
 	boolean shouldRetry(Outbox.Entry entry, boolean renewing) {

@@ -12,8 +12,9 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.TimeoutSweep;
 
 /**
- * Passes writes to an outbox that does not block, or holds them while another process has
- * its store. The {@link WriteBuffer} bounds them. Thread-safe.
+ * Passes writes on to an asynchronous outbox, or holds them in memory while another
+ * process has the outbox's store. The {@link WriteBuffer} bounds the held writes.
+ * Thread-safe.
  */
 final class HeldWrites {
 
@@ -71,7 +72,10 @@ final class HeldWrites {
 		return this.holding;
 	}
 
-	/** Under the lock, so that no later write overtakes a held one. */
+	/**
+	 * Passes the held writes to the outbox. This runs under the lock, so that no later
+	 * write overtakes them.
+	 */
 	void release() {
 		this.lock.run(() -> {
 			for (Write write : this.writes) {

@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Records the broker that a replica sends an outbox to, and warns if it was another.
- * Replicas with different client identifiers may share an outbox, so their leases do not
- * tell.
+ * Records which broker an outbox is sent to, and warns if that broker changes. The
+ * sessions' leases cannot detect this, since replicas with different client identifiers
+ * may share an outbox.
  *
- * @param outbox its name
+ * @param outbox the name of the outbox
  * @param keys the prefix of the session's property keys
  */
 public record OutboxBroker(BrokerSchema schema, String outbox, BrokerName broker, String keys) {
@@ -38,7 +38,10 @@ public record OutboxBroker(BrokerSchema schema, String outbox, BrokerName broker
 
 	private static final String CHANGE = "UPDATE " + TABLE + " SET ADDRESSES = ?, CLUSTER_ID = ? WHERE OUTBOX = ?";
 
-	/** Called with the lease of the outbox, before anything is sent. */
+	/**
+	 * Records the broker. Called while this replica holds the outbox's lease, before
+	 * anything is sent.
+	 */
 	CompletableFuture<Void> record(JdbcStore store) {
 		if (this.schema.isMissing()) {
 			return CompletableFuture.completedFuture(null);

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A commit that returns proves nothing: PostgreSQL turns it into a rollback after a
  * failed statement, and MySQL starts a new transaction after a deadlock. So the rows are
- * read back right before the commit. Afterwards a missing row could also have been sent.
+ * read back right before the commit. After the commit, a row could also be missing
+ * because its message was sent.
  */
 public final class OutboxTransactions {
 
@@ -40,7 +41,7 @@ public final class OutboxTransactions {
 	private final boolean hasRows;
 
 	/**
-	 * Creates an instance.
+	 * Creates the transaction support for an outbox in a database.
 	 * @param transactions the transactions of the database
 	 * @param hasRows whether the messages are in the outbox table, and not in a test's
 	 * substitute
@@ -51,7 +52,8 @@ public final class OutboxTransactions {
 	}
 
 	/**
-	 * Follows a message that the calling thread has just written.
+	 * Tracks the commit of a message that the calling thread has just written to the
+	 * outbox.
 	 * @param id the identifier of the message
 	 * @param topic its topic
 	 * @return completes when it is committed; at once if there is no open transaction
@@ -78,8 +80,8 @@ public final class OutboxTransactions {
 	}
 
 	/**
-	 * Keeps the calling thread's transaction from committing without a message, since the
-	 * caller may never look at its future.
+	 * Keeps the calling thread's transaction from committing after a message could not be
+	 * stored, since the caller may never check the future of the publish.
 	 * @param failure why the message was not stored; thrown by the commit
 	 */
 	public void veto(RuntimeException failure) {
@@ -133,7 +135,9 @@ public final class OutboxTransactions {
 
 	private final class CommitCheck implements Runnable {
 
-		/** Topics by message identifier. */
+		/**
+		 * The topics of the messages written in this transaction, by message identifier.
+		 */
 		private final Map<String, String> written = new LinkedHashMap<>();
 
 		private @Nullable RuntimeException veto;

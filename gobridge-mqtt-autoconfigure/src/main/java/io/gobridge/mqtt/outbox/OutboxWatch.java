@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Does what the outboxes of one database need while they are idle, with one statement for
- * all: it counts their messages, and renews their leases. Thread-safe.
+ * Counts the messages and renews the leases of the idle outboxes in one database, with
+ * one statement for all outboxes. Thread-safe.
  * <p>
- * A count passes all deleted rows that the database still keeps. While a slow count
- * rests, a peek looks only behind the last message that was read. It misses a position
- * that commits late or repeats after a failover, which the next count or read finds.
+ * A count also scans the deleted rows that the database still keeps, so it can be slow.
+ * It then <i>rests</i> for a while ({@link PollPace}), and a cheaper <i>peek</i> looks
+ * only for rows after the last message that was read. A peek misses a row that commits
+ * late or reuses an id after a failover; the next count or read finds that row.
  */
 public final class OutboxWatch {
 
@@ -36,10 +37,16 @@ public final class OutboxWatch {
 
 	private static final String PEEK = "SELECT %d, COUNT(*) FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ? AND STATE = 0 AND ID > ?";
 
-	/** A renewal is due 5 s before its tenure ends, and waits this long for others. */
+	/**
+	 * The minimum time between two joint renewals, in which the requests of several
+	 * outboxes collect. An outbox asks 5 s before its lease ends.
+	 */
 	private static final Duration BETWEEN_RENEWALS = Duration.ofSeconds(2);
 
-	/** After this, each outbox still has time to ask by itself. */
+	/**
+	 * A joint renewal is given up after this time, while each outbox can still renew its
+	 * lease alone.
+	 */
 	private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(1);
 
 	private final Supplier<JdbcStore> store;
@@ -58,8 +65,8 @@ public final class OutboxWatch {
 	private long renewedAt;
 
 	/**
-	 * Opens no connection.
-	 * @param store the way to the database for the next statement
+	 * Creates the watch without opening a connection.
+	 * @param store supplies the database access for each statement
 	 */
 	public OutboxWatch(Supplier<JdbcStore> store, SessionClock clock) {
 		this.store = store;
@@ -71,7 +78,10 @@ public final class OutboxWatch {
 		this.renewedAt = clock.nanoTime() - BETWEEN_RENEWALS.toNanos();
 	}
 
-	/** Completes when the outbox has been told a recent count, unless the count rests. */
+	/**
+	 * Gives an outbox a recent count of its messages. Completes with {@code false} if no
+	 * count was made, because counting rests.
+	 */
 	CompletableFuture<Boolean> count(JdbcOutbox outbox) {
 		return this.counts.next(outbox, DurableOutbox.LOOK_INTERVAL, this::poll);
 	}
@@ -84,7 +94,10 @@ public final class OutboxWatch {
 		return this.countPace.isResting();
 	}
 
-	/** A read has taken this long, in the place of a count that failed. */
+	/**
+	 * Lengthens the count's rest, for the time that an outbox spent reading its messages
+	 * after a failed count.
+	 */
 	void charge(long nanos) {
 		this.countPace.charge(nanos);
 	}
@@ -98,7 +111,8 @@ public final class OutboxWatch {
 		if (senders.isEmpty() || this.peekPace.isResting()) {
 			return CompletableFuture.completedFuture(false);
 		}
-		// Only a count's failure leads to a read, whose wait would lengthen the rest.
+		// Ignore a failed peek. The outbox would take it for a failed count and read its
+		// messages, and that read would lengthen the rest.
 		return this.store.get()
 			.<Boolean>submitStatements(
 					(template) -> this.peekPace.run(template::execute, () -> peek(template, senders)))
@@ -134,7 +148,10 @@ public final class OutboxWatch {
 		return true;
 	}
 
-	/** Completes with whether it is certain that the lease was renewed after the call. */
+	/**
+	 * Adds a lease to the next joint renewal. Completes with {@code true} only if the
+	 * lease was certainly renewed after this call.
+	 */
 	CompletableFuture<Boolean> renew(JdbcLease lease) {
 		Renewal renewal;
 		long wait;

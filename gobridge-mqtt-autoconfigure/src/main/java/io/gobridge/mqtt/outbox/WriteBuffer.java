@@ -10,7 +10,8 @@ import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Limits the bytes that wait for a store that writes on its own thread. Thread-safe.
+ * Limits the memory of the durable publishes that wait to be written by an asynchronous
+ * store. Thread-safe.
  */
 final class WriteBuffer {
 
@@ -18,7 +19,10 @@ final class WriteBuffer {
 
 	private final Mutex lock = new Mutex();
 
-	/** In the order of their calls, so that small messages cannot starve a large one. */
+	/**
+	 * The waiting callers, served in order of arrival so that small messages cannot
+	 * starve a large message.
+	 */
 	private final Deque<Condition> callers = new ArrayDeque<>();
 
 	WriteBuffer(MemoryBudget budget) {
@@ -26,7 +30,8 @@ final class WriteBuffer {
 	}
 
 	/**
-	 * Takes room for a message; one that is larger than the buffer takes all of it.
+	 * Waits for room for a message, and reserves it. A message larger than the buffer
+	 * waits until the buffer is empty.
 	 * @return whether there was room in time
 	 */
 	boolean reserve(long bytes, Duration maxWait) {
