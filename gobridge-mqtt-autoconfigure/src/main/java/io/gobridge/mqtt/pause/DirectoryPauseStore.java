@@ -8,8 +8,9 @@ import io.gobridge.mqtt.store.ContainerLayer;
 import io.gobridge.mqtt.store.RecordFiles;
 
 /**
- * Pauses as files of the store directory. Its sessions share them, since a route's id is
- * unique in the application; so a pause outlasts the rename of a session.
+ * Stores pauses as files in the store directory. All sessions of the directory share the
+ * files, since a route's id is unique in the application. So a pause outlasts the rename
+ * of a session.
  */
 record DirectoryPauseStore(RecordFiles files, Executor threads) implements PauseStore {
 

@@ -14,13 +14,16 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses as the entries of a history of their own. Every ledger can keep that without a
- * new table or method, and earlier versions never ask for it.
+ * Stores pauses in the subscription ledger, as the entries of a separate history. Every
+ * ledger can keep them without a new table or method, and earlier versions never read
+ * that history.
  * <p>
- * A leading replica reads them only once. So each of its reads and writes takes the
- * history over first: a former leader's write then either precedes that read, or fails.
+ * A leading replica reads the pauses only once. So each read and write first takes the
+ * history over: a former leader's write then either precedes the new leader's read, or
+ * fails.
  *
- * @param leads whether no other replica can have the lease; {@code null} without replicas
+ * @param leads whether this replica certainly holds the lease; {@code null} without
+ * replicas
  */
 record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity,
 		@Nullable BooleanSupplier leads) implements PauseStore {

@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the pauses that operators ask for in one session, restores the persistent
- * ones, and reports those that end without an operator.
+ * Carries out the route pauses that operators ask for in one session, restores persistent
+ * pauses, and reports pauses that end without an operator.
  * <p>
- * A session with an inbox keeps them in its directory, since its backlog must not wait
- * for a database; so does one without a ledger elsewhere. Others keep them in the ledger.
- * Both places are read, and a pause in the wrong one is moved.
+ * A session with an inbox stores its pauses in its directory, since its backlog must not
+ * wait for a database. So does a session with no ledger outside that directory. Other
+ * sessions store them in the ledger. Both places are read, and a pause in the wrong place
+ * is moved.
  * <p>
  * Thread-safe: decisions are made under the lock of the registry.
  */
@@ -58,7 +59,10 @@ public final class OperatorPauses implements RouteHold {
 	/** The ids of missing routes whose pause was reported. */
 	private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
-	/** Counts the times that the ledger had to be read again. */
+	/**
+	 * Incremented whenever the ledger has to be read again. The pauses are current while
+	 * it equals {@link #loadedTerm}.
+	 */
 	private final AtomicInteger terms = new AtomicInteger();
 
 	private volatile int loadedTerm;
@@ -83,8 +87,8 @@ public final class OperatorPauses implements RouteHold {
 
 	/**
 	 * Restores the pauses of the directory. Called before the routes are activated.
-	 * @param hasInbox whether an inbox feeds them, even one that is only drained
-	 * @throws io.gobridge.mqtt.store.StoreException if they cannot be read
+	 * @param hasInbox whether an inbox feeds the routes, even if only until it is drained
+	 * @throws io.gobridge.mqtt.store.StoreException if the pauses cannot be read
 	 */
 	public void open(boolean hasInbox) {
 		this.hasInbox = hasInbox;
@@ -97,7 +101,10 @@ public final class OperatorPauses implements RouteHold {
 		}
 	}
 
-	/** Another instance may have changed the pauses in the ledger. */
+	/**
+	 * Makes the next {@link #load} read the ledger again, since another instance may have
+	 * changed the pauses.
+	 */
 	public void renew() {
 		if (this.stores.ledger != null) {
 			this.terms.incrementAndGet();
@@ -118,7 +125,7 @@ public final class OperatorPauses implements RouteHold {
 	}
 
 	/**
-	 * The database has lost its last commits, which may include pauses and resumes.
+	 * Stores again the pauses and resumes that the database has lost in a failover.
 	 * @return completes with the first attempt; if that fails, the write is repeated
 	 */
 	public CompletableFuture<Void> storeAgain() {
@@ -147,8 +154,8 @@ public final class OperatorPauses implements RouteHold {
 				}
 			}
 			if (read == store()) {
-				// Those from before this instance had the store, so that their end is
-				// seen.
+				// Store the temporary pauses made before this instance had the store, so
+				// that the next process can report their end.
 				this.temporary.values()
 					.stream()
 					.filter((own) -> this.book.get(own.route.id()) == null)
@@ -201,7 +208,8 @@ public final class OperatorPauses implements RouteHold {
 		route.formerly().forEach((former) -> inherit(route, former));
 		Pause pause = persistent(route.id());
 		if (pause != null) {
-			// Moves it to the place and the session that the route has now.
+			// Store the pause again, since the route may now have another session or
+			// store.
 			put(pause(route, true, pause.since(), pause.successors()));
 			if (!route.isHeld()) {
 				logger.warn(
@@ -214,7 +222,10 @@ public final class OperatorPauses implements RouteHold {
 		return pause != null;
 	}
 
-	/** The old pause stays, for a rollback and for other parts of a split route. */
+	/**
+	 * Copies the pause of a route's former id to the route. The old pause stays, in case
+	 * the deployment is rolled back or the route was split into several.
+	 */
 	private void inherit(RouteRegistration route, String former) {
 		Pause old = persistent(former);
 		if (old != null && !old.successors().contains(route.id())) {
@@ -245,7 +256,10 @@ public final class OperatorPauses implements RouteHold {
 		this.book.put(store, pause);
 	}
 
-	/** Not under the lock of the registry, since a store may call back at once. */
+	/**
+	 * Writes the changes on the session's thread, outside the lock of the registry, since
+	 * a store may call back at once.
+	 */
 	private void flushSoon() {
 		if (this.book.hasChanges()) {
 			this.loop.execute(this.book::flush);
@@ -275,8 +289,10 @@ public final class OperatorPauses implements RouteHold {
 	}
 
 	/**
-	 * Pauses a route in this process. A persistent pause stays one.
-	 * @param active whether this instance has the session, and with it the stores
+	 * Pauses a route until this process ends. An existing persistent pause stays
+	 * persistent.
+	 * @param active whether this instance runs the session, and so may write to its
+	 * stores
 	 */
 	public void pauseTemporarily(RouteRegistration route, boolean active) {
 		this.registry.atomically(() -> {
@@ -340,8 +356,9 @@ public final class OperatorPauses implements RouteHold {
 	}
 
 	/**
-	 * Another replica leads, and has neither the unstored decisions nor the temporary
-	 * pauses. In a later tenure they would override its newer ones.
+	 * Drops the unstored pauses and resumes, and the temporary pauses, when another
+	 * replica takes the lead. If this replica led again, they would override newer
+	 * decisions.
 	 */
 	public void abandonUnstored() {
 		List<String> routes = Stream
@@ -349,7 +366,8 @@ public final class OperatorPauses implements RouteHold {
 					this.book.unstoredResumes().stream())
 			.toList();
 		this.book.abandonChanges();
-		// The next leader reports the end of those that are stored.
+		// End the temporary pauses silently. The next leader reports the end of those
+		// that are stored.
 		this.registry.atomically(() -> List.copyOf(this.temporary.keySet()).forEach((id) -> {
 			this.temporary.remove(id);
 			if (exists(id)) {
@@ -363,7 +381,7 @@ public final class OperatorPauses implements RouteHold {
 		}
 	}
 
-	/** Warns of the decisions that the next process will not know. */
+	/** Warns of the pauses and resumes that will be lost when this process ends. */
 	public void close() {
 		Set<String> ending = this.book.all()
 			.stream()
@@ -392,7 +410,7 @@ public final class OperatorPauses implements RouteHold {
 	 * An operator's pause.
 	 *
 	 * @param persistent whether it is meant to outlast this process
-	 * @param stored whether it will
+	 * @param stored whether it is persistent and has been stored
 	 * @param since when the operator asked for it
 	 */
 	public record Status(boolean persistent, boolean stored, Instant since) {

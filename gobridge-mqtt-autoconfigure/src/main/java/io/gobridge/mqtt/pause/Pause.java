@@ -19,10 +19,11 @@ import io.gobridge.mqtt.store.StoreException;
  * @param session the name of its session
  * @param persistent whether it lasts until an operator resumes. A temporary one is stored
  * only so that the next process can report its end
- * @param declared whether the route exists at every start, so that its absence is certain
+ * @param declared whether the route is declared, and not registered at run time, so that
+ * its absence at a start is final
  * @param since when the operator asked, in whole milliseconds
  * @param successors routes with this id in their {@code formerly} that must not inherit
- * the pause: they have done so, or already existed
+ * the pause, because they already have, or existed before the pause
  */
 record Pause(String route, String session, boolean persistent, boolean declared, Instant since,
 		List<String> successors) {
@@ -36,7 +37,10 @@ record Pause(String route, String session, boolean persistent, boolean declared,
 				Stream.concat(this.successors.stream(), Stream.of(successor)).toList());
 	}
 
-	/** Whether one of the two routes has succeeded the other. */
+	/**
+	 * Whether the route of one pause is a successor of the other pause's route, as after
+	 * a rename.
+	 */
 	boolean isRelatedTo(Pause other) {
 		return this.successors.contains(other.route) || other.successors.contains(this.route);
 	}

@@ -23,15 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pause of each route. A change holds at once, and is written until its store takes
- * it: operators pause routes when their database is down. A record is removed only after
- * its replacement is durable. Thread-safe.
+ * Keeps the pause of each route in memory, and writes changes to the stores. A change
+ * takes effect at once, and its write is retried until it succeeds, since operators pause
+ * routes when their database is down. A record is removed only after its replacement is
+ * durable. Thread-safe.
  */
 final class PauseBook {
 
 	private static final Logger logger = LoggerFactory.getLogger(PauseBook.class);
 
-	/** Decides between records that a crash has left of one route. */
+	/** Decides which record wins if a crash has left several for one route. */
 	private static final Comparator<Pause> PRECEDENCE = Comparator.comparing(Pause::persistent)
 		.thenComparing(Pause::since)
 		.thenComparing((pause) -> pause.successors().size());
@@ -48,14 +49,20 @@ final class PauseBook {
 
 	private final Set<Entry> toRemove = new LinkedHashSet<>();
 
-	/** For the latest read of a store, the records that it may see in an older state. */
+	/**
+	 * For each store's running read, the records with newer changes in memory. The read
+	 * must not override them.
+	 */
 	private final Map<PauseStore, Set<Entry>> reads = new HashMap<>();
 
 	private final Backoff backoff = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
 	private CompletableFuture<Void> writing = CompletableFuture.completedFuture(null);
 
-	/** A store that may have lost changes. The next write compares it first. */
+	/**
+	 * A store that may have lost changes in a failover. The next flush first compares it
+	 * with the pauses in memory.
+	 */
 	private volatile @Nullable PauseStore doubtful;
 
 	private boolean retryScheduled;
@@ -90,7 +97,10 @@ final class PauseBook {
 			.toList());
 	}
 
-	/** Replaces the pause of its route, in whichever store that is. */
+	/**
+	 * Sets the pause of a route. Its previous pause is removed from whichever store has
+	 * it.
+	 */
 	void put(PauseStore store, Pause pause) {
 		Entry entry = new Entry(store, pause);
 		this.lock.run(() -> {
@@ -111,15 +121,16 @@ final class PauseBook {
 	private void discard(@Nullable Entry entry) {
 		if (entry != null) {
 			this.toAdd.remove(entry);
-			// A write that failed may have been committed nevertheless.
+			// Remove the record even if it seems unstored: a write that failed may have
+			// been committed.
 			this.toRemove.add(entry);
 			this.reads.values().forEach((outdated) -> outdated.add(entry));
 		}
 	}
 
 	/**
-	 * Replaces what is known of a store, which another instance may have changed.
-	 * @param executor runs the replacement and completes the result
+	 * Reloads the pauses of a store, which another instance may have changed.
+	 * @param executor applies the loaded pauses and completes the result
 	 */
 	CompletableFuture<Void> read(PauseStore store, Executor executor) {
 		Set<Entry> outdated = new HashSet<>();
@@ -170,12 +181,17 @@ final class PauseBook {
 		return written.copy();
 	}
 
-	/** The timer of a repetition has ended with the session's last stop. */
+	/**
+	 * Called when the session starts. Forgets the scheduled retry, whose timer has ended
+	 * with the last stop.
+	 */
 	void restarted() {
 		this.lock.run(() -> this.retryScheduled = false);
 	}
 
-	/** Gives up the changes that are not stored. The next read takes them back. */
+	/**
+	 * Stops writing the changes that are not stored. The next read undoes them in memory.
+	 */
 	void abandonChanges() {
 		this.lock.run(() -> {
 			this.doubtful = null;
@@ -188,7 +204,9 @@ final class PauseBook {
 		return this.lock.get(() -> !this.toAdd.isEmpty() || !this.toRemove.isEmpty());
 	}
 
-	/** Makes a store that has lost its last changes equal to what is known here. */
+	/**
+	 * Brings a store that has lost its last changes in line with the pauses in memory.
+	 */
 	CompletableFuture<Void> storeAgain(PauseStore store) {
 		this.doubtful = store;
 		return flush();

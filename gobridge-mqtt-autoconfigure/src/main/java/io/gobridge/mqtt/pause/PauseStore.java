@@ -16,7 +16,10 @@ interface PauseStore {
 
 	CompletableFuture<Void> remove(Pause pause);
 
-	/** The same store for a replica, whose writes fail unless it certainly leads. */
+	/**
+	 * Returns a view for a replica, whose writes fail unless that replica is certainly
+	 * the leader.
+	 */
 	default PauseStore fencedBy(BooleanSupplier leads) {
 		return this;
 	}

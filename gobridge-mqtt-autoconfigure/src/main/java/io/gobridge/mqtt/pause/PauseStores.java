@@ -10,11 +10,15 @@ import io.gobridge.mqtt.store.RecordFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places in which the pauses of one session may be.
+ * The two stores that may hold the route pauses of one session: its store directory and
+ * its ledger.
  */
 public final class PauseStores {
 
-	/** For a session that no operator can reach, such as one that is being retired. */
+	/**
+	 * No stores, for a session that no operator can reach, such as a session that is
+	 * being retired.
+	 */
 	public static final PauseStores NONE = new PauseStores(null, null);
 
 	final @Nullable PauseStore directory;
@@ -27,10 +31,10 @@ public final class PauseStores {
 	}
 
 	/**
-	 * Opens nothing.
+	 * Creates the stores of a session, without opening a file or a connection.
 	 * @param directory the store directory
 	 * @param keys the prefix of the session's property keys
-	 * @param threads write files
+	 * @param threads the executor that writes the files
 	 * @param ledger the session's ledger if it is outside the directory
 	 */
 	public static PauseStores of(Path directory, String keys, Executor threads, @Nullable SubscriptionLedger ledger,
@@ -39,12 +43,18 @@ public final class PauseStores {
 				(ledger != null) ? LedgerPauseStore.of(ledger, clientId) : null);
 	}
 
-	/** The history that has the pauses in the ledger, if they can be there. */
+	/**
+	 * The identity under which the ledger stores the pauses, or {@code null} if no ledger
+	 * does.
+	 */
 	public @Nullable LedgerIdentity history() {
 		return (this.ledger instanceof LedgerPauseStore stored) ? stored.identity() : null;
 	}
 
-	/** The same places for a replica, whose writes fail unless it certainly leads. */
+	/**
+	 * Returns the stores for a replica, whose ledger writes fail unless that replica is
+	 * certainly the leader.
+	 */
 	public PauseStores fencedBy(BooleanSupplier leads) {
 		return new PauseStores(this.directory, (this.ledger != null) ? this.ledger.fencedBy(leads) : null);
 	}

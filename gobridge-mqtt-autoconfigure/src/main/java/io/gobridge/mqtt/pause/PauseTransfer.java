@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 
 /**
- * Moves pauses from a place that a session no longer shares with its successors. A pause
- * is removed once its copy is durable. Methods block.
+ * Moves pauses out of a store that a session no longer uses for them. A pause is removed
+ * once its copy is durable. Methods block.
  */
 public final class PauseTransfer {
 
@@ -21,7 +21,10 @@ public final class PauseTransfer {
 		}
 	}
 
-	/** Moves the pauses of a client identifier from a ledger that is not its own. */
+	/**
+	 * Moves the pauses of a client identifier from a former ledger to the session's
+	 * present store.
+	 */
 	public static void fromLedger(SubscriptionLedger former, String clientId, PauseStores stores) {
 		PauseStore target = (stores.ledger != null) ? stores.ledger : stores.directory;
 		if (target != null) {
