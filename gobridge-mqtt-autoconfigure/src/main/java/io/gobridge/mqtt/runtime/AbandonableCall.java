@@ -36,7 +36,10 @@ public final class AbandonableCall {
 
 	private final CompletableFuture<Ending> end = new CompletableFuture<>();
 
-	/** Held while the thread is interrupted, which may block. */
+	/**
+	 * Held during the call of {@link Thread#interrupt()}, which may block and so cannot
+	 * run under the monitor.
+	 */
 	private final Mutex interrupting = new Mutex();
 
 	/** Changed under the monitor, like the field below. */
@@ -50,11 +53,11 @@ public final class AbandonableCall {
 
 	/**
 	 * Begins a call on the calling thread.
-	 * @param admission waits until the call may work, or throws
+	 * @param admission waits until the handler may run, or throws
 	 * @param afterReturn runs once: when the handler has returned, or on the thread that
 	 * takes over from this one
-	 * @param relief ends the work of this thread if the call is abandoned on it, and
-	 * returns what starts its successor
+	 * @param relief called if the call is abandoned while it occupies this thread. It
+	 * takes the thread out of service, and returns a function that starts the replacement
 	 */
 	public AbandonableCall(Instant since, Runnable admission, Runnable afterReturn,
 			Supplier<Consumer<Runnable>> relief) {
@@ -65,13 +68,16 @@ public final class AbandonableCall {
 		CURRENT.set(this);
 	}
 
-	/** Whether the calling thread is in a call that does not count any more. */
+	/** Whether the current thread is in a handler call that was abandoned. */
 	public static boolean isCurrentAbandoned() {
 		AbandonableCall call = CURRENT.get();
 		return call != null && call.abandoned;
 	}
 
-	/** Waits until the call that the calling thread is in may work, or throws. */
+	/**
+	 * Waits until the current thread's handler may run, as when a replica's lease has
+	 * lapsed. Throws if it must not run.
+	 */
 	public static void admitCurrent() {
 		AbandonableCall call = CURRENT.get();
 		if (call != null) {
@@ -79,7 +85,10 @@ public final class AbandonableCall {
 		}
 	}
 
-	/** Has work cancelled if the call that the calling thread is in is abandoned. */
+	/**
+	 * Registers a cancellation that runs if the current thread's handler call is
+	 * abandoned.
+	 */
 	public static void cancelWithCurrent(Runnable cancel) {
 		AbandonableCall call = CURRENT.get();
 		if (call != null) {
@@ -87,7 +96,7 @@ public final class AbandonableCall {
 		}
 	}
 
-	/** The call that the calling thread is in will not commit its transaction. */
+	/** Notes that the current thread's handler call will not commit its transaction. */
 	public static void rollsBackCurrent() {
 		AbandonableCall call = CURRENT.get();
 		if (call != null) {
@@ -95,7 +104,9 @@ public final class AbandonableCall {
 		}
 	}
 
-	/** Says how it ends, where its result would not tell. */
+	/**
+	 * Sets the {@link Ending} explicitly, where the handler's result would not show it.
+	 */
 	public void endsAs(Ending ending) {
 		this.known = ending;
 	}
@@ -115,7 +126,7 @@ public final class AbandonableCall {
 			return Ending.RETURNED;
 		}
 		Throwable cause = failure;
-		// Causes may form a cycle.
+		// Limit the depth, since causes may form a cycle.
 		for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
 			if (cause instanceof InterruptedException || cause instanceof CancellationException
 					|| cause instanceof AbandonedException) {
@@ -137,7 +148,8 @@ public final class AbandonableCall {
 			this.afterReturn.run();
 		}
 		else {
-			// No interrupt comes after this, so none reaches a later call.
+			// Clear the interrupt flag under the lock, so that the interrupt cannot hit
+			// the thread's later work.
 			this.interrupting.run(Thread::interrupted);
 		}
 		if (stage == null) {
@@ -154,7 +166,7 @@ public final class AbandonableCall {
 		return outcome;
 	}
 
-	/** Returns whether the call still counts. */
+	/** Changes the state, and returns {@code false} if the call was abandoned. */
 	private synchronized boolean enter(State next) {
 		this.state = next;
 		return !this.abandoned;
@@ -172,7 +184,8 @@ public final class AbandonableCall {
 				return;
 			}
 			if (this.state == State.ON_THREAD) {
-				// Before the interrupt, and while the handler cannot leave the call.
+				// Take the stack before the interrupt, while the monitor keeps the thread
+				// from leaving the call.
 				this.abandonedAt = List.of(this.thread.getStackTrace());
 				successor = this.relief.get();
 			}
@@ -205,7 +218,10 @@ public final class AbandonableCall {
 		return this.abandoned;
 	}
 
-	/** Where the handler was when it was abandoned; empty if it was not on its thread. */
+	/**
+	 * The handler's stack when the call was abandoned; empty if the handler was not on
+	 * its thread.
+	 */
 	public List<StackTraceElement> abandonedAt() {
 		return this.abandonedAt;
 	}
@@ -227,7 +243,10 @@ public final class AbandonableCall {
 		/** The handler has returned, and its transaction was kept from committing. */
 		ROLLED_BACK,
 
-		/** The interrupt or the cancellation has ended it, or no handler was reached. */
+		/**
+		 * An interrupt or a cancellation has ended the call, or the handler was never
+		 * reached.
+		 */
 		CUT_SHORT
 
 	}
@@ -238,7 +257,7 @@ public final class AbandonableCall {
 
 	}
 
-	/** Stands for the result of a call that does not count. */
+	/** The failure that replaces the result of an abandoned call. */
 	public static final class AbandonedException extends RuntimeException {
 
 		private static final long serialVersionUID = 1L;

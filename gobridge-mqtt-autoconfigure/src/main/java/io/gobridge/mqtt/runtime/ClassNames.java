@@ -15,14 +15,15 @@ public final class ClassNames {
 	private ClassNames() {
 	}
 
-	/** See {@link #of(Class)}. */
+	/** Names the class of an object, as {@link #of(Class)} does. */
 	public static String ofInstance(Object instance) {
 		return of(instance.getClass());
 	}
 
 	/**
 	 * Returns a name without the package, such as {@code Beans$1} or
-	 * {@code Beans$$Lambda}. A proxy has that of its class or first interface.
+	 * {@code Beans$$Lambda}. A proxy is named after its target class or its first
+	 * interface.
 	 */
 	public static String of(Class<?> type) {
 		if (Proxy.isProxyClass(type) && type.getInterfaces().length > 0) {

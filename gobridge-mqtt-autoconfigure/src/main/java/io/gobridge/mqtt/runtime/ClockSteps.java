@@ -6,13 +6,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tells the age of a time of day without the steps forward that the clock has made since
- * this was created. A step shows as a difference to the monotonic clock. In doubt an age
- * is too low, never too high. Safe for any thread.
+ * Computes the age of a timestamp, corrected for the forward jumps (<i>steps</i>) of the
+ * system clock since this object was created. A step shows as a difference from the
+ * monotonic clock. In doubt an age is too low, never too high. Safe for any thread.
  */
 public final class ClockSteps {
 
-	/** Less may come from reading the two clocks one after the other. */
+	/**
+	 * A smaller difference is no step, since it may come from reading the two clocks one
+	 * after the other.
+	 */
 	private static final Duration LEAST_STEP = Duration.ofSeconds(1);
 
 	private static final int MAX_STEPS = 16;
@@ -31,7 +34,7 @@ public final class ClockSteps {
 		this.origin = clock.now().minusNanos(clock.nanoTime());
 	}
 
-	/** The time that has passed since the clock showed a time of day. */
+	/** The time that has really passed since the system clock showed a timestamp. */
 	public Duration since(Instant then) {
 		return this.lock.get(() -> {
 			Duration age = Duration.between(then, look());
@@ -45,7 +48,8 @@ public final class ClockSteps {
 	}
 
 	private Instant look() {
-		// In this order, a pause between the two makes an age lower.
+		// Read the monotonic clock first, so that a pause between the two reads makes
+		// ages too low, not too high.
 		long nanos = this.clock.nanoTime();
 		Instant now = this.clock.now();
 		Duration length = Duration.between(this.origin, now.minusNanos(nanos));

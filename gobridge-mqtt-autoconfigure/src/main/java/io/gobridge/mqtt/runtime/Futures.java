@@ -19,7 +19,10 @@ public final class Futures {
 		return (failure instanceof CompletionException && cause != null) ? cause : failure;
 	}
 
-	/** Throws a failure that was handed over, wrapped only if Java demands it. */
+	/**
+	 * Throws a failure as it is. Only a throwable that is neither an exception nor an
+	 * error is wrapped.
+	 */
 	public static void rethrow(Throwable failure) throws Exception {
 		if (failure instanceof Error error) {
 			throw error;
@@ -49,9 +52,9 @@ public final class Futures {
 	}
 
 	/**
-	 * Runs the completion of a future on an executor, or on the fallback if the
-	 * executor's threads have ended before the session. A future that never completes
-	 * would be worse than dependent stages on another thread.
+	 * Runs the completion of a future on an executor, or on the fallback if the executor
+	 * rejects it, as after a shutdown. A future that never completes would be worse than
+	 * dependent stages on another thread.
 	 */
 	public static void completeOn(Executor executor, Executor fallback, Runnable completion) {
 		try {

@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The name of this host, without the look-up that can hold up a start for seconds. */
+/**
+ * Finds the name of this host without a DNS lookup, which can hold up a start for
+ * seconds.
+ */
 public final class HostName {
 
 	private HostName() {
 	}
 
-	/** Returns an empty text on systems other than Linux. */
+	/** The host name that the Linux kernel reports, or an empty text on other systems. */
 	public static String ofKernel() {
 		try {
 			return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

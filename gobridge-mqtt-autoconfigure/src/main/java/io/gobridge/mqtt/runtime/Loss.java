@@ -108,7 +108,10 @@ public enum Loss implements TagValue {
 		return this.remedy;
 	}
 
-	/** The same for a session that may be exclusive, and then refuses an inbox. */
+	/**
+	 * The remedy for one session. An exclusive session cannot have an inbox, so it is
+	 * pointed to the replicated preset instead.
+	 */
 	String remedy(boolean exclusive) {
 		return exclusive ? this.remedy.replace(Remedies.QOS0_INBOX, Remedies.REPLICATED) : this.remedy;
 	}

@@ -21,10 +21,16 @@ public final class Losses {
 
 	private static final Logger logger = LoggerFactory.getLogger(Losses.class);
 
-	/** Losses come in bursts, whose size the first warning should give. */
+	/**
+	 * A warning waits at least this long, so that it gives the count of a whole burst of
+	 * losses.
+	 */
 	private static final Duration BURST = Duration.ofSeconds(1);
 
-	/** Losses on further topics are only in the total. */
+	/**
+	 * The maximum number of topics with their own count. Losses on further topics are
+	 * only in the total.
+	 */
 	private static final int COUNTED_TOPICS = 1000;
 
 	private static final int NAMED_TOPICS = 10;
@@ -53,8 +59,9 @@ public final class Losses {
 	}
 
 	/**
-	 * Creates it without losses.
-	 * @param exclusive whether the session is, which changes some remedies
+	 * Creates the empty counts of a session.
+	 * @param exclusive whether the session is exclusive, and so cannot follow remedies
+	 * that need an inbox
 	 */
 	public Losses(String session, boolean exclusive, SessionClock clock, LogLimit.Timer timer) {
 		this.exclusive = exclusive;
@@ -63,7 +70,10 @@ public final class Losses {
 		this.timer = timer;
 	}
 
-	/** For a part that does not belong to a session yet. */
+	/**
+	 * Creates counts that are shown nowhere, for a component that does not belong to a
+	 * session yet.
+	 */
 	public static Losses unobserved() {
 		return new Losses("", SessionClock.SYSTEM, (task, delay) -> {
 		});
@@ -80,14 +90,17 @@ public final class Losses {
 		add(kind, count, now, now);
 	}
 
-	/** The same for messages whose own times are known. */
+	/**
+	 * Counts losses that the caller logs, with the times of the first and the last lost
+	 * message.
+	 */
 	public void add(Loss kind, long count, Instant first, Instant last) {
 		this.lock.run(() -> this.tallies.merge(kind, new Tally(kind, count, first, last), Tally::plus));
 	}
 
 	/**
 	 * Counts a loss, and logs the count of its kind at most once a minute.
-	 * @param example describes this one without its payload, or {@code null}
+	 * @param example describes the lost message without its payload, or {@code null}
 	 */
 	public void addAndLog(Loss kind, @Nullable String example) {
 		add(kind);
@@ -161,7 +174,7 @@ public final class Losses {
 		});
 	}
 
-	/** The kinds that have occurred. */
+	/** The tally of each kind of loss that has occurred. */
 	public List<Tally> all() {
 		return this.lock.get(() -> List.copyOf(this.tallies.values()));
 	}

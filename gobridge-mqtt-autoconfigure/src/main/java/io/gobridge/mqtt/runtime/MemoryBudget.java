@@ -4,13 +4,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
 /**
- * A part of the heap that several sessions use for one purpose. Each has a floor that no
- * other can take. Beyond that it borrows from the common rest, as much as it leaves to
- * the others. Thread-safe.
+ * A part of the heap that several sessions share for one purpose. Each session has a
+ * guaranteed minimum, its <i>floor</i>. Beyond that it borrows from a common pool, at
+ * most as much as it leaves to the other sessions. Thread-safe.
  */
 public final class MemoryBudget {
 
-	/** All floors together are one part in this many. */
+	/** The floors of all sessions together take {@code 1/FLOORS} of the budget. */
 	private static final int FLOORS = 4;
 
 	private final long floor;
@@ -34,19 +34,22 @@ public final class MemoryBudget {
 
 	/**
 	 * Creates the budget of sessions that come and go.
-	 * @param maxSessions for how many a floor is set aside
+	 * @param maxSessions the number of sessions for which a floor is set aside
 	 * @param sessions how many there are now; at least one
 	 */
 	public static MemoryBudget common(long total, long maxSessions, IntSupplier sessions) {
 		return new MemoryBudget(floor(total, maxSessions), total - total / FLOORS, sessions);
 	}
 
-	/** The bytes of a total that each of some sessions is sure to get. */
+	/** The floor of each session, if this many sessions share a total. */
 	public static long floor(long total, long sessions) {
 		return Math.max(1, total / FLOORS / sessions);
 	}
 
-	/** An even part for each present session, for a limit that only sets a pace. */
+	/**
+	 * The floor plus an equal part of the common pool. It ignores current loans, so it
+	 * suits soft limits such as page sizes.
+	 */
 	public long evenPart() {
 		return this.floor + this.common / this.sessions.getAsInt();
 	}
@@ -60,11 +63,15 @@ public final class MemoryBudget {
 	}
 
 	/**
-	 * What one session holds. Its user checks the limit, and may pass it by a message.
+	 * The bytes that one session holds. The caller enforces the limit, and may exceed it
+	 * by one message.
 	 */
 	public final class Share {
 
-		/** So far below zero that no late charge leads to a loan. */
+		/**
+		 * The count of a closed share. It is so far below zero that bytes added later
+		 * borrow nothing from the pool.
+		 */
 		private static final long CLOSED = Long.MIN_VALUE / 2;
 
 		private final AtomicLong held = new AtomicLong();
@@ -81,14 +88,17 @@ public final class MemoryBudget {
 			return loan(held()) > 0;
 		}
 
-		/** The most that it may hold now. That changes with the loans of the others. */
+		/**
+		 * The most that this share may hold now, which depends on how much the other
+		 * shares have borrowed.
+		 */
 		public long limit() {
 			MemoryBudget budget = MemoryBudget.this;
 			long left = Math.max(0, budget.common - Math.max(0, budget.lent.get() - loan(held())));
 			return budget.floor + ((budget.sessions.getAsInt() > 1) ? left / 2 : left);
 		}
 
-		/** What it may still take; negative beyond the limit. */
+		/** The bytes that this share may still take; negative beyond the limit. */
 		public long free() {
 			return limit() - held();
 		}
@@ -99,14 +109,17 @@ public final class MemoryBudget {
 			changed(before, before + bytes);
 		}
 
-		/** Replaces the count. Not at the same time as another change. */
+		/**
+		 * Sets the bytes held. Must not run concurrently with another change of this
+		 * share.
+		 */
 		public void set(long bytes) {
 			add(bytes - held());
 		}
 
 		/**
-		 * Replaces the count, and sets further bytes aside as far as the limit allows.
-		 * @return how many of the further bytes it got
+		 * Sets the bytes held, and reserves further bytes as far as the limit allows.
+		 * @return how many of the further bytes were granted
 		 */
 		public long reserve(long bytes, long further) {
 			synchronized (MemoryBudget.this) {
@@ -116,7 +129,7 @@ public final class MemoryBudget {
 			}
 		}
 
-		/** Gives everything back, and counts no more. */
+		/** Returns all borrowed bytes to the pool. Later changes have no effect. */
 		public void close() {
 			changed(this.held.getAndSet(CLOSED), 0);
 		}

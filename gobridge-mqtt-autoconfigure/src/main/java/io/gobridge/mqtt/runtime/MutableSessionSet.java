@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link SessionSet} as its owner sees it. Readers take no lock.
+ * A {@link SessionSet} to which sessions can be added, and from which they can be
+ * removed. Readers take no lock.
  *
- * @param <T> what stands for a session
+ * @param <T> the type that represents a session
  */
 public final class MutableSessionSet<T> implements SessionSet<T> {
 
@@ -25,7 +26,10 @@ public final class MutableSessionSet<T> implements SessionSet<T> {
 
 	private final List<Consumer<T>> onExit = new CopyOnWriteArrayList<>();
 
-	/** Copied for each change. */
+	/**
+	 * The sessions by name. The map is copied for each change, so that readers need no
+	 * lock.
+	 */
 	private volatile Map<String, T> sessions = Map.of();
 
 	@Override
@@ -48,8 +52,9 @@ public final class MutableSessionSet<T> implements SessionSet<T> {
 	}
 
 	/**
-	 * Adds, replaces or removes a session. A reader never misses one that is replaced.
-	 * @param session {@code null} removes it
+	 * Adds, replaces or removes a session. During a replacement, readers find either the
+	 * old or the new session.
+	 * @param session {@code null} removes the session with this name
 	 */
 	public void put(String name, @Nullable T session) {
 		this.lock.run(() -> {
@@ -71,7 +76,8 @@ public final class MutableSessionSet<T> implements SessionSet<T> {
 				watcher.accept(session);
 			}
 			catch (RuntimeException ex) {
-				// A meter filter that throws must not keep a session from its messages.
+				// A watcher that throws, as through the application's meter filter, must
+				// not keep the session from running.
 				logger.error("Session '{}' has been added or removed, but an observer of it has failed", name, ex);
 			}
 		}

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("serial")
 public final class Mutex extends ReentrantLock {
 
-	/** About as long as it takes to park a thread. */
+	/** This many spins take about as long as parking a thread. */
 	private static final int SPINS = 100;
 
 	/**
-	 * Locks it for a few instructions, for which parking would cost more than spinning.
+	 * Takes the lock, and spins before it parks. For critical sections so short that
+	 * parking would cost more.
 	 */
 	public void lockBriefly() {
 		for (int i = 0; i < SPINS; i++) {

@@ -8,13 +8,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats a write until it succeeds or is given up. Attempts never overlap, and are not
- * chained, so that a long outage takes no memory.
+ * Repeats an asynchronous write until it succeeds or is given up. Attempts never overlap,
+ * and their futures are not chained, so that a long outage takes no memory.
  *
  * @param <T> the result of the write
  * @param attempt makes one attempt
- * @param again says whether another follows, given the failure and whether it is the
- * first
+ * @param again decides whether to retry, given the failure and whether it was the first
+ * attempt
  * @param pause runs the next attempt when it is due
  */
 public record RetriedWrite<T extends @Nullable Object>(Supplier<CompletableFuture<T>> attempt,

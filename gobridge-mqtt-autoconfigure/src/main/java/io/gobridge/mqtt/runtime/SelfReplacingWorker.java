@@ -33,7 +33,7 @@ record SelfReplacingWorker(Runnable worker, ThreadPoolExecutor pool) implements 
 				return;
 			}
 			catch (OutOfMemoryError ex) {
-				// No room for a thread yet.
+				// There is no memory for a new thread yet, so try again.
 			}
 		}
 	}

@@ -11,18 +11,21 @@ import org.jspecify.annotations.Nullable;
  * The sessions that an application has now, each as an element of some type. Sessions may
  * come and go, so a reader keeps the set and not its elements. Safe for any thread.
  *
- * @param <T> what a reader needs of a session
+ * @param <T> the type that represents a session
  */
 public interface SessionSet<T> {
 
-	/** Returns a snapshot, in the order in which the names have entered. */
+	/**
+	 * Returns a snapshot of the sessions, in the order in which they were first added.
+	 */
 	List<T> all();
 
 	/** Returns {@code null} if there is no session with this name. */
 	@Nullable T find(String name);
 
 	/**
-	 * Follows the set. The callbacks run one at a time, and must not block.
+	 * Registers callbacks for added and removed sessions. They run one at a time, and
+	 * must not block.
 	 * @param entered gets the present sessions at once, and each later one before it has
 	 * routes or starts
 	 * @param left gets a session after it has stopped, and before its successor enters

@@ -12,7 +12,10 @@ public interface TagValue {
 		return of(name());
 	}
 
-	/** A name in kebab case; interned, since each route has meters with it. */
+	/**
+	 * Converts a constant's name to kebab case. The result is interned, since the meters
+	 * of every route repeat it.
+	 */
 	static String of(String name) {
 		return name.toLowerCase(Locale.ROOT).replace('_', '-').intern();
 	}

@@ -5,19 +5,23 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * The rule for the texts of exceptions in health and endpoints: a text is masked, unless
- * the engine wrote it and quoted no value. Values are the payload, correlation data and
- * the values of user properties; topic and content type are shown anyway.
+ * Decides which exception messages health and the endpoints show to everybody. A message
+ * is masked, unless the engine wrote it and quoted no value. Values are the payload,
+ * correlation data and the values of user properties; topic and content type are shown
+ * anyway.
  * <p>
- * The code that writes such a text marks the exception. Neither class nor wording could
- * tell, since an application may throw the engine's public exceptions with any text, and
- * for the same reason the mark is not a part of them. Safe for any thread.
+ * The code that writes such a message marks the exception here. The exception's class,
+ * text or fields cannot be trusted, since an application may throw the engine's public
+ * exceptions with any text. Safe for any thread.
  */
 public final class ValueFreeText {
 
 	private static final Mutex lock = new Mutex();
 
-	/** The engine's exceptions are equal only to themselves. */
+	/**
+	 * The marked exceptions, held weakly. The engine's exceptions do not override
+	 * {@code equals}, so they are compared by identity.
+	 */
 	private static final Set<Throwable> marked = Collections.newSetFromMap(new WeakHashMap<>());
 
 	private ValueFreeText() {
@@ -33,8 +37,8 @@ public final class ValueFreeText {
 	}
 
 	/**
-	 * Takes the mark back from an exception that a handler has thrown. It may name a
-	 * topic that the handler has made of a payload.
+	 * Removes the mark from an exception that a handler has thrown. Its message may name
+	 * a topic that the handler has built from a payload.
 	 */
 	public static void unmark(Throwable exception) {
 		lock.run(() -> marked.remove(exception));
