@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The broker that a lease or an outbox is used with.
  *
- * @param addresses in one spelling and order, without credentials or a query
+ * @param addresses the broker's addresses, normalized and sorted, without credentials or
+ * a query
  * @param clusterId the value of {@code cluster-id}
  */
 public record BrokerName(String addresses, @Nullable String clusterId) {
@@ -18,7 +19,9 @@ public record BrokerName(String addresses, @Nullable String clusterId) {
 		return new BrokerName(JdbcText.read(row, "ADDRESSES"), JdbcText.readOptional(row, "CLUSTER_ID"));
 	}
 
-	/** Whether both have the same sessions, as far as the settings tell. */
+	/**
+	 * Whether both names mean the same broker or cluster, as far as the settings tell.
+	 */
 	public boolean isSameBroker(BrokerName other) {
 		return (this.clusterId != null) ? this.clusterId.equals(other.clusterId) : equals(other);
 	}

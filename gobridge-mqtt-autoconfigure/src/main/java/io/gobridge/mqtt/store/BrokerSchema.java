@@ -9,12 +9,16 @@ import org.slf4j.LoggerFactory;
 import io.gobridge.mqtt.transaction.SqlError;
 
 /**
- * Whether one database has the tables that name brokers. Replicas work without them, so
- * their absence is logged once, and lasts until the next start. Thread-safe.
+ * Remembers whether a database has the tables in which replicas record their broker.
+ * Replicas work without these tables, so their absence is logged once, and not checked
+ * again until the next start. Thread-safe.
  */
 public final class BrokerSchema {
 
-	/** Asked first, because drivers and servers log a query that fails. */
+	/**
+	 * Reads the schema version. It runs before the tables are used, because drivers and
+	 * servers would log a query on a missing table.
+	 */
 	public static final String VERSION = "SELECT MAX(VERSION) FROM GOBRIDGE_SCHEMA_VERSION";
 
 	private static final Logger logger = LoggerFactory.getLogger(BrokerSchema.class);
@@ -53,8 +57,8 @@ public final class BrokerSchema {
 	}
 
 	/**
-	 * Whether it is about a table that does not exist, or that the user may not use. A
-	 * refused connection or an exceeded limit says nothing about any table.
+	 * Whether a failure is about a table that does not exist, or that the user may not
+	 * use. A refused connection or an exceeded limit says nothing about any table.
 	 */
 	public static boolean isMissingOrForbidden(SQLException failure) {
 		return SqlError.MISSING_OR_FORBIDDEN.is(failure) && JdbcRefusal.of(failure) == null;

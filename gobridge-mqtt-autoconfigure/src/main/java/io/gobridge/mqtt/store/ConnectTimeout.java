@@ -20,7 +20,10 @@ public final class ConnectTimeout {
 	private ConnectTimeout() {
 	}
 
-	/** Opens a connection on another thread, and closes one that comes too late. */
+	/**
+	 * Opens a connection on another thread. A connection that arrives after the timeout
+	 * is closed.
+	 */
 	public static Connection open(Callable<Connection> connector) throws SQLException {
 		CompletableFuture<Connection> attempt = new CompletableFuture<>();
 		Threads.daemon("gobridge-mqtt-jdbc-connect", null, () -> {

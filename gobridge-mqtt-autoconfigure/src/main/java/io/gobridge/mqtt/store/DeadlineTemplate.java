@@ -20,9 +20,10 @@ final class DeadlineTemplate extends JdbcTemplate implements TransactionSynchron
 	private final StatementDeadline deadline;
 
 	/**
-	 * Sends no request.
-	 * @param bound has the transaction, and perhaps no other connection
-	 * @param dataSource has other connections to the same database
+	 * Creates the template without a round trip to the database.
+	 * @param bound the data source that the transaction is bound to, which may have only
+	 * this connection
+	 * @param dataSource supplies further connections to the same database
 	 */
 	DeadlineTemplate(DataSource bound, Connection connection, DataSource dataSource) {
 		super(bound, true);

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claim of one application context to a store directory. While it is held, the
- * directory stays locked, whether the store's file is open or not. While somebody else is
- * in the way, the context's store refuses all operations.
+ * The claim of one application context to a store directory. While the claim is held, the
+ * directory stays locked, whether the store's file is open or not. While another process
+ * has the directory, the context's store refuses all operations.
  * <p>
  * A process that makes no claim, and has its ledger and dead letters elsewhere, locks
- * only its inboxes. So those are checked too, but only under the directory's lock:
- * otherwise a check could get in the way of the process that has just won. Used by one
- * thread at a time. Internal.
+ * only its inboxes. So the inbox locks are tested too, but only under the directory's
+ * lock: otherwise the test could block the process that has just won the directory. Used
+ * by one thread at a time. Internal.
  */
 public final class DirectoryClaim {
 
@@ -31,7 +31,10 @@ public final class DirectoryClaim {
 
 	private final StoreFailures failures;
 
-	/** What the lock file said at the previous attempt, if that had to wait. */
+	/**
+	 * The holder that the lock file named at the previous attempt, if that attempt
+	 * failed.
+	 */
 	private @Nullable LockHolder lastRead;
 
 	private @Nullable LockHolder awaited;
@@ -53,7 +56,7 @@ public final class DirectoryClaim {
 		return this.store.isClaimed();
 	}
 
-	/** Who was in the way of the last attempt, in words. */
+	/** Describes the process that has blocked the last attempt. */
 	public String awaited() {
 		return String.valueOf(this.awaited);
 	}
@@ -61,8 +64,9 @@ public final class DirectoryClaim {
 	/**
 	 * Takes the directory if it is free. Otherwise only lock files are read.
 	 * @return whether the claim is held
-	 * @throws StoreException if a stranger uses the directory or has used it since the
-	 * previous attempt, or if it cannot be locked
+	 * @throws StoreException if the directory cannot be locked, or if another
+	 * application, or one with other sessions, uses it or has used it since the previous
+	 * attempt
 	 */
 	public boolean attempt() {
 		try {
@@ -88,7 +92,10 @@ public final class DirectoryClaim {
 		}
 	}
 
-	/** Returns who is in the way. */
+	/**
+	 * Tries to claim the directory. Returns the process that prevents it, or {@code null}
+	 * on success.
+	 */
 	private @Nullable LockHolder lock() throws IOException {
 		SharedLock shared = this.store.lock();
 		StoreLock.Attempt attempt = shared.tryAcquire();
@@ -115,7 +122,8 @@ public final class DirectoryClaim {
 	private @Nullable LockHolder inboxHolder() throws IOException {
 		for (Path inbox : existingInboxes()) {
 			LockHolder holder = StoreLock.holderOf(inbox);
-			// An inbox of another name may be that of a session which we have renamed.
+			// An inbox that this context does not use counts too, if its holder may be
+			// our previous version: the session may have been renamed.
 			if (holder != null && (this.inboxes.contains(inbox) || !holder.isStrangerTo(this.owner))) {
 				return holder;
 			}
@@ -133,7 +141,10 @@ public final class DirectoryClaim {
 		}
 	}
 
-	/** Stops waiting. What happens from now on is not held against the next attempt. */
+	/**
+	 * Stops waiting, so that the next attempt does not fail because another application
+	 * has used the directory meanwhile.
+	 */
 	public void withdraw() {
 		this.lastRead = null;
 	}

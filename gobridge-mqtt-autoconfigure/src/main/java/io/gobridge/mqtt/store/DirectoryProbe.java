@@ -17,15 +17,17 @@ public final class DirectoryProbe {
 	}
 
 	/**
-	 * Whether no other process has an existing directory, and nobody has these inboxes.
-	 * @throws StoreException if it cannot be locked
+	 * Whether no other process has locked the store's directory, which must exist, and
+	 * none of these inboxes is locked.
+	 * @throws StoreException if the locks cannot be tested
 	 */
 	public static boolean isFree(EmbeddedStore store, Collection<Path> inboxes, String keys) {
 		try {
 			if (store.isRefusing() || store.lock().tryAcquire().lock() == null) {
 				return false;
 			}
-			// Under the directory's lock, for the reason that DirectoryClaim gives.
+			// Test the inbox locks only under the directory's lock, or the test could
+			// block a process that has just won the directory.
 			try {
 				for (Path inbox : inboxes) {
 					if (StoreLock.holderOf(inbox) != null) {

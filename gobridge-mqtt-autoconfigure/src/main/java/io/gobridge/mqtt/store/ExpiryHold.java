@@ -3,15 +3,16 @@ package io.gobridge.mqtt.store;
 import java.time.Instant;
 
 /**
- * Keeps the de-duplication keys that expire after a time from being deleted. Internal.
+ * A reason to keep de-duplication keys beyond their expiry: a waiting message may still
+ * need them. Keys that expire after {@code since} are not deleted. Internal.
  *
  * @param since when the oldest message arrived that may still need its key
- * @param cause a clause for a warning, followed by the remedy. It has no time, since each
- * new text is logged
+ * @param cause the text for a warning, with the remedy. It must contain no timestamp,
+ * since each new text is logged
  */
 public record ExpiryHold(Instant since, String cause) {
 
-	/** Keeps all keys, because messages may wait that cannot be seen. */
+	/** Keeps all keys, for when the age of the waiting messages is unknown. */
 	public static ExpiryHold ofAll(String cause) {
 		return new ExpiryHold(Instant.EPOCH, cause);
 	}

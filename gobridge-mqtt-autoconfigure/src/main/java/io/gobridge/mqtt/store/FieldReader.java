@@ -85,7 +85,8 @@ public final class FieldReader {
 	}
 
 	private byte[] read(int length) {
-		// Checked first, since a damaged length could exhaust the heap.
+		// Check the length before allocating, since a damaged length could exhaust the
+		// heap.
 		require(length);
 		byte[] bytes = new byte[length];
 		this.buffer.get(bytes);

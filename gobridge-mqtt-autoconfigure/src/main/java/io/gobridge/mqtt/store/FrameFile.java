@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file of checksummed frames behind a preamble, as the embedded store and the inbox
- * write them. A frame is a header, a list, and values that are checked only when they are
- * read. For one thread at a time. Internal.
+ * write them. A frame has a header, a <i>list</i> that describes its records, and their
+ * <i>values</i>, which are checked only when they are read. For one thread at a time.
+ * Internal.
  */
 public final class FrameFile implements Closeable {
 
@@ -53,7 +54,8 @@ public final class FrameFile implements Closeable {
 	}
 
 	/**
-	 * Like {@link #create}, in the room of an existing file, whose frames become void.
+	 * Like {@link #create}, but reuses an existing file and its disk space. The new salt
+	 * invalidates the old frames.
 	 */
 	public static FrameFile overwrite(Path file, Format format) throws IOException {
 		return withPreamble(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), format);
@@ -69,7 +71,7 @@ public final class FrameFile implements Closeable {
 		}
 	}
 
-	/** The checksum by which {@link #value} recognizes a value. */
+	/** The checksum with which {@link #value} verifies a value. */
 	public static int checksum(byte[] value) {
 		return StoreBatch.checksum(value);
 	}
@@ -105,13 +107,16 @@ public final class FrameFile implements Closeable {
 		this.channel.force(false);
 	}
 
-	/** Cuts the file, durably. */
+	/** Truncates the file, and syncs the new length. */
 	public void truncate(long length) throws IOException {
 		this.channel.truncate(length);
 		this.channel.force(true);
 	}
 
-	/** Reads the frame at a position: {@code null} if it is damaged or passes a limit. */
+	/**
+	 * Reads the frame at a position, or returns {@code null} if it is damaged or ends
+	 * beyond the limit.
+	 */
 	public @Nullable Frame read(long at, long limit) throws IOException {
 		if (limit - at < StoreBatch.HEADER) {
 			return null;
@@ -181,7 +186,7 @@ public final class FrameFile implements Closeable {
 	 * What the preamble says about a file.
 	 *
 	 * @param magic the kind of file
-	 * @param version the number of its format; files with a lower one are read too
+	 * @param version the version of its format; files of earlier versions are read too
 	 */
 	public record Format(long magic, int version) {
 	}
@@ -190,7 +195,7 @@ public final class FrameFile implements Closeable {
 	 * A frame whose header and list are intact.
 	 *
 	 * @param sequence higher than that of the frames before it
-	 * @param list the list
+	 * @param list the encoded description of the frame's records
 	 * @param valuesAt where the values begin in the file
 	 * @param end where the frame ends
 	 */

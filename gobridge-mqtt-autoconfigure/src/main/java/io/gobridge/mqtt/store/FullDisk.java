@@ -59,8 +59,8 @@ final class FullDisk {
 	}
 
 	/**
-	 * A system may refuse the whole of a write that does not fit, so some room can be
-	 * left.
+	 * Whether the volume has less room than one write. A system may refuse a whole write
+	 * that does not fit, so a full disk can have some bytes free.
 	 */
 	private static boolean lacksRoomForAWrite(Path directory) {
 		try {

@@ -28,7 +28,7 @@ public final class IdleTransactionTimeout {
 
 	private static final Logger logger = LoggerFactory.getLogger(IdleTransactionTimeout.class);
 
-	/** PostgreSQL takes no more. */
+	/** The longest timeout that PostgreSQL accepts. */
 	private static final Duration LONGEST = Duration.ofMillis(Integer.MAX_VALUE);
 
 	private static final IdleTransactionTimeout OF_STORES = new IdleTransactionTimeout(Duration.ofSeconds(5),
@@ -36,7 +36,10 @@ public final class IdleTransactionTimeout {
 
 	private final long millis;
 
-	/** Keeps the earlier value, where the timeout is a setting of the session. */
+	/**
+	 * The SQL variable that saves the previous timeout, on databases where the timeout
+	 * applies to the whole connection.
+	 */
 	private final String variable;
 
 	private IdleTransactionTimeout(Duration timeout, String variable) {
@@ -45,29 +48,34 @@ public final class IdleTransactionTimeout {
 	}
 
 	/**
-	 * That of a handler's transaction. It has its own variable, since a store may use the
-	 * connection between the commit and the completion.
-	 * @param timeout positive
+	 * The timeout for a handler's transaction. It saves the previous value in its own SQL
+	 * variable, since a store may use the connection between the commit and the
+	 * completion.
+	 * @param timeout must be positive
 	 */
 	public static IdleTransactionTimeout ofHandlers(Duration timeout) {
 		return new IdleTransactionTimeout(timeout, "gobridge_handler_wait_timeout");
 	}
 
-	/** Applies that of the stores until the current transaction ends. */
+	/** Applies the stores' timeout until the current transaction ends. */
 	static void apply(JdbcTemplate template) {
 		template.execute((ConnectionCallback<Boolean>) (connection) -> {
-			// Without the template's proxy, which refuses statements after a timeout.
+			// Bypass the template's connection proxy, which refuses statements once the
+			// transaction has timed out.
 			OF_STORES.applyTo(((ConnectionProxy) connection).getTargetConnection());
 			return true;
 		});
 	}
 
-	/** Applies it until the current transaction ends, if the database has one. */
+	/**
+	 * Applies this timeout until the current transaction ends, if the database supports
+	 * it.
+	 */
 	public void applyTo(Connection connection) throws SQLException {
 		IdleTimeout sql = Database.of(connection).transactions().idleTimeout();
 		String restoration = (sql != null) ? sql.restoration() : null;
-		// A setting of the session must be undone, since the application shares the
-		// connection.
+		// Set a connection-wide timeout only if it can be restored, since the application
+		// shares the connection.
 		if (sql != null && (restoration == null || TransactionSynchronizationManager.isSynchronizationActive())) {
 			JdbcStatements.execute(connection, format(sql.statement()));
 			if (restoration != null) {
@@ -77,7 +85,10 @@ public final class IdleTransactionTimeout {
 		}
 	}
 
-	/** Fills in a part of the database's SQL, to be sent with another statement. */
+	/**
+	 * Fills this timeout into a database's SQL fragment, which a caller can send with
+	 * another statement.
+	 */
 	public String format(String sql) {
 		return sql.formatted(this.millis, (this.millis + 999) / 1000, this.variable);
 	}

@@ -8,26 +8,32 @@ import io.gobridge.mqtt.transaction.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a database that can be reached does not serve us. Internal.
+ * The reasons why a reachable database refuses a connection or a statement. Internal.
  */
 public enum JdbcRefusal {
 
-	/** It does not accept the user or the password. */
+	/** The database does not accept the user or the password. */
 	LOGIN("Check the user name and the password."),
 
-	/** It takes no further connection, or none of this user. */
+	/** The connection limit of the database or of this user is reached. */
 	FULL("Raise the database's max_connections or the user's limit, or make the pools smaller."),
 
-	/** It does not exist, or the user may not connect to it. */
+	/** The database does not exist, or the user may not connect to it. */
 	NO_ACCESS("Check that the database exists, and that the user has the privilege to connect to it."),
 
-	/** It has kept a statement waiting until that was cancelled. */
+	/** A statement was blocked until it was cancelled. */
 	BLOCKED("Look in the database for a lock on the GOBRIDGE_* tables, or for a synchronous standby that is down."),
 
-	/** InnoDB cannot log a write under READ COMMITTED as a statement. */
+	/**
+	 * The server has {@code binlog_format=STATEMENT}, with which InnoDB refuses writes
+	 * under READ COMMITTED.
+	 */
 	BINARY_LOG("Set the server's binlog_format to MIXED or ROW, which applies to new connections.");
 
-	/** The class of states for a missing table, which refused connections have too. */
+	/**
+	 * The SQLState class of statement errors, such as a missing table. Some refused
+	 * connections have it too.
+	 */
 	private static final String STATEMENT_REFUSED = "42";
 
 	private final String remedy;
@@ -36,13 +42,14 @@ public enum JdbcRefusal {
 		this.remedy = remedy;
 	}
 
-	/** Returns {@code null} for any other failure. */
+	/** Classifies a failure, or returns {@code null} if it is none of these refusals. */
 	public static @Nullable JdbcRefusal of(SQLException failure) {
 		if (failure instanceof BlockedStatementException) {
 			return BLOCKED;
 		}
 		String state = String.valueOf(failure.getSQLState());
-		// The second is what PostgreSQL's driver reports when it has no password.
+		// Class 28 is invalid authorization. PostgreSQL's driver reports a missing
+		// password as 08004.
 		if (state.startsWith("28")
 				|| (state.equals("08004") && String.valueOf(failure.getMessage()).contains("password"))) {
 			return LOGIN;
@@ -57,8 +64,8 @@ public enum JdbcRefusal {
 	}
 
 	/**
-	 * Keeps a failure to connect from looking like that of a statement. It then has the
-	 * type that Hikari gives it.
+	 * Wraps a connection failure whose SQLState would look like a failed statement. The
+	 * wrapper is the exception type that HikariCP uses.
 	 */
 	public static SQLException whileConnecting(SQLException failure) {
 		return String.valueOf(failure.getSQLState()).startsWith(STATEMENT_REFUSED)
@@ -77,7 +84,7 @@ public enum JdbcRefusal {
 				: "";
 	}
 
-	/** What to do about it, as a sentence. */
+	/** The advice for the operator, as a sentence. */
 	public String remedy() {
 		return this.remedy;
 	}

@@ -48,10 +48,16 @@ public final class JdbcSchemaMigrator {
 
 	private static final Duration MAX_DELAY = Duration.ofMillis(200);
 
-	/** A waiting ALTER TABLE blocks the running instances' access to that table. */
+	/**
+	 * An optional migration gives up quickly, since a waiting ALTER TABLE blocks the
+	 * running instances' access to that table.
+	 */
 	private static final int OPTIONAL_MIGRATION_TIMEOUT_SECONDS = 3;
 
-	/** For databases that alter a table by replacing it with a copy. */
+	/**
+	 * Lets only one migration run in this JVM, on databases that alter a table by
+	 * replacing it with a copy.
+	 */
 	private static final Object COPYING = new Object();
 
 	private final String platform;
@@ -81,7 +87,8 @@ public final class JdbcSchemaMigrator {
 	 */
 	public boolean migrate(Connection connection) throws SQLException {
 		boolean autoCommit = connection.getAutoCommit();
-		// Holding the locks of several tables could deadlock with running instances.
+		// Commit each statement alone: holding the locks of several tables could deadlock
+		// with running instances.
 		connection.setAutoCommit(true);
 		StatementCancel cancel = StatementCancel.of(connection);
 		try (Statement statement = connection.createStatement()) {
@@ -97,7 +104,8 @@ public final class JdbcSchemaMigrator {
 				connection.setAutoCommit(autoCommit);
 			}
 			else if (cancel != null && cancel.outlivesConnection()) {
-				// After a socket timeout, the statement still waits in the server.
+				// After a socket timeout, the statement still waits in the server, so
+				// cancel it.
 				cancel.send();
 			}
 		}
@@ -171,7 +179,8 @@ public final class JdbcSchemaMigrator {
 				}
 				logger.debug("Repeating {}: {}", name, ex.getMessage());
 				LockSupport.parkNanos(Backoff.delay(FIRST_DELAY, 2, failures[next] - 1, MAX_DELAY).toNanos());
-				// From the top, because MySQL tests for a column in an earlier statement.
+				// Repeat the whole script, since MySQL's scripts test for a column in one
+				// statement and add it in a later one.
 				next = 0;
 			}
 		}

@@ -66,9 +66,9 @@ public final class JdbcStatements {
 	}
 
 	/**
-	 * Makes the current transaction's commit wait until the synchronous standby has a row
-	 * that it has found. That row may come from a cancelled commit, and a transaction
-	 * that only reads does not wait.
+	 * Updates an existing row, so that the commit waits until the synchronous standby has
+	 * that row. The row may come from a cancelled commit that is not replicated yet, and
+	 * a transaction that only reads would not wait.
 	 * @param number a numeric column, which is changed and restored, since MySQL does not
 	 * replicate an update without effect
 	 */
@@ -83,7 +83,10 @@ public final class JdbcStatements {
 		return "IN (?" + ", ?".repeat(count - 1) + ")";
 	}
 
-	/** Splits a list into parts of at most a size, one for each statement. */
+	/**
+	 * Splits a list into parts of at most {@code size} elements, one part for each
+	 * statement.
+	 */
 	public static <T> List<List<T>> parts(List<T> all, int size) {
 		return IntStream.iterate(0, (from) -> from < all.size(), (from) -> from + size)
 			.mapToObj((from) -> all.subList(from, Math.min(from + size, all.size())))
@@ -93,7 +96,6 @@ public final class JdbcStatements {
 	/** A function that uses JDBC. */
 	public interface Reader<S, T> {
 
-		/** Returns the result for a source. */
 		T read(S source) throws SQLException;
 
 	}

@@ -25,13 +25,13 @@ import org.springframework.jdbc.support.SqlValue;
 import io.gobridge.mqtt.transaction.Database;
 
 /**
- * A text as the parameter of a statement, for a column that may lack some of its
- * characters. In format 1, each of those is stored as U+001F and its code point in
+ * A text parameter of a statement, for a column whose encoding may lack some of the
+ * characters. In format 1, each such character is stored as U+001F and its code point in
  * braces, such as <code>{1F600}</code>.
  * <p>
  * All other characters stay as they are, so the rows of earlier releases still match. An
  * escape has no slash or wildcard, so this also serves for {@code LIKE} patterns. The
- * first text beyond ASCII on a connection costs a look at the column's encoding.
+ * first non-ASCII text on a connection costs a query for the column's encoding.
  */
 public final class JdbcText implements SqlValue {
 
@@ -43,15 +43,20 @@ public final class JdbcText implements SqlValue {
 
 	private static final IntPredicate UNICODE = (c) -> true;
 
-	/** PostgreSQL refuses NUL, and no encoding has half of a surrogate pair. */
+	/**
+	 * Excludes NUL, which PostgreSQL refuses, and unpaired surrogates, which no encoding
+	 * has.
+	 */
 	private static final IntPredicate STORABLE = (c) -> c != 0 && Character.getType(c) != Character.SURROGATE;
 
-	/** An encoding that has this character has all. */
+	/**
+	 * A test character: an encoding that can store this emoji can store all of Unicode.
+	 */
 	private static final String EMOJI = Character.toString(0x1F600);
 
 	/**
-	 * By physical connection, since a routing data source leads to several databases, and
-	 * a pool hands out a new proxy each time.
+	 * Caches the results of encoding queries by physical connection, since a routing data
+	 * source leads to several databases, and a pool hands out a new proxy each time.
 	 */
 	private static final Map<Connection, Map<String, String>> ANSWERS = Collections
 		.synchronizedMap(new WeakHashMap<>());
@@ -124,16 +129,21 @@ public final class JdbcText implements SqlValue {
 		};
 	}
 
-	/** On PostgreSQL a trial would fail, and abort the transaction. */
+	/**
+	 * The characters that PostgreSQL can store, derived from its encoding. A trial
+	 * conversion could fail, and abort the transaction.
+	 */
 	private static IntPredicate ofDatabase(Connection connection) throws SQLException {
 		String encoding = askOnce(connection, "", "SELECT current_setting('server_encoding')");
 		return switch (encoding) {
-			// The second stores any bytes.
+			// SQL_ASCII stores any bytes unchanged.
 			case "UTF8", "SQL_ASCII" -> UNICODE;
-			// Java lacks these or their names.
+			// Java lacks these encodings or their names, so ask the server for their
+			// characters.
 			case "LATIN6", "LATIN7", "LATIN8", "LATIN10", "WIN866" ->
 				among(askOnce(connection, "", "SELECT string_agg(chr(c), '') FROM generate_series(128, 255) AS c"));
-			// Java's tables have symbols and rare letters that PostgreSQL's lack.
+			// Allow only letters, since Java's versions of these encodings have symbols
+			// and rare letters that PostgreSQL's lack.
 			case "EUC_JP" -> ASCII.or(ofJava(encoding).and(Character::isLetter));
 			case "EUC_TW" -> ASCII.or(ofJava(encoding).and(ofJava("Big5"))
 				.and(Character::isLetter)
@@ -143,7 +153,10 @@ public final class JdbcText implements SqlValue {
 		};
 	}
 
-	/** The trial also finds what the encoding of the connection lacks. */
+	/**
+	 * The characters that the column can store, found by a trial conversion. That also
+	 * detects characters which the connection's encoding lacks.
+	 */
 	private IntPredicate ofColumn(Connection connection, String wanted) throws SQLException {
 		String characterSet = askOnce(connection, connection.getCatalog(),
 				"SELECT CHARSET(MAX(" + this.column + ")) FROM " + this.table + " WHERE 1 = 0");
@@ -154,7 +167,10 @@ public final class JdbcText implements SqlValue {
 		return among(ask(connection, trial, wanted));
 	}
 
-	/** The scope is whatever else the answer depends on. */
+	/**
+	 * Runs a query once per physical connection. The scope, such as the catalog, is an
+	 * extra part of the cache key.
+	 */
 	private static String askOnce(Connection connection, String scope, String query, Object... arguments)
 			throws SQLException {
 		Map<String, String> answers = ANSWERS.computeIfAbsent(connection.unwrap(Connection.class),
@@ -177,7 +193,8 @@ public final class JdbcText implements SqlValue {
 
 	private static IntPredicate ofJava(String name) {
 		Charset charset = Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.US_ASCII;
-		// Some encoders take a character and return a similar one.
+		// Test the round trip, since some encoders replace a character with a similar
+		// one.
 		return ASCII.or((c) -> {
 			String character = Character.toString(c);
 			return character.equals(new String(character.getBytes(charset), charset));

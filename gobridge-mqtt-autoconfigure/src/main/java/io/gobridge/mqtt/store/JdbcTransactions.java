@@ -30,7 +30,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Relates a data source to the transactions of the calling thread.
+ * Finds the calling thread's transaction on a data source, and runs the stores'
+ * operations in separate transactions.
  */
 public final class JdbcTransactions {
 
@@ -47,7 +48,7 @@ public final class JdbcTransactions {
 	private final JdbcTemplate template;
 
 	/**
-	 * Creates an instance. Opens no connection.
+	 * Wraps a data source, without opening a connection.
 	 * @param dataSource the database
 	 */
 	public JdbcTransactions(DataSource dataSource) {
@@ -101,17 +102,18 @@ public final class JdbcTransactions {
 	<T extends @Nullable Object> T executeSeparately(Function<JdbcTemplate, T> operation) {
 		ApplicationTransaction owner = owner();
 		if (owner != null && owner.hasEndedCleanly()) {
-			// The thread still holds its connection. If all waited for a second one, the
-			// pool would deadlock.
+			// Reuse the connection that the thread still holds after its transaction. If
+			// all threads waited for a second connection, the pool would deadlock.
 			try {
 				return withConnection((connection) -> executeOn(connection, operation));
 			}
 			catch (SQLException | DataAccessException | TransactionException ex) {
-				// It may be broken or lead to a replica: continue with another one.
+				// The connection may be broken or lead to a read-only replica, so
+				// continue with a new connection.
 			}
 		}
-		// Our manager would take the connection of a JPA transaction for idle and commit
-		// it.
+		// Hide the connection of a JPA transaction, which our JDBC transaction manager
+		// would consider idle and commit.
 		ConnectionHolder holder = holder();
 		Object hidden = (holder != null && !holder.isSynchronizedWithTransaction())
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
@@ -125,7 +127,10 @@ public final class JdbcTransactions {
 		}
 	}
 
-	/** Throws what the operation threw, since a failed rollback looks like an outage. */
+	/**
+	 * Runs an operation in a transaction. If the rollback fails too, the operation's
+	 * exception is thrown, since the rollback's would look like an outage.
+	 */
 	private <T extends @Nullable Object> T execute(TransactionTemplate transaction, DataSource source,
 			Consumer<JdbcTransactionObjectSupport> first, Function<JdbcTemplate, T> operation) {
 		AtomicReference<@Nullable RuntimeException> thrown = new AtomicReference<>();
@@ -151,7 +156,7 @@ public final class JdbcTransactions {
 		}
 	}
 
-	/** Sets the isolation, before the first statement. */
+	/** Sets the isolation level to READ COMMITTED, before the first statement. */
 	private void isolate(JdbcTransactionObjectSupport transaction) {
 		this.template.execute((ConnectionCallback<Boolean>) (proxy) -> {
 			Connection connection = transaction.getConnectionHolder().getConnection();
@@ -200,10 +205,11 @@ public final class JdbcTransactions {
 			return null;
 		}
 		if (!holder.isSynchronizedWithTransaction() || this.manager.hasTransaction()) {
-			// Bound by a JPA or JDBC transaction manager.
+			// A JPA or JDBC transaction manager has bound this connection to the thread.
 			return TransactionTracker.owning(holder);
 		}
-		// Bound by JdbcTemplate for reuse. Only JTA would commit it.
+		// JdbcTemplate has bound this connection for reuse. It is part of a transaction
+		// only under JTA.
 		ApplicationTransaction global = TransactionTracker.global();
 		try {
 			return (global != null && !this.<Boolean>withConnection(Connection::getAutoCommit)) ? global : null;

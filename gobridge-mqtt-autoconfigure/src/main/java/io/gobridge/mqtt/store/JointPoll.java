@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets members that each ask a database the same at intervals share one statement. A
- * member gets the last answer if that is recent and new to it, and otherwise asks for
- * all. So the database is asked as often as by one member, and a lone member never gets
- * an old answer. Internal. Thread-safe.
+ * Lets several members, such as the outboxes of different sessions, poll a database with
+ * one shared statement. A member gets the last answer if that is recent and new to the
+ * member, and otherwise polls for all. So the database is polled about as often as by one
+ * member, and a lone member never gets an old answer. Internal. Thread-safe.
  *
  * @param <M> the members
  * @param <A> the answer for all of them
@@ -26,22 +26,26 @@ public final class JointPoll<M, A> {
 
 	private final Set<M> members = new LinkedHashSet<>();
 
-	/** Those to whom the last answer is new. */
+	/** The members that have not yet received the last answer. */
 	private final Set<M> untold = new HashSet<>();
 
 	private @Nullable CompletableFuture<A> last;
 
 	private long answeredAt;
 
-	/** Creates it without members, on a monotonic clock. */
+	/**
+	 * Creates a poll without members.
+	 * @param nanoTime a monotonic clock
+	 */
 	public JointPoll(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 	}
 
 	/**
-	 * Returns the next answer for a member, which is one from now on.
+	 * Returns the next answer for a member, which joins the poll if it has not yet.
 	 * @param maxAge how old the answer may be; the member's interval
-	 * @param question asks for these members, on the calling thread
+	 * @param question polls the database for the given members; called on the calling
+	 * thread
 	 */
 	public CompletableFuture<A> next(M member, Duration maxAge, Function<List<M>, CompletableFuture<A>> question) {
 		CompletableFuture<A> answer = new CompletableFuture<>();
@@ -57,7 +61,8 @@ public final class JointPoll<M, A> {
 			this.last = answer;
 			asked = List.copyOf(this.members);
 		}
-		// In a stage, so that whatever it throws reaches all who wait.
+		// Poll inside a stage, so that a thrown exception also reaches all waiting
+		// members.
 		CompletableFuture.completedFuture(asked).thenCompose(question).whenComplete((result, failure) -> {
 			synchronized (this) {
 				this.answeredAt = this.nanoTime.getAsLong();
@@ -72,12 +77,15 @@ public final class JointPoll<M, A> {
 		return answer;
 	}
 
-	/** The next question includes it. */
+	/** Adds a member, so that the next poll includes it. */
 	public synchronized void join(M member) {
 		this.members.add(member);
 	}
 
-	/** Its next answer will be to a question that is asked after this. */
+	/**
+	 * Removes a member. If it asks again, it gets the answer of a poll that begins after
+	 * this call.
+	 */
 	public synchronized void leave(M member) {
 		this.members.remove(member);
 		this.untold.remove(member);

@@ -87,7 +87,10 @@ record LockHolder(String process, int format, @Nullable StoreOwner owner) {
 		return (application != null) ? new StoreOwner(application, clientIds) : null;
 	}
 
-	/** A later format may name anybody. */
+	/**
+	 * Whether the holder is another application, or has sessions that the successor
+	 * lacks. A file of a later format counts as such, since its owner cannot be read.
+	 */
 	boolean isStrangerTo(StoreOwner successor) {
 		return this.format > FORMAT || (this.owner != null && !successor.succeeds(this.owner));
 	}

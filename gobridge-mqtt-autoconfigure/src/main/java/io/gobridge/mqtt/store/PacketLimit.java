@@ -14,10 +14,13 @@ import org.springframework.util.StringUtils;
  */
 public final class PacketLimit {
 
-	/** Even escaped, this fits into 1 MiB, so the server need not be asked. */
+	/**
+	 * Up to this size, the server's limit is not queried: the statement fits into 1 MiB
+	 * even when it is escaped.
+	 */
 	private static final int UNCHECKED_BYTES = 384 << 10;
 
-	/** For the SQL, numbers and identifiers. */
+	/** The bytes allowed for a statement's SQL text, numbers and identifiers. */
 	private static final int OVERHEAD_BYTES = 1024;
 
 	private static final int ER_NET_PACKET_TOO_LARGE = 1153;

@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits a poll to a twentieth of a database connection's time, by a rest after each one
- * that is slow. Internal. Thread-safe.
+ * Limits a periodic query to a twentieth of a database connection's time, by a pause
+ * (<i>rest</i>) after slow polls. Internal. Thread-safe.
  * <p>
- * A rest must not prolong an outage. So one slow poll earns none, and the next is
- * preceded by a statement that reads no row. That one takes the wait for a lock or a
- * server, and shows how much of a poll is only the round trip.
+ * A rest must not prolong an outage. So a single slow poll causes no rest, and the next
+ * poll is preceded by a statement that reads no row. That statement absorbs any wait for
+ * a lock or for the server, and measures the round trip, which is deducted.
  */
 public final class PollPace {
 
@@ -27,10 +27,13 @@ public final class PollPace {
 
 	private static final Logger logger = LoggerFactory.getLogger(PollPace.class);
 
-	/** An outbox has two polls, which together stay within a tenth. */
+	/**
+	 * A poll may take {@code 1/SHARE} of the time, so that the two polls of an outbox
+	 * together stay within a tenth.
+	 */
 	private static final int SHARE = 20;
 
-	/** A shorter delay beyond the interval is not worth a warning. */
+	/** A rest is logged only if it exceeds the usual interval by this much. */
 	private static final Duration NOTABLE_DELAY = Duration.ofSeconds(5);
 
 	private static final Duration REMINDER = Duration.ofHours(1);
@@ -52,9 +55,10 @@ public final class PollPace {
 
 	/**
 	 * Creates the pace of one poll.
-	 * @param table what it reads
-	 * @param interval how often it runs while it is quick
-	 * @param advice what a rest delays, its likely cause and the remedy
+	 * @param table the table that the poll reads
+	 * @param interval how often the poll runs while it is quick
+	 * @param advice the text for the warning: what is delayed, the likely cause and the
+	 * remedy
 	 */
 	public PollPace(String table, Duration interval, String advice, LongSupplier nanoTime) {
 		this.table = table;
@@ -63,7 +67,7 @@ public final class PollPace {
 		this.nanoTime = nanoTime;
 	}
 
-	/** The nanoseconds of rest that work of this length earns. */
+	/** The nanoseconds to rest after work that took this long. */
 	public static long restAfter(long nanos) {
 		return nanos * (SHARE - 1);
 	}
@@ -75,7 +79,7 @@ public final class PollPace {
 
 	/**
 	 * Runs a poll, and measures it even if it fails, as by a timeout.
-	 * @param database runs a statement where the poll will
+	 * @param database runs a statement on the database that is polled
 	 */
 	public <T> T run(Consumer<String> database, Supplier<T> poll) {
 		long before = takeLastCost();

@@ -4,7 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeanWrapper;
 
-/** Reads the settings of any pool, without a connection. Internal. */
+/**
+ * Reads the settings of any connection pool as bean properties, without opening a
+ * connection. Internal.
+ */
 public final class PoolSettings {
 
 	private PoolSettings() {
@@ -20,7 +23,8 @@ public final class PoolSettings {
 				}
 			}
 			catch (RuntimeException ex) {
-				// Not every pool supports each of its getters.
+				// Some pools throw from getters that they do not support, so try the next
+				// name.
 			}
 		}
 		return null;

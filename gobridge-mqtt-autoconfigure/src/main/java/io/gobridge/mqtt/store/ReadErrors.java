@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells bad sectors from a volume that fails. Sectors that fail for 30 seconds while the
- * rest of their file can be read are given up: they read as zeros, which the checksums
- * find like any other damage. Every other failure is thrown. For one thread at a time.
- * Internal.
+ * Handles read errors, and distinguishes bad sectors from a volume that fails as a whole.
+ * Sectors that fail for 30 seconds while the rest of their file can be read are given up:
+ * they read as zeros, which the checksums find like any other damage. Every other failure
+ * is thrown. For one thread at a time. Internal.
  */
 public final class ReadErrors {
 
@@ -31,7 +31,10 @@ public final class ReadErrors {
 
 	private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-	/** Nothing is known about a file that was not tried for this long. */
+	/**
+	 * Failing sectors are forgotten if no read has failed for this long, since they may
+	 * have recovered.
+	 */
 	private static final Duration GAP = Duration.ofSeconds(2);
 
 	private static final int SECTOR = 512;
@@ -49,14 +52,17 @@ public final class ReadErrors {
 
 	/**
 	 * Sets whether a read waits until bad sectors recover or are given up.
-	 * @param sleeper lets time pass, or {@code null} if the caller retries and calls
-	 * {@link #elapse}
+	 * @param sleeper sleeps between the retries, or {@code null} if the caller retries
+	 * and calls {@link #elapse}
 	 */
 	public void waitWith(@Nullable Consumer<Duration> sleeper) {
 		this.sleeper = sleeper;
 	}
 
-	/** At least this much time has passed. */
+	/**
+	 * Ages the failing sectors. The caller guarantees that at least this much time has
+	 * passed.
+	 */
 	public void elapse(Duration time) {
 		for (BadSectors bad : this.files.values()) {
 			bad.age = bad.age.plus(time);
@@ -71,12 +77,15 @@ public final class ReadErrors {
 		return bad != null && bad.givenUp;
 	}
 
-	/** The name now stands for another file. */
+	/** Forgets the bad sectors of a file, as when another file has replaced it. */
 	void forget(Path file) {
 		this.files.remove(file);
 	}
 
-	/** Fills an array, and returns whether no zeros stand in for a bad sector. */
+	/**
+	 * Fills an array from a file. Returns {@code false} if bad sectors were replaced with
+	 * zeros.
+	 */
 	boolean read(Path file, FileChannel channel, byte[] bytes, long at) throws IOException {
 		while (true) {
 			try {
@@ -101,7 +110,8 @@ public final class ReadErrors {
 
 	private void awaitRetry(Path file, IOException failure) throws IOException {
 		Consumer<Duration> waiting = this.sleeper;
-		// Without a bad sector there is nothing that waiting would decide.
+		// Wait only if the file has known bad sectors, which will either recover or be
+		// given up.
 		if (waiting == null || !this.files.containsKey(file)) {
 			throw failure;
 		}
@@ -119,7 +129,7 @@ public final class ReadErrors {
 			bad.givenUp = true;
 			return true;
 		}
-		// The whole file, so that its bad sectors wait together.
+		// Survey the whole file, so that all its bad sectors share one waiting period.
 		Set<Long> sectors = survey(channel);
 		forget(file);
 		if (!sectors.isEmpty()) {
@@ -130,7 +140,10 @@ public final class ReadErrors {
 		return false;
 	}
 
-	/** Returns {@code false} if a sector fails that has not had its time to recover. */
+	/**
+	 * Reads sector by sector, with zeros for known bad sectors. Returns {@code false} if
+	 * another sector fails, which needs its own waiting period.
+	 */
 	private static boolean readAround(Set<Long> badSectors, FileChannel channel, byte[] bytes, long at) {
 		for (int from = 0; from < bytes.length;) {
 			long sector = (at + from) / SECTOR;

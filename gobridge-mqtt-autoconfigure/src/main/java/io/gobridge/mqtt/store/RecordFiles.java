@@ -34,7 +34,7 @@ public final class RecordFiles {
 	private final StoreFailures failures;
 
 	/**
-	 * Touches no file.
+	 * Creates the set without touching any file.
 	 * @param store the store directory
 	 * @param name the directory of the set within it
 	 * @param keys the prefix of the session's property keys, for messages
@@ -45,7 +45,7 @@ public final class RecordFiles {
 		this.failures = new StoreFailures(this.directory, keys);
 	}
 
-	/** The directory of the set, which exists from its first record on. */
+	/** The directory of the set, which is created with the first record. */
 	public Path directory() {
 		return this.directory;
 	}
@@ -82,7 +82,7 @@ public final class RecordFiles {
 			records.add(record);
 		}
 		catch (NoSuchFileException ex) {
-			// Another process has just removed it.
+			// Another process has just removed this record.
 		}
 	}
 

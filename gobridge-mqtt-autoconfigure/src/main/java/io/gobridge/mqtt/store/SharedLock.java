@@ -24,7 +24,10 @@ final class SharedLock {
 		this.directory = directory;
 	}
 
-	/** Leaves the content of the file as it is. A success must be released. */
+	/**
+	 * Tries to take the lock, without changing the lock file's content. Each success
+	 * needs a {@link #release}.
+	 */
 	StoreLock.Attempt tryAcquire() throws IOException {
 		this.mutex.lock();
 		try {

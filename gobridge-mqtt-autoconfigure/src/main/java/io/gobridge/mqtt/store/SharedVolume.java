@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file system that replicas share, and that only their leader may use. While it cannot
- * be reached its operations wait, as on a disk that hangs. They fail only when the tenure
- * is over. Safe for any thread. Internal.
+ * be reached its operations wait, as on a disk that hangs. They fail only once this
+ * replica's lease has ended. Safe for any thread. Internal.
  */
 public interface SharedVolume {
 
@@ -21,28 +21,31 @@ public interface SharedVolume {
 	boolean isLeased();
 
 	/**
-	 * Waits until the volume {@link #isLeased is leased}, and what was written to streams
-	 * is stored, apart from the last quarter of a second.
+	 * Waits until the volume {@link #isLeased is leased}, and has stored the data written
+	 * to its output streams, except that of the last quarter second.
 	 * @return {@code false} if the wait was cancelled
 	 */
 	boolean awaitRecent(BooleanSupplier cancelled);
 
-	/** Like {@link #awaitRecent}, for all that was written so far. */
+	/** Like {@link #awaitRecent}, but waits for all data written so far. */
 	boolean awaitStored(BooleanSupplier cancelled);
 
-	/** Why an operation is being repeated, or {@code null}. */
+	/**
+	 * Describes the failure for which an operation is being retried, or returns
+	 * {@code null}.
+	 */
 	@Nullable String obstacle();
 
 	/** How many renewals of its lease the database has confirmed. */
 	long renewals();
 
 	/**
-	 * How many of them it has kept, if the tenure has ended and commits were found to be
-	 * lost. Otherwise {@link Long#MAX_VALUE}.
+	 * How many renewals the database has kept, if the lease has ended and the database
+	 * has lost commits. Otherwise {@link Long#MAX_VALUE}.
 	 */
 	long survivingRenewals();
 
-	/** Stores what is not stored yet, unless the tenure is over. */
+	/** Stores all buffered writes, unless the lease has ended. */
 	void flush();
 
 }

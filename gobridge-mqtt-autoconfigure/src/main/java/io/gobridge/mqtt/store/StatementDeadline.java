@@ -28,9 +28,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * timeout only closes the socket, so each blocked statement would keep one of the
  * server's connections until the block ends.
  * <p>
- * The cancel comes first because PgBouncer ignores that of a client that has gone. It is
- * sent from a thread of its own, while JDBC's query timeout would make the caller wait
- * for a silent server a second time.
+ * The cancel precedes the timeout because PgBouncer ignores the cancel of a disconnected
+ * client. It is sent from a separate thread, whereas JDBC's query timeout would make the
+ * caller wait for a silent server a second time.
  * <p>
  * For one thread, while it has the connection. Internal.
  */
@@ -38,7 +38,10 @@ public final class StatementDeadline implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(StatementDeadline.class);
 
-	/** The time that a cancel has to reach the server. */
+	/**
+	 * The cancel is sent this long before the network timeout, so that it can reach the
+	 * server.
+	 */
 	private static final int LEAD_MILLIS = 500;
 
 	private final Connection connection;
@@ -57,8 +60,8 @@ public final class StatementDeadline implements AutoCloseable {
 	private boolean expired;
 
 	/**
-	 * Sends no request, and starts no timer.
-	 * @param source has further connections to the same database
+	 * Creates the deadline without a round trip to the database, and starts no timer.
+	 * @param source supplies further connections to the same database
 	 */
 	public StatementDeadline(Connection connection, DataSource source) throws SQLException {
 		this.source = source;
@@ -77,12 +80,15 @@ public final class StatementDeadline implements AutoCloseable {
 		}
 	}
 
-	/** Starts the time of the next statement, or with {@code null} that of the commit. */
+	/** Starts the timer for a statement or, with {@code null}, for the commit. */
 	public void start(@Nullable Statement statement) {
 		start(statement, true);
 	}
 
-	/** The same for a statement that does not commit, and so waits for no standby. */
+	/**
+	 * Starts the timer for a statement that does not commit, and so never waits for the
+	 * database's standby.
+	 */
 	void startInTransaction(Statement statement) {
 		start(statement, false);
 	}
@@ -100,7 +106,7 @@ public final class StatementDeadline implements AutoCloseable {
 		}
 	}
 
-	/** Returns whether any deadline has passed. */
+	/** Stops the timer, and returns whether any deadline has passed. */
 	private boolean stop() {
 		this.timer.complete(false);
 		this.expired |= this.timer.join();
@@ -127,8 +133,10 @@ public final class StatementDeadline implements AutoCloseable {
 	}
 
 	/**
-	 * MySQL and MariaDB continue without their standby once a commit has waited for their
-	 * own timeout. If every wait were cancelled earlier, writes would stay blocked.
+	 * Whether this commit may have waited longest for a semi-synchronous standby, and so
+	 * must not be cancelled. MySQL and MariaDB continue without their standby only once a
+	 * commit reaches their own timeout. If every wait were cancelled earlier, writes
+	 * would stay blocked.
 	 */
 	private boolean mayBeOldestSemiSyncWait() {
 		if (this.semiSyncWaits == null) {
@@ -141,9 +149,10 @@ public final class StatementDeadline implements AutoCloseable {
 	}
 
 	/**
-	 * Fails if anybody has cancelled a commit that was reported as a success.
-	 * @param statement one that has committed by itself, or {@code null} for the commit
-	 * of a transaction
+	 * Fails if a commit was cancelled although the driver has reported success, since the
+	 * database's standby may lack it.
+	 * @param statement an auto-committed statement, or {@code null} for the commit of a
+	 * transaction
 	 */
 	public void confirmCommit(@Nullable Statement statement) throws SQLException {
 		if (stop() || ((statement != null) ? CancelledCommits.isReportedBy(statement.getWarnings())
@@ -152,26 +161,32 @@ public final class StatementDeadline implements AutoCloseable {
 		}
 	}
 
-	/** Tells a server that has answered the cancel from one that is silent. */
+	/**
+	 * Wraps a failure as a blocked statement if the deadline has passed and the server
+	 * has answered. A silent server's failure stays as it is.
+	 */
 	public SQLException explain(SQLException failure) throws SQLException {
 		boolean answered = stop() && !this.connection.isClosed();
-		// A slow write must be able to find its own row, or it would be repeated forever.
+		// Keep a duplicate key error: it tells a retried slow write that its row exists.
+		// Otherwise the write would be repeated forever.
 		return (answered && !SqlError.DUPLICATE_KEY.is(failure)) ? new BlockedStatementException(failure) : failure;
 	}
 
-	/** Has to be called before the connection goes to its next user. */
+	/** Stops the timer. Has to be called before the connection goes to its next user. */
 	@Override
 	public void close() {
 		boolean cancelled = stop();
 		try {
 			if (this.connection.isClosed()) {
-				// It may have been cut or aborted before the deadline.
+				// The connection may have been cut before the deadline, while its
+				// statement still runs in the server.
 				if (this.cancel != null && this.cancel.outlivesConnection()) {
 					cancelInBackground(null, true);
 				}
 			}
 			else if (cancelled) {
-				// A cancel that is still under way would hit the next user's statement.
+				// Abort the connection, since a cancel that is still under way would hit
+				// the next user's statement.
 				this.connection.abort(Runnable::run);
 			}
 		}

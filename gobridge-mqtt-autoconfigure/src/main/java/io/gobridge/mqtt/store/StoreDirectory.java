@@ -21,7 +21,7 @@ public final class StoreDirectory {
 
 	private final StoreFailures failures;
 
-	/** Frees it for other processes. */
+	/** Frees the directory for other processes. */
 	private final Runnable release;
 
 	private final BooleanSupplier gone;
@@ -63,12 +63,15 @@ public final class StoreDirectory {
 		return StoreLock.sign(directory, owner);
 	}
 
-	/** Its volume if replicas share it, or {@code null} on a disk. */
+	/** The volume that replicas share, or {@code null} if the directory is on a disk. */
 	public @Nullable SharedVolume shared() {
 		return SharedVolume.of(path());
 	}
 
-	/** Asks the disk whether it was deleted, moved or replaced since it was locked. */
+	/**
+	 * Checks on disk whether the directory was deleted, moved or replaced since it was
+	 * locked.
+	 */
 	public boolean isGone() {
 		return this.gone.getAsBoolean();
 	}
@@ -82,15 +85,14 @@ public final class StoreDirectory {
 				null);
 	}
 
-	/** Where it is. */
 	public Path path() {
 		return this.failures.directory();
 	}
 
 	/**
-	 * Reads the salt of a file from its preamble.
+	 * Reads the {@link FrameFile#salt() salt} of a file's checksums from its preamble.
 	 * @param file a file of this directory
-	 * @param format what it should be
+	 * @param format the expected format
 	 * @return the salt, or {@code null} if the preamble is damaged
 	 * @throws IOException if it cannot be read
 	 * @throws StoreException if a later version wrote it
@@ -100,7 +102,7 @@ public final class StoreDirectory {
 		return (identity != null) ? identity.salt() : null;
 	}
 
-	/** Whether the preamble of a file is whole, and has this very version. */
+	/** Whether the preamble of a file is intact, and has exactly this format version. */
 	public boolean hasVersion(Path file, FrameFile.Format format) throws IOException {
 		StorePreamble.Identity identity = identity(file, format);
 		return identity != null && identity.version() == format.version();
@@ -128,12 +130,15 @@ public final class StoreDirectory {
 		return new FrameFile(channel, salt, (bytes, at) -> this.readErrors.read(file, channel, bytes, at));
 	}
 
-	/** Decides about the bytes of its files that cannot be read. */
+	/** The handler of bad sectors in this directory's files. */
 	public ReadErrors readErrors() {
 		return this.readErrors;
 	}
 
-	/** Copies a file to a new one, with zeros for the sectors that were given up. */
+	/**
+	 * Copies a file, with zeros in place of the sectors that {@link ReadErrors} has given
+	 * up.
+	 */
 	public void copy(Path from, Path to) throws IOException {
 		try (FileChannel source = FileChannel.open(from, StandardOpenOption.READ);
 				FileChannel target = FileChannel.open(to,
@@ -154,7 +159,7 @@ public final class StoreDirectory {
 		this.readErrors.forget(to);
 	}
 
-	/** Makes the names of its files durable. */
+	/** Syncs the directory, which makes created and renamed files durable. */
 	public void sync() throws IOException {
 		StoreIo.forceDirectory(path());
 	}
@@ -170,7 +175,7 @@ public final class StoreDirectory {
 		return this.failures.io(action, failure);
 	}
 
-	/** Lets other processes use it. */
+	/** Frees the directory for other processes. */
 	public void release() {
 		this.release.run();
 	}

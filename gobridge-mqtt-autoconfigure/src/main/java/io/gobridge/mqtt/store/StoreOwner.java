@@ -16,7 +16,10 @@ public record StoreOwner(String application, Set<String> clientIds) {
 		clientIds = Collections.unmodifiableSet(new TreeSet<>(clientIds));
 	}
 
-	/** A later version may add sessions, but must continue all that there are. */
+	/**
+	 * Whether this owner may take over the previous owner's directory: it is the same
+	 * application, and still has all previous sessions.
+	 */
 	boolean succeeds(StoreOwner previous) {
 		return this.application.equals(previous.application) && this.clientIds.containsAll(previous.clientIds);
 	}

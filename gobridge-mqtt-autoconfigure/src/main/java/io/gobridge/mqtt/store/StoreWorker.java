@@ -20,7 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread and the file behind an {@link EmbeddedStore} and its views.
+ * The thread and the file behind an {@link EmbeddedStore} and its <i>views</i>, the other
+ * instances that share the file. Queued operations are committed together, as a
+ * <i>group</i>.
  */
 final class StoreWorker {
 
@@ -44,7 +46,10 @@ final class StoreWorker {
 
 	private boolean closed;
 
-	/** The views that have used it for more than an inspection keep the file open. */
+	/**
+	 * The views that keep the file open. A view that only inspects the store is not among
+	 * them.
+	 */
 	private final Set<EmbeddedStore> keepers = ConcurrentHashMap.newKeySet();
 
 	private final SharedLock directoryLock;
@@ -53,7 +58,10 @@ final class StoreWorker {
 
 	private @Nullable StoreLock held;
 
-	/** Whether the current group has found the file in its place. */
+	/**
+	 * Whether the current group has already checked that the file was not deleted or
+	 * moved.
+	 */
 	private boolean inPlace;
 
 	private @Nullable StoreFile file;
@@ -70,7 +78,7 @@ final class StoreWorker {
 		return this.directoryLock;
 	}
 
-	/** Sets the name in which the directory is locked from now on. */
+	/** Sets the owner that the lock file names from now on. */
 	void owner(StoreOwner owner) {
 		this.owner = owner;
 	}
@@ -81,10 +89,14 @@ final class StoreWorker {
 		}
 	}
 
-	/** Waits for what was submitted, and closes the file unless another view keeps it. */
+	/**
+	 * Waits for the submitted operations, and closes the file unless another view keeps
+	 * it open.
+	 */
 	void release(EmbeddedStore view) {
 		if (this.keepers.remove(view)) {
-			// It has no result, so it is cancelled once it was served.
+			// A close request has no result, so its future is cancelled once it was
+			// served.
 			CompletableFuture<Boolean> released = enqueue(new Request<>(null, false));
 			if (Thread.currentThread() != this.thread) {
 				released.exceptionally((served) -> true).join();
@@ -151,7 +163,8 @@ final class StoreWorker {
 	}
 
 	private void run() {
-		// At full size, so that adding a request cannot fail.
+		// Allocate the full capacity now, so that adding a request cannot fail for lack
+		// of memory.
 		List<Request<?>> group = new ArrayList<>(MAX_GROUP);
 		Throwable aborted = null;
 		boolean last = false;
@@ -173,10 +186,11 @@ final class StoreWorker {
 				compactIfWorthwhile();
 			}
 			catch (InterruptedException ex) {
-				// Only the store owns this thread, and ends it with a request.
+				// Ignore the interrupt: only a close request ends this thread.
 			}
 			catch (RuntimeException | Error ex) {
-				// Reported in the next round: without memory, reporting may fail too.
+				// Fail the group in the next iteration, inside the try: without memory,
+				// that may throw too.
 				aborted = ex;
 				LockSupport.parkNanos(10_000_000);
 			}
@@ -211,8 +225,8 @@ final class StoreWorker {
 			}
 			open.commit();
 			if (group.stream().anyMatch((request) -> request.sawDamage)) {
-				// The next operation reads it again, since the file may have been
-				// repaired by then.
+				// Drop the damaged file's state. The next operation reads the file again,
+				// which may have been repaired by then.
 				abandonFile();
 			}
 			group.forEach(Request::complete);
@@ -227,7 +241,10 @@ final class StoreWorker {
 		return false;
 	}
 
-	/** A deleted file stays open for reading, so that its records can be exported. */
+	/**
+	 * The exception that refuses writes because the file is gone, or {@code null}. A
+	 * deleted file stays open for reading, so that its records can be exported.
+	 */
 	private @Nullable StoreException refusalOfChanges() {
 		this.inPlace = this.inPlace || !isGone();
 		return this.inPlace ? null : StoreDirectory.explainGone(this.directory);
@@ -237,14 +254,18 @@ final class StoreWorker {
 		return (this.held != null && this.held.isGone()) || Files.notExists(this.directory.resolve(StoreFile.NAME));
 	}
 
-	/** A request to close begins a group of its own. */
+	/**
+	 * Takes the next queued operation for this group. A close request stays queued, to be
+	 * served alone.
+	 */
 	private @Nullable Request<?> pollOperation() {
 		Request<?> next = this.requests.peek();
 		return (next != null && next.operation != null) ? this.requests.poll() : null;
 	}
 
 	/**
-	 * Memory may be ahead of the disk, so the file is read again.
+	 * Fails a group, and has the file read again, since memory may hold changes that the
+	 * disk lacks.
 	 */
 	private void fail(List<Request<?>> group, StoreException failure) {
 		abandonFile();
@@ -257,7 +278,8 @@ final class StoreWorker {
 			StoreLock acquired = this.directoryLock.tryAcquire().orThrow(this.failures);
 			this.held = acquired;
 			try {
-				// A claim may have kept the lock while the file was closed.
+				// The directory may have been deleted while the file was closed and a
+				// DirectoryClaim kept the lock.
 				if (acquired.isGone()) {
 					throw StoreDirectory.explainGone(this.directory);
 				}
@@ -339,7 +361,7 @@ final class StoreWorker {
 
 		private boolean sawDamage;
 
-		/** Whether the thread ends after it. */
+		/** Whether the worker thread ends after this request. */
 		private final boolean last;
 
 		Request(@Nullable Function<StoreTransaction, T> operation, boolean last) {
@@ -361,7 +383,7 @@ final class StoreWorker {
 				this.completion = () -> this.result.complete(value);
 			}
 			catch (RuntimeException | Error ex) {
-				// Its own failure, which does not affect the rest of the group.
+				// Only this operation fails. The rest of the group is still committed.
 				this.completion = () -> this.result.completeExceptionally(ex);
 				this.sawDamage = isDamage(ex);
 				return 0;

@@ -10,7 +10,7 @@ public final class UnansweredRequestException extends IOException {
 	private final boolean mayHaveRun;
 
 	/**
-	 * Creates it.
+	 * Creates the exception for a request that a standby has forwarded to its leader.
 	 * @param mayHaveRun {@code false} if the request has not run and never will
 	 */
 	public UnansweredRequestException(String message, boolean mayHaveRun) {
