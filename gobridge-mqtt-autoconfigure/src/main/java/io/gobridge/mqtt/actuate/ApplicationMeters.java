@@ -10,8 +10,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * Counts the problems that belong to no session in the gauge of the sessions' problems,
- * so that the same alerts fire for them.
+ * Reports the problems that belong to no session in the gauge
+ * {@code session.degradations}, so that the alerts for a session's problems fire for them
+ * too.
  */
 public final class ApplicationMeters implements MeterBinder, AutoCloseable {
 

@@ -24,9 +24,9 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * The problems that belong to no session, such as a session that was refused. They are
- * shown only in an application with a provider, which may have no session at all.
- * Internal, thread-safe, and nothing blocks.
+ * Holds the problems that belong to no session, such as a session that was refused. They
+ * are shown only in an application with an {@code MqttTopologyProvider}, which may have
+ * no session at all. Internal, thread-safe, and non-blocking.
  */
 public final class ApplicationParts implements ApplicationListener<ApplicationReadyEvent> {
 
@@ -43,9 +43,10 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	private final CompletableFuture<Void> shown = new CompletableFuture<>();
 
 	/**
-	 * Creates it without a problem.
-	 * @param standsBy whether this instance would replace a running one
-	 * @param takeoverFailed whether it could not take the store directory over
+	 * Creates an instance that has no problems yet.
+	 * @param standsBy whether this process is a standby that would replace a running
+	 * process
+	 * @param takeoverFailed whether this process could not take the store directory over
 	 */
 	public ApplicationParts(SessionSet<MqttSessionParts> sessions, BooleanSupplier standsBy,
 			BooleanSupplier takeoverFailed, SessionClock clock) {
@@ -57,12 +58,17 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 				&& sessions.all().stream().allMatch((parts) -> parts.topology().unready() == null));
 	}
 
-	/** Where other parts begin and end such problems. */
+	/**
+	 * Returns the registry in which other components report application-wide problems.
+	 */
 	public Degradations problems() {
 		return this.problems;
 	}
 
-	/** Gives each session its share of the providers' status, and reports the rest. */
+	/**
+	 * Passes each session the part of the providers' status that concerns it, and reports
+	 * the remainder as problems of the application.
+	 */
 	public void show(TopologyStatus status) {
 		List<MqttSessionParts> all = this.sessions.all();
 		StatusShares shares = new StatusShares(status, names(all, false), names(all, true));
@@ -72,7 +78,10 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 		this.shown.complete(null);
 	}
 
-	/** Where there are sessions, each reports the failure itself. */
+	/**
+	 * Reports or clears a failed takeover of the store directory. Only needed without
+	 * sessions, since each session reports the failure itself.
+	 */
 	private void showTakeover(boolean failed) {
 		if (failed) {
 			this.problems.begin(Degradation.Reason.TAKEOVER_FAILED, "",
@@ -91,7 +100,9 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 			.collect(Collectors.toSet());
 	}
 
-	/** Logs why a started application is not ready, unless a session does. */
+	/**
+	 * Logs why the started application is not ready, unless a session already logs that.
+	 */
 	@Override
 	public void onApplicationEvent(ApplicationReadyEvent event) {
 		Degradation unready = this.topology.unready();
@@ -100,12 +111,17 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 		}
 	}
 
-	/** Runs a task once a provider is known to exist, which may be never. */
+	/**
+	 * Runs a task when the status of the topology providers is first shown. Without a
+	 * provider, the task never runs.
+	 */
 	void onceShown(Runnable task) {
 		this.shown.thenRun(task);
 	}
 
-	/** Returns {@code null} without a provider. */
+	/**
+	 * Returns the status of the topology providers, or {@code null} without a provider.
+	 */
 	@Nullable TopologyStatus status() {
 		return this.topology.status();
 	}

@@ -24,9 +24,10 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.json.JsonWriter;
 
 /**
- * Lists or exports the backlog of a route for one caller.
+ * Lists or exports a route's backlog, the messages that wait for it in the inbox, for one
+ * endpoint request.
  *
- * @param sanitized whether the application has sanitizers
+ * @param sanitized whether the application has {@code SanitizingFunction} beans
  */
 record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean sanitized, ValueAccess access,
 		SecurityContext security) {
@@ -81,7 +82,11 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 		return EndpointHeaders.export(lines, !masked);
 	}
 
-	/** Reads all messages once more: the header goes out before the first of them. */
+	/**
+	 * Whether a sanitizer masks a value of any selected message. This takes an extra
+	 * pass, because the response header that announces masking is sent before the first
+	 * message.
+	 */
 	private boolean anyIsMasked(BacklogCursor cursor) {
 		BacklogPage page;
 		do {
@@ -121,13 +126,14 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 	}
 
 	/**
-	 * Lines of JSON. A page is read when the client has taken the one before, so the
-	 * inbox never waits for a client.
+	 * The exported messages as lines of JSON. The next page is read only when the client
+	 * has consumed the previous page, so the inbox never waits for a client.
 	 */
 	private static final class ExportedLines implements Enumeration<InputStream> {
 
 		/**
-		 * A server may send each element on its own, so it has about so many characters.
+		 * The approximate number of characters per element. Lines are grouped because a
+		 * web server may send each element separately.
 		 */
 		private static final int CHUNK = 32 << 10;
 
@@ -149,7 +155,7 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 			this.listing = listing;
 			this.cursor = cursor;
 			this.shown = shown;
-			// A failure of the first page can still have its status.
+			// Read the first page now, while a failure can still set the HTTP status.
 			readPage();
 		}
 

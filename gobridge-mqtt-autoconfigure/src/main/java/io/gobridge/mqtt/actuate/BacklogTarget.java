@@ -26,19 +26,24 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * The backlog that a request is about, and what all such requests have in common.
+ * The backlog that an endpoint request addresses, with helpers that all backlog
+ * operations share. A backlog is the messages that wait for one route in the inbox, the
+ * session's durable store of received messages.
  *
  * @param parts the session
- * @param route the id of the route, which may be missing
+ * @param route the id of the route, which may no longer exist
  * @param control the session's inbox
- * @param backlog its size, or {@code null} if it is empty
+ * @param backlog the size of the backlog, or {@code null} if it is empty
  */
 record BacklogTarget(MqttSessionParts parts, String route, BacklogControl control, @Nullable RouteBacklog backlog) {
 
-	/** How long a caller waits for an inbox that does not advance. */
+	/** How long a request waits for an inbox that makes no progress. */
 	private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-	/** Runs an operation if the session has an inbox, and the route or its backlog. */
+	/**
+	 * Runs an operation on a route's backlog, and maps its failures to HTTP responses.
+	 * The session must have an inbox, and either the route or its backlog must exist.
+	 */
 	static WebEndpointResponse<Object> with(MqttSessionParts parts, String route,
 			Function<BacklogTarget, WebEndpointResponse<Object>> operation) {
 		return Responses.withStore(parts, () -> {
@@ -100,14 +105,15 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 		return this.backlog != null && this.backlog.missing();
 	}
 
-	/** Returns once an order survives a crash. */
+	/** Waits until the operator's order, such as a discard, is stored durably. */
 	static void awaitStored(BacklogOrder order) {
 		await(order.stored(), () -> 0);
 	}
 
 	/**
-	 * Waits for the inbox as long as it advances, and otherwise cancels the request.
-	 * @param progress changes while it advances
+	 * Waits for the inbox's answer as long as the inbox makes progress, and otherwise
+	 * cancels the request.
+	 * @param progress supplies a value that changes while the inbox makes progress
 	 */
 	static <T> T await(CompletableFuture<T> answer, LongSupplier progress) {
 		try {

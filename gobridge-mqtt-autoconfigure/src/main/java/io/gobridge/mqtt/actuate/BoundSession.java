@@ -9,8 +9,9 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * The meters of one session in one registry, from its entry until it leaves. Thread-safe:
- * a late change of a route touches neither the registry nor a successor's meters.
+ * The meters of one session in one meter registry, until the session is removed.
+ * Thread-safe. Route changes after {@link #close()} are ignored, so they cannot affect
+ * the meters of a later session with the same name.
  */
 final class BoundSession {
 
@@ -24,10 +25,13 @@ final class BoundSession {
 
 	private final RecentActivity activity;
 
-	/** Never held while the registry of routes is called. */
+	/** Guards changes to the meters. Never held during a call to the route registry. */
 	private final Mutex lock = new Mutex();
 
-	/** Registries warn about a meter that is registered twice. */
+	/**
+	 * The routes that already have meters. Micrometer warns if a meter is registered
+	 * twice.
+	 */
 	private final Set<String> routes = new HashSet<>();
 
 	private boolean closed;
@@ -52,7 +56,7 @@ final class BoundSession {
 		if (!isRegistered(route) && !route.equals(RouterStatistics.NO_ROUTE)) {
 			unlessClosed(() -> remove(route));
 		}
-		// It may have been registered again while its meters were being removed.
+		// The route may have been registered again while its meters were being removed.
 		if (isRegistered(route)) {
 			unlessClosed(() -> add(route));
 		}
@@ -72,7 +76,9 @@ final class BoundSession {
 		}
 	}
 
-	/** Includes the route's timers, which would otherwise pile up. */
+	/**
+	 * Removes all meters of a route, including its timers, which would otherwise pile up.
+	 */
 	private void remove(String route) {
 		this.meters.remove(this.parts.name(), route);
 		this.parts.router().statistics().forget(route);

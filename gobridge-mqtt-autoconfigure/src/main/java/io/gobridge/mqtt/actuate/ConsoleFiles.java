@@ -40,7 +40,8 @@ final class ConsoleFiles {
 	private final String version;
 
 	/**
-	 * Reads the page and follows its links, since not every class loader lists a folder.
+	 * Loads the page and every file that it links to. Links are followed because not
+	 * every class loader can list a folder.
 	 * @param reader gives the content of a file
 	 */
 	ConsoleFiles(UnaryOperator<String> reader) {
@@ -76,7 +77,7 @@ final class ConsoleFiles {
 	}
 
 	/**
-	 * The page.
+	 * Returns the HTML page with versioned links.
 	 * @param folder where the files are, relative to the page
 	 */
 	String page(String folder) {
@@ -84,8 +85,9 @@ final class ConsoleFiles {
 	}
 
 	/**
-	 * Finds a file by its plain or versioned name. During a deployment, the page of
-	 * another build may ask this one; it gets what there is, but must not keep it.
+	 * Finds a file by its plain or versioned name. During a deployment, a page from
+	 * another build may request a different version. It gets this build's file, marked as
+	 * not immutable so that the browser does not cache it.
 	 */
 	@Nullable File find(String name) {
 		Matcher parts = NAME.matcher(name);
@@ -94,7 +96,8 @@ final class ConsoleFiles {
 			return null;
 		}
 		String asked = parts.group("version");
-		// A browser would run a script twice if it came under two names.
+		// Links keep the requested version: a browser would run a script twice if it were
+		// loaded under two names.
 		return new File(parts.group("extension"), (asked != null) ? withVersion(content, ".", asked) : content,
 				this.version.equals(asked));
 	}

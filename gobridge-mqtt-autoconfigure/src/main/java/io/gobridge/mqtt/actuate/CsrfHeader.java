@@ -16,11 +16,14 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param name the name of the header
  * @param token its value
- * @param sent what became of the token that the request had in this header
+ * @param sent the state of the token that the current request has sent in this header
  */
 record CsrfHeader(String name, String token, Sent sent) {
 
-	/** Both of Spring Security's filters have this field, and no getter. */
+	/**
+	 * The field that holds the token request handler in Spring Security's servlet and
+	 * reactive CSRF filters. Neither filter has a getter for it.
+	 */
 	static final String HANDLER_FIELD = "requestHandler";
 
 	CsrfHeader(String name, String token) {
@@ -54,8 +57,8 @@ record CsrfHeader(String name, String token, Sent sent) {
 	}
 
 	/**
-	 * Adds what became of an earlier token, by which the console tells a refused token
-	 * from a missing role.
+	 * Returns this header with the state of the token that the request has sent. The
+	 * console uses that state to tell a refused token from a missing role.
 	 * @param earlier the request's value of this header
 	 * @param cookies the values of the request's cookies
 	 */
@@ -76,24 +79,30 @@ record CsrfHeader(String name, String token, Sent sent) {
 	}
 
 	/**
-	 * What became of a token.
+	 * The state of the CSRF token that a request has sent.
 	 */
 	enum Sent {
 
-		/** It is still valid. */
+		/** The token is still valid. */
 		CURRENT,
 
-		/** It was valid, but a stateless chain replaces it in every request. */
+		/**
+		 * The token was valid, but a stateless security filter chain replaces it on every
+		 * request.
+		 */
 		REPLACED,
 
-		/** There was none, or this instance does not know it. */
+		/**
+		 * The request had no token, or a token that this application instance does not
+		 * know.
+		 */
 		UNKNOWN
 
 	}
 
 	/**
-	 * The body of a response that needs the header of its request, which an operation
-	 * cannot see on WebFlux.
+	 * A response body that is completed later with the request's CSRF header, since an
+	 * endpoint operation cannot see its request on WebFlux.
 	 */
 	@FunctionalInterface
 	interface Recipient {

@@ -12,8 +12,9 @@ import io.gobridge.mqtt.router.support.RouteBacklog;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Turns the backlog of a route that no longer exists into dead letters. It answers once
- * that is stored. It needs no confirmation, since no message is lost.
+ * Turns the backlog of a route that no longer exists into dead letters. The operation
+ * waits up to five seconds for this order to be stored. It needs no confirmation, since
+ * no message is lost.
  */
 record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 
@@ -44,7 +45,11 @@ record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 				backlog.messages(), "deadLetter", "REQUESTED"), Responses.ACCEPTED);
 	}
 
-	/** The work has begun either way, and may be what makes room for the order. */
+	/**
+	 * Waits briefly for the order to be stored, and ignores a failure or timeout.
+	 * Dead-lettering has begun either way, and may itself free the space that storing the
+	 * order needs.
+	 */
 	private void awaitStored() {
 		for (BacklogOrder order : Objects.requireNonNull(this.parts.router().backlogs()).orders()) {
 			if (order.route().equals(this.route)) {

@@ -19,7 +19,7 @@ import org.springframework.boot.json.JsonWriter;
 /**
  * Exports dead letters as lines of JSON, and says whether their values are masked.
  *
- * @param sanitized whether the application has sanitizers
+ * @param sanitized whether the application has {@code SanitizingFunction} beans
  */
 record DeadLetterExportOperation(MqttDeadLetters deadLetters, DeadLetterDescriber describer, ValueAccess access,
 		boolean sanitized) {
@@ -31,7 +31,7 @@ record DeadLetterExportOperation(MqttDeadLetters deadLetters, DeadLetterDescribe
 
 	/**
 	 * Begins an export.
-	 * @param required whether to refuse one with masked values
+	 * @param required whether to refuse the export if values would be masked
 	 */
 	WebEndpointResponse<Object> export(SecurityContext security, DeadLetterQuery query, boolean required) {
 		boolean shown = this.access.isShown(security);
@@ -48,7 +48,11 @@ record DeadLetterExportOperation(MqttDeadLetters deadLetters, DeadLetterDescribe
 		return EndpointHeaders.export(lines, !masked);
 	}
 
-	/** Reads all records once more: the header goes out before the first of them. */
+	/**
+	 * Whether a sanitizer masks a value of any selected dead letter. This takes an extra
+	 * pass, because the response header that announces masking is sent before the first
+	 * record.
+	 */
 	private boolean anyIsMasked(DeadLetterQuery query) {
 		ExportedDeadLetters records = new ExportedDeadLetters(this.deadLetters, query, this.describer, true);
 		while (records.hasNext()) {
@@ -64,10 +68,10 @@ record DeadLetterExportOperation(MqttDeadLetters deadLetters, DeadLetterDescribe
 	}
 
 	/**
-	 * One line per record.
+	 * The exported dead letters, as one line of JSON each.
 	 *
-	 * @param masked whether the export was announced as masked. If not, a masked record
-	 * has arrived since, and is left out
+	 * @param masked whether the response header has announced masked values. If not,
+	 * masked records that have arrived since the check are left out
 	 */
 	private record Lines(ExportedDeadLetters records, boolean masked) implements Enumeration<InputStream> {
 

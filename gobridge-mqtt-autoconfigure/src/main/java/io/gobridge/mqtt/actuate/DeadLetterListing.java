@@ -23,7 +23,10 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  */
 record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber describer, ValueAccess access) {
 
-	/** Bounds the topics and filters of a page, which may have 64 KiB each. */
+	/**
+	 * Limits the total length of the topics and filters on a page, since each may have 64
+	 * KiB.
+	 */
 	private static final int MAX_PAGE_CHARS = 2 << 20;
 
 	private static final int FETCH_SIZE = 100;
@@ -36,7 +39,7 @@ record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber descri
 		String position = after;
 		long chars = 0;
 		while (true) {
-			// One more than fits tells whether there is a next page.
+			// Fetch one extra record to learn whether there is a next page.
 			int wanted = Math.min(FETCH_SIZE, size + 1 - records.size());
 			List<DeadLetterMetadata> fetched = this.deadLetters.search(query, position, wanted);
 			Map<String, FailedRedrive> redrives = this.deadLetters
@@ -98,7 +101,11 @@ record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber descri
 		return described;
 	}
 
-	/** Read before the stores, so that a run that has ended comes with its results. */
+	/**
+	 * Describes the progress of the latest bulk redrive or deletion. Call this before
+	 * reading the dead letters, so that a response never shows a finished run without its
+	 * effects.
+	 */
 	private @Nullable Map<String, @Nullable Object> run(boolean shown) {
 		return this.deadLetters.progress().map((run) -> this.describer.run(run, shown)).orElse(null);
 	}

@@ -24,8 +24,8 @@ record DeadLetterRequest(@Nullable String session, @Nullable String route, @Null
 	private static final String EXCEPTION_CLASS = "exceptionClass";
 
 	/**
-	 * Converts the fields.
-	 * @throws IllegalArgumentException if one is invalid
+	 * Converts the fields to a query.
+	 * @throws IllegalArgumentException if a field is invalid
 	 */
 	DeadLetterQuery query() {
 		List<String> absent = (this.without != null) ? List.of(this.without.split("\\s*,\\s*", -1)) : List.of();
@@ -40,7 +40,7 @@ record DeadLetterRequest(@Nullable String session, @Nullable String route, @Null
 				absent.contains(EXCEPTION_CLASS));
 	}
 
-	/** The fields of a request for this query. */
+	/** Converts a query back to the request fields that would select it. */
 	static Map<String, Object> fields(DeadLetterQuery query) {
 		List<String> absent = new ArrayList<>();
 		if (query.routeAbsent()) {

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Discards a backlog, or a part of it. The first request only counts. Its token confirms
- * the discard of what was counted, and of nothing that came later.
+ * Discards a route's backlog, or a part of it, in two requests. The first request only
+ * counts the messages and returns a token. The second request sends the token, and
+ * discards the counted messages but none that arrived later.
  */
 record DiscardOperation(BacklogTarget target) {
 

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Empties an instance before it is scaled in: stops its intake, and shows what it has
- * left to do. Asking again changes nothing, so a script can repeat the request.
+ * Empties an instance before it is scaled in: unsubscribes the session, and reports the
+ * remaining work. The request is idempotent, so a script can repeat it.
  */
 record DrainOperation(MqttSessionParts parts) {
 
@@ -77,13 +77,17 @@ record DrainOperation(MqttSessionParts parts) {
 		});
 	}
 
-	/** A standby would show an empty backlog, whatever its directory holds. */
+	/**
+	 * Reports the progress of the drain. A standby refuses, because it would report an
+	 * empty backlog whatever its store directory holds.
+	 */
 	WebEndpointResponse<Object> show() {
 		return Responses.withStore(this.parts, () -> new WebEndpointResponse<>(progress()));
 	}
 
 	/**
-	 * Counts in the order in which a message moves, so that none is missed on its way.
+	 * Counts the remaining messages stage by stage, in the order in which a message
+	 * passes the stages, so that a message that moves on meanwhile is not missed.
 	 */
 	private Map<String, Object> progress() {
 		Router router = this.parts.router();

@@ -38,12 +38,18 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	/** Request parameters meant for web filters. */
 	private static final Set<String> IGNORED = Set.of("_csrf", "_method", "access_token");
 
-	/** Released fields, which take {@code null} for unset, and a number for its text. */
+	/**
+	 * The fields, by endpoint, that stay lenient for compatibility with released
+	 * versions: {@code null} means unset, and a number is accepted as a string.
+	 */
 	private static final Map<String, Set<String>> LENIENT = Map.of("mqtt",
 			Set.of("confirm", "broker", "discardMessages"), "mqttdeadletters",
 			Set.of("session", "route", "code", "topicFilter", "from", "until", "rate", "targetRoute"));
 
-	/** Any wrong confirmation is answered with the right one. */
+	/**
+	 * The fields that may be empty. An empty {@code confirm} reaches the operation, which
+	 * answers any wrong confirmation with the expected value.
+	 */
 	private static final Set<String> MAY_BE_EMPTY = Set.of("confirm", "payload");
 
 	private static final String SINGLE_VALUE = "must have a single value";
@@ -71,7 +77,10 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		return (context) -> write(invoker, context, known);
 	}
 
-	/** The state of a drain has none, although it shares its operation with a match. */
+	/**
+	 * Whether a read operation takes query parameters. The actions {@code drain} and
+	 * {@code match} share one operation method, but only {@code match} takes a parameter.
+	 */
 	private static boolean takesFields(InvocationContext context, List<OperationParameter> known) {
 		List<String> fields = fields(known);
 		return fields.equals(List.of("topic")) ? "match".equals(context.getArguments().get("action"))
@@ -108,7 +117,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			body.putAll(page);
 			return new WebEndpointResponse<>(body, response.getStatus());
 		}
-		// An export has no place for it.
+		// A streamed export has no field for the warning, so log it.
 		logger.warn("Endpoint '{}': {}", this.endpoint, warning);
 		return result;
 	}
@@ -117,13 +126,19 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 		return IGNORED.contains(parameter) || "_".equals(parameter);
 	}
 
-	/** Released reads accept any parameter, such as one to bypass a cache. */
+	/**
+	 * Whether unknown parameters only cause a warning. For compatibility, the dead-letter
+	 * reads of released versions accept any parameter, such as a cache buster.
+	 */
 	private boolean onlyWarns(InvocationContext context) {
 		return "mqttdeadletters".equals(this.endpoint.toLowerCaseString())
 				&& !MqttDeadLettersEndpoint.isOverview(context.getArguments().get("id"));
 	}
 
-	/** The released parameters of a released read may be given twice. */
+	/**
+	 * Whether a parameter may be repeated. For compatibility, the parameters that
+	 * dead-letter reads had in released versions may.
+	 */
 	private boolean takesRepeats(String parameter, InvocationContext context) {
 		return onlyWarns(context) && (isLenient(parameter) || Set.of("after", "limit", "format").contains(parameter));
 	}
@@ -191,8 +206,8 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			return SINGLE_VALUE;
 		}
 		if (value == null) {
-			// Clients send null for unset fields, which is too vague to delete
-			// everything.
+			// Clients send null for unset fields. Lenient fields accept that, unless the
+			// request would then delete all dead letters.
 			return (isLenient(name) && !deletesEverything(arguments)) ? null
 					: "is null; give it a value or leave it out";
 		}
@@ -204,11 +219,12 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	private boolean hasValidType(OperationParameter parameter, Map<String, Object> arguments) {
-		// A query parameter has no type.
+		// A query parameter has no JSON type, and so takes the default branch.
 		return switch (String.valueOf(arguments.get(EndpointBodyReader.TYPE_OF + parameter.getName()))) {
 			case "OBJECT" -> false;
 			case "ARRAY" -> "filters".equals(parameter.getName());
-			// The id of a message is made of digits, and its operation checks that.
+			// A message id consists of digits, so it may be sent as a number. The
+			// operation validates it.
 			case "NUMBER", "BOOLEAN" -> parameter.getType() != String.class || isLenient(parameter.getName())
 					|| "message".equals(parameter.getName());
 			default -> true;

@@ -21,11 +21,14 @@ import org.springframework.util.ClassUtils;
  * Turns the JSON body of a write operation into its arguments. Spring Boot reads a map of
  * strings, and so takes a number for a string, and refuses an array without naming its
  * field. Here every value becomes a string, and further arguments tell
- * {@link EndpointArgumentValidator} what it was.
+ * {@link EndpointArgumentValidator} its JSON type.
  */
 public final class EndpointBodyReader {
 
-	/** Followed by the name of a field, the argument with its JSON type. */
+	/**
+	 * The prefix of the synthetic arguments that hold the JSON type of each field. The
+	 * field's name follows it.
+	 */
 	static final String TYPE_OF = "\0type:";
 
 	/** The argument that says why the body is refused with 400. */
@@ -34,13 +37,22 @@ public final class EndpointBodyReader {
 	/** The argument that says why the body is refused with 413. */
 	static final String TOO_LARGE = "\0tooLarge";
 
-	/** Far more than any real set of filters needs, and still cheap to parse. */
+	/**
+	 * The size limit of a body, in bytes: far more than any real set of filters needs,
+	 * and still cheap to parse.
+	 */
 	private static final int MAX_SIZE = 1 << 20;
 
-	/** The length of a control character in JSON. */
+	/**
+	 * The most bytes that one payload byte can take in JSON, as an escaped control
+	 * character.
+	 */
 	private static final int MAX_ESCAPE_SIZE = 6;
 
-	/** Within the limit of a Java string. */
+	/**
+	 * Caps the size of a body with a corrected dead-letter payload, so that it fits into
+	 * a Java string.
+	 */
 	private static final int MAX_CORRECTION_SIZE = 1 << 29;
 
 	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.databind.json.JsonMapper",
@@ -54,9 +66,10 @@ public final class EndpointBodyReader {
 
 	/**
 	 * Creates the reader.
-	 * @param endpoints where the operations are
-	 * @param sessions supplies the sessions, whose largest payload bounds a correction
-	 * @param beans may have the application's JSON mapper
+	 * @param endpoints knows the paths of the operations
+	 * @param sessions supplies the sessions, whose maximum payload size limits a
+	 * corrected dead-letter payload
+	 * @param beans the bean factory in which to look for the application's JSON mapper
 	 */
 	public EndpointBodyReader(ExposedEndpoints endpoints, Supplier<Collection<MqttSessionParts>> sessions,
 			BeanFactory beans) {
@@ -78,7 +91,8 @@ public final class EndpointBodyReader {
 	 * How many bytes a body may have.
 	 * @param pattern the path pattern that the request has matched
 	 * @param type the content type of the request
-	 * @return the limit, or {@code null} unless it is JSON for one of our operations
+	 * @return the limit, or {@code null} unless the request sends JSON to a write
+	 * operation of the MQTT endpoints
 	 */
 	@Nullable Integer limit(@Nullable Object pattern, @Nullable MediaType type) {
 		if (type == null || !("json".equals(type.getSubtype()) || "json".equals(type.getSubtypeSuffix()))) {
@@ -90,9 +104,12 @@ public final class EndpointBodyReader {
 	}
 
 	/**
-	 * Reads a body, also one that only the application's mapper takes for JSON.
-	 * @param body its first bytes, more than the limit if it is too large
-	 * @param selectors the variables of the path, which a field would override
+	 * Converts a body to arguments. If the body is not standard JSON, the application's
+	 * JSON mapper is tried, which may be more lenient.
+	 * @param body the first bytes of the body; more than the limit if the body is too
+	 * large
+	 * @param selectors the path variables, which a field of the same name must not
+	 * override
 	 */
 	Map<String, @Nullable String> arguments(byte[] body, int limit, @Nullable MediaType type, Map<?, ?> selectors) {
 		Map<String, @Nullable String> arguments = read(body, limit, type, selectors);
@@ -152,7 +169,8 @@ public final class EndpointBodyReader {
 			});
 		}
 		catch (IllegalArgumentException ex) {
-			// Answered like a payload that exceeds its limit by less.
+			// If the body was cut off inside the payload, answer 400, as for a payload
+			// that is only slightly too large.
 			if ("payload".equals(scanner.field())) {
 				return single(INVALID, "Field 'payload' is larger than session.max-payload-size allows");
 			}

@@ -16,8 +16,9 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 public final class EndpointExceptionAdvice {
 
 	/**
-	 * Lets the server break the transfer. Once the exception counts as handled, the
-	 * response ends normally, and the client takes a part of the export for all of it.
+	 * Rethrows the failure, so that the web server aborts the transfer. If the exception
+	 * counted as handled, the response would end normally, and the client would take a
+	 * partial export for a complete one.
 	 */
 	@ExceptionHandler
 	void breakTransfer(IncompleteExportException failure) {

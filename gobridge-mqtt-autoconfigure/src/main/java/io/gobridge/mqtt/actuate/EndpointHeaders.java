@@ -33,7 +33,8 @@ final class EndpointHeaders {
 	}
 
 	/**
-	 * Streams an export, and says in {@code GoBridge-Values} whether it has the values.
+	 * Streams an export, and says in the header {@code GoBridge-Values} whether its
+	 * values are shown or masked.
 	 * @param lines the lines, each fetched when the client is ready for it and never on
 	 * an event loop; an exception breaks the transfer
 	 * @param shown whether the values are shown
@@ -65,7 +66,10 @@ final class EndpointHeaders {
 
 		final InputStream stream;
 
-		/** What the adapters send. Bytes can be sent again from Spring Boot's cache. */
+		/**
+		 * The body that the adapters send. Text is kept as a byte array, which, unlike a
+		 * stream, can be sent again when Spring Boot caches the response.
+		 */
 		private final Object content;
 
 		private final MimeType type;
@@ -80,13 +84,19 @@ final class EndpointHeaders {
 			this.headers = headers;
 		}
 
-		/** Unknown: the inherited method would consume the stream to count it. */
+		/**
+		 * Reports the length as unknown, since the inherited method would consume the
+		 * stream to measure it.
+		 */
 		@Override
 		public long contentLength() {
 			return -1;
 		}
 
-		/** Returns {@code null} unless it is an export. */
+		/**
+		 * Returns the {@code GoBridge-Values} header, or {@code null} if this body is not
+		 * an export.
+		 */
 		@Nullable String values() {
 			return this.headers.get(VALUES);
 		}

@@ -21,7 +21,10 @@ final class ExportStream extends InputStream {
 
 	private volatile boolean closed;
 
-	/** Creates a stream that closes the source with itself, which must not block. */
+	/**
+	 * Creates a stream of the given lines.
+	 * @param source closed when this stream is closed; closing it must not block
+	 */
 	ExportStream(Enumeration<? extends InputStream> lines, Closeable source) {
 		this.source = source;
 		this.lines = lines;
@@ -64,9 +67,9 @@ final class ExportStream extends InputStream {
 	}
 
 	/**
-	 * Has a type of its own so that nothing swallows it: Spring MVC ignores a
-	 * {@code NullPointerException} from a stream, and an application may handle any
-	 * exception.
+	 * Signals that an export has failed midway. A dedicated type keeps the failure from
+	 * being swallowed: Spring MVC ignores a {@code NullPointerException} from a stream,
+	 * and an application may handle any exception.
 	 */
 	static final class IncompleteExportException extends RuntimeException {
 

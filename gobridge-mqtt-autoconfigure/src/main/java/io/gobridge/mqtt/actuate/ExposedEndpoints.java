@@ -20,7 +20,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Where Spring Boot has mapped the endpoints, and what it lets them do.
+ * Looks up the paths at which Spring Boot exposes the MQTT endpoints, and which of their
+ * operations it permits.
  */
 public final class ExposedEndpoints {
 
@@ -35,8 +36,8 @@ public final class ExposedEndpoints {
 	private final Environment environment;
 
 	/**
-	 * Creates the view. The suppliers are called for requests only, since discovering the
-	 * endpoints needs this bean.
+	 * Creates the lookup. The suppliers are only called during requests, since endpoint
+	 * discovery itself depends on this bean.
 	 * @param discovered supplies the endpoints
 	 * @param properties supplies their web settings
 	 * @param environment has their access settings
@@ -56,7 +57,10 @@ public final class ExposedEndpoints {
 		return writeOperations(id).findAny().isPresent();
 	}
 
-	/** The endpoint that has a write operation at this pattern of a handler mapping. */
+	/**
+	 * Returns the id of the MQTT endpoint that has a write operation at this path
+	 * pattern.
+	 */
 	Optional<String> writtenAt(String pattern) {
 		EndpointMapping mapping = mapping();
 		return OPERATED.stream()
@@ -65,7 +69,7 @@ public final class ExposedEndpoints {
 			.findFirst();
 	}
 
-	/** Whether either endpoint has a write or delete operation at this pattern. */
+	/** Whether an MQTT endpoint has a write or delete operation at this path pattern. */
 	boolean changesAt(String pattern) {
 		EndpointMapping mapping = mapping();
 		return OPERATED.stream()
@@ -74,7 +78,10 @@ public final class ExposedEndpoints {
 			.anyMatch((operation) -> mapping.createSubPath(operation.getRequestPredicate().getPath()).equals(pattern));
 	}
 
-	/** The URL of an endpoint, relative to a page at the path of another. */
+	/**
+	 * Returns the URL of the target endpoint, relative to the page that the endpoint
+	 * {@code pageId} serves.
+	 */
 	String relativePath(String pageId, String targetId) {
 		List<String> page = segments(pageId);
 		List<String> target = segments(targetId);
@@ -115,7 +122,8 @@ public final class ExposedEndpoints {
 			return new PropertiesEndpointAccessResolver(this.environment).accessFor(EndpointId.of(id),
 					Access.UNRESTRICTED) != Access.UNRESTRICTED;
 		}
-		// The resolver would report the cap.
+		// Read the properties directly: the resolver would cap the result at
+		// max-permitted, and so hide the endpoint's own setting.
 		Access byDefault = this.environment.getProperty("management.endpoints.access.default", Access.class,
 				Access.UNRESTRICTED);
 		return this.environment.getProperty(accessKey, Access.class, byDefault) != Access.UNRESTRICTED;

@@ -13,7 +13,8 @@ import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first level at which a topic leaves a filter that does not match it.
+ * Explains why a topic does not match a filter, by the first level at which the two
+ * differ.
  *
  * @param level counted from 1
  * @param expected that level of the filter, or {@code null} if the filter has ended
@@ -24,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 record FilterDifference(TopicFilter filter, int level, @Nullable String expected, @Nullable String actual,
 		long likeness) {
 
-	/** A leading slash makes all filters differ at once, so the level decides last. */
+	/**
+	 * Sorts the most similar filter first. Likeness counts before the level, because a
+	 * stray leading slash makes every filter differ at level 1.
+	 */
 	static final Comparator<FilterDifference> CLOSEST_FIRST = Comparator.comparingLong(FilterDifference::likeness)
 		.thenComparingInt(FilterDifference::level)
 		.reversed();
@@ -33,7 +37,7 @@ record FilterDifference(TopicFilter filter, int level, @Nullable String expected
 		List<String> wanted = levels(filter.matchFilter());
 		List<String> given = levels(topic);
 		int at = 0;
-		// No wildcard stands for a first level that begins with $.
+		// In MQTT, no wildcard matches a first level that begins with $.
 		while (at < wanted.size() && at < given.size() && (wanted.get(at).equals(given.get(at))
 				|| ("+".equals(wanted.get(at)) && (at > 0 || !topic.startsWith("$"))))) {
 			at++;
@@ -52,7 +56,7 @@ record FilterDifference(TopicFilter filter, int level, @Nullable String expected
 		return level.strip().toLowerCase(Locale.ROOT);
 	}
 
-	/** A sentence for whoever expected a match. */
+	/** Explains the mismatch in one sentence for the operator. */
 	String explanation() {
 		if (this.actual == null) {
 			return "The topic ends after level " + (this.level - 1) + ", but the filter continues with "

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Tells a route that the cause of its inferred outage lies in the messages. A request
- * confirms that by naming the cause, which it has to if the messages would be lost.
+ * Lets an operator end an inferred outage, in which a route assumes that a dependency is
+ * down because most of its order keys fail. The route then gives up the messages that
+ * fail with that cause. If they would be dropped, the request must confirm this by naming
+ * the cause.
  */
 record GiveUpOperation(BacklogTarget target) {
 
@@ -35,7 +37,8 @@ record GiveUpOperation(BacklogTarget target) {
 		Map<String, @Nullable Object> body = this.target.describe();
 		body.put("cause", SessionDescriber.describe(outage.cause()));
 		body.put("drops", drops);
-		// Not compared as text, since the JVM may have begun to omit the stack.
+		// The causes are not compared as text, since the JVM may have begun to omit the
+		// exception's stack trace.
 		if ((confirm != null) ? !FailureCause.parse(confirm).matches(outage.cause()) : drops) {
 			body.put("message",
 					"Nothing was done. " + ((confirm != null) ? "The route waits for another cause. " : "") + "This "

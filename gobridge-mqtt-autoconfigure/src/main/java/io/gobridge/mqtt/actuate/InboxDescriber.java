@@ -22,12 +22,18 @@ import org.jspecify.annotations.Nullable;
  */
 record InboxDescriber(MqttSessionParts parts, Instant now) {
 
-	/** Health is polled often, and a session may have thousands of routes. */
+	/**
+	 * The most routes that health lists, since health is polled often and a session may
+	 * have thousands of routes.
+	 */
 	private static final int ROUTES_IN_HEALTH = 20;
 
 	private static final String NO_TIME = Duration.ZERO.toString();
 
-	/** Every route, and every backlog without one; {@code null} without an inbox. */
+	/**
+	 * Describes the backlog of every route, including routes that no longer exist.
+	 * Returns {@code null} without an inbox.
+	 */
 	SessionDescription.@Nullable Inbox describe() {
 		InboxSnapshot inbox = this.parts.router().inbox();
 		if (inbox == null) {

@@ -14,7 +14,10 @@ import io.micrometer.core.instrument.Tags;
  */
 record InboxMeters(MeterBinding meters, RecentActivity activity, SessionClock clock) {
 
-	/** Every session has these, since a disabled inbox may still hold a backlog. */
+	/**
+	 * Registers the session-wide inbox meters. Every session gets them, since a disabled
+	 * inbox may still hold a backlog.
+	 */
 	void bindSession() {
 		this.meters.gauge("inbox.size", "bytes", "Size of the inbox on disk", (any) -> inbox(InboxSnapshot::bytes, 0));
 		this.meters.gauge("inbox.capacity", "bytes",

@@ -28,7 +28,8 @@ final class JsonFieldScanner {
 	}
 
 	/**
-	 * Passes on the fields in order. An empty text and {@code null} have none.
+	 * Passes the fields to the consumer, in order. Blank text and the JSON literal
+	 * {@code null} have no fields.
 	 * @throws IllegalArgumentException if the text is no JSON object
 	 */
 	void scan(BiConsumer<String, Value> fields) {
@@ -168,7 +169,8 @@ final class JsonFieldScanner {
 	 * The value of a field.
 	 *
 	 * @param type its type
-	 * @param text the content of a string, otherwise its JSON; none for {@code null}
+	 * @param text the content of a string, the JSON text of any other value, or
+	 * {@code null} for a JSON null
 	 */
 	record Value(Type type, @Nullable String text) {
 	}

@@ -13,9 +13,9 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * Rewrites what only the application's mapper can read as standard JSON in UTF-8. Jackson
- * detects UTF-16, and may be set to allow comments or single quotes. Loaded only with
- * Jackson.
+ * Rewrites a request body that only the application's mapper can read into standard JSON
+ * in UTF-8. Jackson detects UTF-16, and may be set to allow comments or single quotes.
+ * This class is loaded only if Jackson is present.
  */
 final class JsonNormalizer {
 
@@ -27,7 +27,8 @@ final class JsonNormalizer {
 		ObjectReader reader = beans.getBeanProvider(JsonMapper.class)
 			.getIfUnique(JsonMapper::shared)
 			.reader()
-			// The last of two values could widen a filter.
+			// Refuse duplicate fields: silently taking the last value could widen a
+			// filter.
 			.with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 		try {
 			JsonNode tree = charset.name().startsWith("UTF-") ? reader.readTree(body)

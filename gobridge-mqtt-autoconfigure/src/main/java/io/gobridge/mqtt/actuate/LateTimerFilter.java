@@ -9,12 +9,15 @@ import io.micrometer.core.instrument.config.MeterFilterReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Denies the timers of sessions that have left. A handler or publish that ends later
- * would register its timer again, and nothing would remove it. Thread-safe.
+ * Denies the timers of sessions that have been removed. A handler or publish that ends
+ * later would register its timer again, and nothing would remove it. Thread-safe.
  */
 public final class LateTimerFilter implements MeterFilter {
 
-	/** Names are never reused, so all of them would fill the heap. */
+	/**
+	 * How many removed sessions are remembered. Without a limit, an application that
+	 * keeps using new session names would fill the heap.
+	 */
 	private static final int REMEMBERED = 1000;
 
 	private final Set<String> departed = new LinkedHashSet<>();

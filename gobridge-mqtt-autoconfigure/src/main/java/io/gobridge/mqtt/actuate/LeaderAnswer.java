@@ -20,11 +20,12 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * The answer to a {@link LeaderRequest}. It is stored as one line of JSON with the
- * {@code status} and, for an export, its {@code values}; then follows the body.
+ * The leading replica's answer to a {@link LeaderRequest} from a standby. It passes
+ * through the database as one line of JSON with the {@code status} and, for an export,
+ * whether its {@code values} are shown, followed by the body.
  *
  * @param json the body, or empty
- * @param export the body instead, which has yet to be read
+ * @param export for an export, the unread streaming response, which replaces {@code json}
  */
 record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Object> export) {
 
@@ -35,8 +36,9 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 	static final String UNKNOWN = "UNKNOWN";
 
 	/**
-	 * In seconds: as long as a dead leader's lease lasts. Only with {@link #NOT_RUN},
-	 * since some clients repeat such a request by themselves.
+	 * The {@code Retry-After} header, in seconds: as long as a dead leader's lease lasts.
+	 * It is sent only with {@link #NOT_RUN}, since it makes some clients repeat the
+	 * request automatically.
 	 */
 	private static final String RETRY_AFTER = "3";
 
@@ -46,7 +48,10 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 		return new LeaderAnswer(status, body.toString(), null);
 	}
 
-	/** What an operation has returned here, written as the application would write it. */
+	/**
+	 * Wraps the result of an operation that ran on this replica, serialized with the
+	 * application's mapper.
+	 */
 	static LeaderAnswer of(@Nullable Object result, JsonMapper mapper) {
 		int status = (result != null) ? WebEndpointResponse.STATUS_OK : WebEndpointResponse.STATUS_NOT_FOUND;
 		Object body = result;
@@ -63,7 +68,7 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 				JSON.createObjectNode().put("message", message).put(OUTCOME, mayHaveRun ? UNKNOWN : NOT_RUN));
 	}
 
-	/** Turns what an operation has returned into the stored form. */
+	/** Serializes the result of an operation into the stored form. */
 	static InputStream write(@Nullable Object result, JsonMapper mapper) {
 		ObjectNode head = JSON.createObjectNode();
 		InputStream body;
@@ -84,7 +89,10 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 		return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
 	}
 
-	/** Reads the stored form, and closes it unless it is an export. */
+	/**
+	 * Reads an answer from its stored form, and closes the stream unless the answer is an
+	 * export.
+	 */
 	static LeaderAnswer read(InputStream stored) throws UnansweredRequestException {
 		try {
 			ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -122,7 +130,10 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 				&& outcome.equals(body().path(OUTCOME).asString());
 	}
 
-	/** The leader's own text, so that no converter of this replica changes it. */
+	/**
+	 * Builds the HTTP response from the leader's raw JSON text, so that no message
+	 * converter of this replica changes it.
+	 */
 	WebEndpointResponse<Object> toResponse() {
 		if (this.export != null) {
 			return this.export;

@@ -30,10 +30,11 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Lets any replica answer an operator. An operation that needs the leader returns a
- * {@link Referral}, and the leader then runs the same operation, behind its own access
- * rules, validation and log. Only {@link LeaderView} and {@link ReplicatedRuns} ask
- * several leaders.
+ * Lets any replica answer endpoint requests, although only a session's leader can run
+ * most operations. Such an operation returns a {@link Referral} on a standby. This
+ * advisor then forwards the request to the leader, which applies its own access rules,
+ * validation and logging. Only {@link LeaderView} and {@link ReplicatedRuns} ask several
+ * leaders.
  */
 @RegisterReflectionForBinding(LeaderRequest.class)
 public final class LeaderForwarding implements OperationInvokerAdvisor, SmartInitializingSingleton, Ordered {
@@ -47,9 +48,10 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 	private final Supplier<ReplicatedRuns> runs;
 
 	/**
-	 * Creates it.
+	 * Creates the advisor.
 	 * @param sessions supplies all sessions
-	 * @param beans has the endpoints, whose discovery needs this bean
+	 * @param beans used to look up the endpoints lazily, since their discovery depends on
+	 * this bean
 	 */
 	public LeaderForwarding(Supplier<SessionSet<MqttSessionParts>> sessions, BeanFactory beans) {
 		this.beans = beans;
@@ -58,7 +60,10 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 		this.runs = SingletonSupplier.of(() -> new ReplicatedRuns(this.leaders.get()))::obtain;
 	}
 
-	/** The innermost advisor, so a request has passed the others before it is stored. */
+	/**
+	 * Makes this the innermost advisor, so that a request has passed all other advisors
+	 * before it is forwarded.
+	 */
 	@Override
 	public int getOrder() {
 		return Ordered.HIGHEST_PRECEDENCE;
@@ -101,7 +106,8 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 			return (context.getArguments().get("session") instanceof String name) ? catchUp.beforeRequestFor(name)
 					: null;
 		}
-		// A dead letter may be of any session. It stays if its session remains unknown.
+		// A dead letter may belong to a session that this replica does not know yet. If
+		// the refresh fails, such a dead letter simply stays in the store.
 		if (type == OperationType.WRITE && "redrive".equals(context.getArguments().get("action"))) {
 			catchUp.refresh();
 		}
@@ -172,7 +178,7 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 		return (one != null) ? view.of(one, own).toResponse() : Responses.notFound();
 	}
 
-	/** Runs the request of a standby. */
+	/** Runs a request that a standby has forwarded, and returns the serialized answer. */
 	private InputStream answer(byte[] stored) {
 		Object result;
 		if (JsonMapper.shared().readTree(stored).path("format").asInt() == LeaderRequest.FORMAT) {

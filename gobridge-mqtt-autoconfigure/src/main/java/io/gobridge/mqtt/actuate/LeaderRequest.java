@@ -13,14 +13,17 @@ import org.springframework.boot.actuate.endpoint.web.WebOperation;
 import org.springframework.util.StringUtils;
 
 /**
- * A request that a standby has authorised, as it is stored for the leader in JSON. An
- * operation is named by its shape, which stays when a later version adds a field.
+ * An endpoint request that a standby replica has authorised and forwards to the leader,
+ * as JSON in the database. The operation is identified by its type, its number of
+ * selectors and whether it has a body, which stay the same when a later version adds a
+ * field.
  *
- * @param format the number of this format and that of the {@link LeaderAnswer}
- * @param selectors how many segments the path has after the endpoint's
- * @param hasBody whether it is the variant of a write that takes fields
- * @param arguments only the operation's own: a request may also have an access token
- * @param partOf the divided bulk run that it starts a part of
+ * @param format the version of this JSON format and of the {@link LeaderAnswer}
+ * @param selectors how many path segments follow the endpoint's own path
+ * @param hasBody whether the operation is a write that takes fields in its body
+ * @param arguments only the arguments that the operation declares, so that no access
+ * token is stored
+ * @param partOf if the request starts one leader's part of a bulk redrive, the whole run
  */
 record LeaderRequest(int format, String endpoint, OperationType type, int selectors, boolean hasBody,
 		Map<String, String> arguments, Caller caller, RunParts.@Nullable Whole partOf) {
@@ -33,13 +36,16 @@ record LeaderRequest(int format, String endpoint, OperationType type, int select
 				&& operation.getRequestPredicate().getConsumes().isEmpty() != this.hasBody;
 	}
 
-	/** A read of the same endpoint, for the same caller. */
+	/** Returns a read request to the same endpoint, for the same caller. */
 	LeaderRequest read(int selectors, Map<String, String> arguments) {
 		return new LeaderRequest(this.format, this.endpoint, OperationType.READ, selectors, false, arguments,
 				this.caller, null);
 	}
 
-	/** One part of a divided bulk run. */
+	/**
+	 * Returns a copy of this request that starts one leader's part of a bulk redrive, at
+	 * the given rate.
+	 */
 	LeaderRequest part(RunParts.Whole run, long rate) {
 		Map<String, String> fields = new LinkedHashMap<>(this.arguments);
 		fields.put("rate", Long.toString(rate));
@@ -50,14 +56,18 @@ record LeaderRequest(int format, String endpoint, OperationType type, int select
 	/**
 	 * The user of a request.
 	 *
-	 * @param name {@code null} for an anonymous one
-	 * @param roles those of the endpoint's {@code roles} that the user has
-	 * @param masking why the standby shows this user no values, or {@code null}
+	 * @param name the user's name, or {@code null} for an anonymous user
+	 * @param roles the user's roles, limited to the endpoint's configured {@code roles}
+	 * @param masking why the standby masks values for this user, or {@code null} if it
+	 * shows them
 	 */
 	record Caller(@Nullable String name, List<String> roles, @Nullable String masking) {
 	}
 
-	/** The caller on the leader. A request with such a caller is never passed on. */
+	/**
+	 * The security context with which the leader runs a forwarded request. A request with
+	 * this context is never forwarded again.
+	 */
 	record Remote(LeaderRequest request) implements SecurityContext {
 
 		@Override

@@ -14,10 +14,11 @@ import tools.jackson.databind.node.ObjectNode;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Answers one request with {@code view=leader}. A session whose leader cannot be asked
- * stays as this replica sees it, and makes the answer a 503, unless it is vacant. The
- * leaders that are asked also add the provided sessions that this replica does not know
- * yet.
+ * Answers one request with {@code view=leader}, which describes each replicated session
+ * as its leading replica sees it. If a leader cannot be asked, the session keeps this
+ * replica's description and the status is 503, unless the session is vacant: it comes
+ * from a topology provider, and no replica leads it. The leaders' answers also add
+ * sessions from topology providers that this replica does not know yet.
  */
 final class LeaderView {
 
@@ -31,13 +32,19 @@ final class LeaderView {
 
 	private final Leaders leaders;
 
-	/** Asks a leader for all its sessions, or is {@code null} if a standby has asked. */
+	/**
+	 * The request that asks a leader for all its sessions. It is {@code null} while
+	 * answering a standby, whose request must not be forwarded again.
+	 */
 	private final @Nullable LeaderRequest question;
 
-	/** By the name of the leader, so that each is asked once. */
+	/** The answers by leader name, so that each leader is asked once. */
 	private final Map<String, JsonNode> answers = new HashMap<>();
 
-	/** The leaders whose first failure was not taken for all their sessions. */
+	/**
+	 * The leaders that have already been allowed a second request after a failure; see
+	 * {@link #askOnce}.
+	 */
 	private final Set<String> excused = new HashSet<>();
 
 	private @Nullable String problem;
@@ -47,16 +54,20 @@ final class LeaderView {
 		this.question = (request != null) ? request.read(0, PARAMETER) : null;
 	}
 
-	/** Takes this replica's description of all sessions. */
+	/**
+	 * Builds the view of all sessions.
+	 * @param own this replica's description of all sessions
+	 */
 	LeaderAnswer ofAll(Object own) {
 		ObjectNode view = tree(own);
 		ObjectNode sessions = view.withObjectProperty(SESSIONS);
 		for (MqttSessionParts parts : this.leaders.replicated()) {
-			// A session may have entered since the description.
+			// A session that was added after the description was made is missing from it.
 			JsonNode leader = (sessions.get(parts.name()) instanceof ObjectNode session) ? replace(parts, session)
 					: null;
 			if (leader != null) {
-				// Only a leader ends sessions, and it may show fewer values.
+				// Take the retired sessions from the leader, since only a leader retires
+				// sessions. Also report it if the leader masks values.
 				ArrayNode retired = view.withArrayProperty("retired").removeIf((entry) -> isOf(parts, entry));
 				leader.path("retired").valueStream().filter((entry) -> isOf(parts, entry)).forEach(retired::add);
 				if (!leader.path("values").path("shown").asBoolean(true)) {
@@ -80,7 +91,10 @@ final class LeaderView {
 		});
 	}
 
-	/** A provider may fail on the leader alone, where it matters most. */
+	/**
+	 * Adds a leader's application-wide problems to the view, since a topology provider
+	 * may fail on the leader alone.
+	 */
 	private static void addProblems(ObjectNode view, JsonNode leader) {
 		for (JsonNode problem : leader.path(APPLICATION).path("degraded")) {
 			ArrayNode known = view.withObjectProperty(APPLICATION).withArrayProperty("degraded");
@@ -99,7 +113,10 @@ final class LeaderView {
 		return parts.name().equals(retired.path("session").asString());
 	}
 
-	/** Takes this replica's description of one session. */
+	/**
+	 * Builds the view of one session.
+	 * @param own this replica's description of the session
+	 */
 	LeaderAnswer of(MqttSessionParts parts, Object own) {
 		ObjectNode view = tree(own);
 		if (parts.replica() != null) {
@@ -112,7 +129,11 @@ final class LeaderView {
 		return (ObjectNode) LeaderAnswer.of(own, this.leaders.mapper()).body();
 	}
 
-	/** Returns the whole answer of the leader, if its description was taken. */
+	/**
+	 * Replaces the description of a session by its leader's, or records why that is not
+	 * possible.
+	 * @return the leader's whole answer, or {@code null} if nothing was replaced
+	 */
 	private @Nullable JsonNode replace(MqttSessionParts parts, ObjectNode session) {
 		String why = "Session '" + parts.name() + "': "
 				+ (parts.isLedElsewhere() ? "its leader has changed or cannot renew its lease"
@@ -138,8 +159,10 @@ final class LeaderView {
 	}
 
 	/**
-	 * A leader is reached through the lease of one session. It may just have removed a
-	 * provided one, so its other sessions get one more request between them.
+	 * Returns the cached answer of a session's leader, asking the leader if necessary.
+	 * The request travels through that session's lease, so it fails if the leader has
+	 * just removed a provided session. The first such failure is not cached, so that the
+	 * leader is asked again through its next session.
 	 */
 	private JsonNode askOnce(MqttSessionParts parts, LeaderRequest request) {
 		String leader = Leaders.leaderName(parts);

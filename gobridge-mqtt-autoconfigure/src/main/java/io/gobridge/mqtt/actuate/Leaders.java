@@ -15,10 +15,11 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.boot.actuate.endpoint.OperationType;
 
 /**
- * The leaders of this replica's sessions, and how to ask them.
+ * Finds and asks the leaders of this replica's sessions. Each replicated session has its
+ * own leader: the replica that holds its lease.
  *
- * @param sessions all sessions, also those that no replicas share
- * @param mapper the application's, which writes the answers
+ * @param sessions all sessions, including those that are not replicated
+ * @param mapper the application's JSON mapper, which serializes the answers
  */
 record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 
@@ -32,7 +33,11 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 		return (session != null) ? this.sessions.find(session) : null;
 	}
 
-	/** Leaves out vacant sessions, unless the request names one. */
+	/**
+	 * Returns the replicated sessions that this replica does not lead. A vacant session,
+	 * which comes from a topology provider and has no leader, is included only if it has
+	 * the given name.
+	 */
 	List<MqttSessionParts> ledElsewhere(@Nullable String named) {
 		return this.sessions.all()
 			.stream()
@@ -40,7 +45,7 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 			.toList();
 	}
 
-	/** One of these sessions for each leader, and one of those without a leader. */
+	/** Picks one session per leader. All sessions without a leader count as one group. */
 	static Stream<MqttSessionParts> onePerLeader(List<MqttSessionParts> sessions) {
 		Set<String> leaders = new HashSet<>();
 		return sessions.stream().filter((parts) -> leaders.add(leaderName(parts)));
@@ -54,7 +59,10 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 		return Objects.requireNonNullElse(replica(parts).leader(), "");
 	}
 
-	/** Blocks until the leader of a session has answered, or is known not to. */
+	/**
+	 * Forwards a request to the leader of a session, and blocks for the answer. An
+	 * unanswered request results in a 503.
+	 */
 	LeaderAnswer ask(MqttSessionParts parts, LeaderRequest request) {
 		boolean write = request.type() != OperationType.READ;
 		try {

@@ -19,7 +19,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /** Tells which routes of a session would get a message on a topic, or why none would. */
 record MatchOperation(MqttSessionParts parts) {
 
-	/** How many routes that do not match are explained. */
+	/** The most non-matching routes that a response explains. */
 	private static final int DIFFERENCES = 100;
 
 	WebEndpointResponse<Object> run(@Nullable String topic) {
@@ -44,7 +44,10 @@ record MatchOperation(MqttSessionParts parts) {
 		return new WebEndpointResponse<>(described);
 	}
 
-	/** One for each filter that matches, since each has a subscription of its own. */
+	/**
+	 * Returns an entry for each matching filter of each route, since each filter has its
+	 * own subscription.
+	 */
 	private List<Map<String, @Nullable Object>> matches(List<RouteRegistration> routes, String topic) {
 		Map<String, SubscriptionStatus> subscriptions = new HashMap<>();
 		this.parts.subscriptions().forEach((status) -> subscriptions.put(status.filter(), status));
@@ -70,7 +73,10 @@ record MatchOperation(MqttSessionParts parts) {
 		return described;
 	}
 
-	/** The closest filter of each route. */
+	/**
+	 * Returns each route's filter that comes closest to matching the topic, closest
+	 * first.
+	 */
 	private static List<Miss> misses(List<RouteRegistration> routes, String topic) {
 		List<Miss> misses = new ArrayList<>();
 		for (RouteRegistration route : routes) {

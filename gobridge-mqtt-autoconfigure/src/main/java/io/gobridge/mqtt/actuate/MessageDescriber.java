@@ -62,9 +62,10 @@ final class MessageDescriber {
 	}
 
 	/**
-	 * The fields of a payload of which only the first bytes are known, or none. With
-	 * sanitizers, a part is masked: they may not recognise a secret that was cut.
-	 * @param size that of the whole payload
+	 * Describes a payload of which only the first bytes, or none, were recorded. If the
+	 * application has sanitizers, a truncated payload is masked, since they may not
+	 * recognise a secret that was cut off.
+	 * @param size the size of the whole payload
 	 */
 	Map<String, @Nullable Object> describeStart(byte @Nullable [] start, int size, boolean shown) {
 		Map<String, @Nullable Object> described = new LinkedHashMap<>();
@@ -89,7 +90,7 @@ final class MessageDescriber {
 		described.put(MASKED, masking.changed);
 	}
 
-	/** Like {@link #text}, without a last character that was cut. */
+	/** Decodes UTF-8 like {@link #text}, but ignores an incomplete last character. */
 	private static @Nullable String wholeCharacters(byte[] start) {
 		CharBuffer text = CharBuffer.allocate(start.length);
 		CoderResult result = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(start), text, false);
@@ -97,7 +98,8 @@ final class MessageDescriber {
 	}
 
 	/**
-	 * A list, since a name may occur more than once and the order matters.
+	 * Describes the user properties as a list rather than a map, since a name may occur
+	 * more than once and the order matters.
 	 */
 	private static List<Map<String, @Nullable Object>> userProperties(UserProperties properties, Masking masking) {
 		List<Map<String, @Nullable Object>> described = new ArrayList<>();
@@ -111,9 +113,9 @@ final class MessageDescriber {
 	}
 
 	/**
-	 * A chain of exceptions, outermost first.
-	 * @param shown whether the caller may see the text of the first
-	 * @param innerShown the same for the others
+	 * Describes a chain of exceptions, outermost first.
+	 * @param shown whether the caller may see the text of the outermost exception
+	 * @param innerShown whether the caller may see the texts of its causes
 	 */
 	List<Map<String, @Nullable Object>> causes(List<DeadLetterCause> chain, boolean shown, boolean innerShown) {
 		List<Map<String, @Nullable Object>> causes = new ArrayList<>();
@@ -129,7 +131,11 @@ final class MessageDescriber {
 		return causes;
 	}
 
-	/** The same without the message, of which a sanitizer might hide what they quote. */
+	/**
+	 * Describes a chain of exceptions when the MQTT message is not at hand. If the
+	 * application has sanitizers, the texts of the inner causes are masked, since they
+	 * might quote a value that a sanitizer would hide.
+	 */
 	List<Map<String, @Nullable Object>> causes(List<DeadLetterCause> chain, boolean shown) {
 		return causes(chain, shown, shown && !this.sanitized);
 	}
@@ -138,7 +144,7 @@ final class MessageDescriber {
 		return value("exceptionMessage", text, shown);
 	}
 
-	/** One value as the caller may see it. */
+	/** Returns a value after sanitizing, or the mask if values are not shown. */
 	@Nullable Object value(String key, @Nullable String value, boolean shown) {
 		return (value != null) ? this.sanitizer.sanitize(new SanitizableData(null, key, value), shown) : null;
 	}

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Gives a stranded backlog to another route. It needs no confirmation, since no message
- * is lost.
+ * Moves a stranded backlog to another route. A backlog in the inbox is stranded if no
+ * route may take its messages, for example because its route was removed. The move needs
+ * no confirmation, since no message is lost.
  */
 record MoveOperation(BacklogTarget source) {
 

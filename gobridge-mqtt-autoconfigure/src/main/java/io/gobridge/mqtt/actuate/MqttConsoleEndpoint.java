@@ -20,7 +20,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The endpoint {@code mqttconsole}: a static page that operates the endpoints
- * {@code mqtt} and {@code mqttdeadletters}. It grants nothing of its own.
+ * {@code mqtt} and {@code mqttdeadletters}. It permits nothing that those endpoints do
+ * not permit.
  */
 @WebEndpoint(id = MqttConsoleEndpoint.ID)
 public final class MqttConsoleEndpoint {
@@ -40,7 +41,10 @@ public final class MqttConsoleEndpoint {
 			"DENY", "X-Content-Type-Options", "nosniff", "Referrer-Policy", "same-origin",
 			"Cross-Origin-Resource-Policy", "same-origin", "Cache-Control", "no-store");
 
-	/** Private, since a shared cache would serve a file without its login. */
+	/**
+	 * The {@code Cache-Control} header of versioned files. It is private, since a shared
+	 * cache would serve the files without authentication.
+	 */
 	private static final String KEEP = "private, max-age=31536000, immutable";
 
 	private static final int FOUND = 302;
@@ -79,7 +83,7 @@ public final class MqttConsoleEndpoint {
 	@ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
 	public WebEndpointResponse<Object> file(@Selector(match = Selector.Match.ALL_REMAINING) String... file) {
 		if (file.length == 0) {
-			// Relative, so that it holds behind a proxy.
+			// The redirect is relative, so that it also works behind a reverse proxy.
 			return EndpointHeaders.respond(FOUND, HTML,
 					headersWith("Location", "../" + this.endpoints.relativePath(ID, ID)), "");
 		}
@@ -121,8 +125,8 @@ public final class MqttConsoleEndpoint {
 	}
 
 	/**
-	 * Keeps the page's files, and the fields that {@link CsrfHeader} is found by, in a
-	 * native image.
+	 * Registers native-image hints for the console's files, and for the Spring Security
+	 * fields that {@link CsrfHeader} reads by reflection.
 	 */
 	static final class Hints implements RuntimeHintsRegistrar {
 

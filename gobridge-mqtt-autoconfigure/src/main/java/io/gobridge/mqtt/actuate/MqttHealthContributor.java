@@ -18,8 +18,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
 /**
- * The health of the sessions that exist when it is asked, one component for each. With a
- * provider, a further one has the problems that belong to no session.
+ * Contributes one health component for each current session. If the application has a
+ * topology provider, a further component shows the problems that belong to no session.
  */
 public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions, ApplicationParts application,
 		SessionClock clock) implements CompositeHealthContributor {
@@ -38,7 +38,8 @@ public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions, Appli
 		List<MqttSessionParts> all = this.sessions.all();
 		Stream<Entry> ofSessions = all.stream()
 			.map((parts) -> new Entry(parts.name(), new MqttSessionHealthIndicator(parts, this.clock)));
-		// An UP of its own would outrank the UNKNOWN of sessions that still connect.
+		// Beside sessions, list the application only if it has problems: its UP would
+		// outrank the UNKNOWN of sessions that are still connecting.
 		Optional<Entry> own = ofApplication()
 			.filter((any) -> all.isEmpty() || !this.application.degradations().isEmpty())
 			.map((indicator) -> new Entry(Degradations.APPLICATION, indicator));

@@ -26,24 +26,36 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.core.Ordered;
 
 /**
- * Logs who has asked for each write operation of the endpoints, what it selected, and how
- * many messages that were. An operation cannot do that itself: one that asks for its
- * caller refuses requests without a body.
+ * Logs each write operation of the endpoints, with its user, its arguments and the number
+ * of messages affected. An operation cannot log its user itself: if it declared a
+ * parameter for the caller, Spring Boot would refuse requests without a body.
  */
 public final class OperationLog implements OperationInvokerAdvisor, Ordered {
 
 	private static final Logger logger = LoggerFactory.getLogger(OperationLog.class);
 
-	/** Such a request has changed nothing, like the console's check of its access. */
+	/**
+	 * The HTTP statuses that are not logged, because the request has changed nothing. The
+	 * console's access check is such a request.
+	 */
 	private static final Set<Integer> REFUSALS = Set.of(400, 403, 404, 413);
 
-	/** A message's content, a token, and an address that may have a password. */
+	/**
+	 * The fields whose values are not logged: a message's content, a confirmation token,
+	 * and a broker address, which may contain a password.
+	 */
 	private static final Set<String> HIDDEN = Set.of("payload", "confirm", "broker");
 
-	/** Where the responses have their count; a discard has a backlog too. */
+	/**
+	 * The response fields that may hold the number of affected messages, in order of
+	 * preference. The response to a discard has both {@code count} and {@code backlog}.
+	 */
 	private static final List<String> COUNTS = List.of("count", "total", "backlog");
 
-	/** Around {@link LeaderForwarding}, and before an adapter changes the response. */
+	/**
+	 * Makes this advisor wrap {@link LeaderForwarding}, and see the response before a web
+	 * adapter converts it.
+	 */
 	@Override
 	public int getOrder() {
 		return Ordered.HIGHEST_PRECEDENCE + 1;
@@ -74,7 +86,10 @@ public final class OperationLog implements OperationInvokerAdvisor, Ordered {
 				: "An anonymous user";
 	}
 
-	/** Only the operation's own parameters: a request may also have an access token. */
+	/**
+	 * Formats the path and fields of a request. Only the parameters that the operation
+	 * declares are included, since the request may also carry an access token.
+	 */
 	private static String selection(EndpointId id, OperationParameters parameters, Map<String, Object> arguments) {
 		StringJoiner path = new StringJoiner("/").add(id.toLowerCaseString());
 		StringJoiner fields = new StringJoiner(", ", " with ", "").setEmptyValue("");

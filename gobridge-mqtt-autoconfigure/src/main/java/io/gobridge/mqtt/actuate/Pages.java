@@ -2,7 +2,7 @@ package io.gobridge.mqtt.actuate;
 
 import org.jspecify.annotations.Nullable;
 
-/** The fields by which the listings of both endpoints are paged. */
+/** Parses the paging parameters of the endpoints' listings. */
 final class Pages {
 
 	static final int MAX_LIMIT = 1000;
@@ -25,7 +25,7 @@ final class Pages {
 
 	/**
 	 * Reads the field {@code after} of a listing of messages.
-	 * @throws IllegalArgumentException if it is no id
+	 * @throws IllegalArgumentException if the value is not a message id
 	 */
 	static long messageId(String after) {
 		if (!after.matches("\\d{1,18}")) {

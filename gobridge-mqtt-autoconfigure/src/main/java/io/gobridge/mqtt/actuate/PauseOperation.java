@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Pauses or resumes a route. Only a persistent pause waits for a store.
+ * Pauses or resumes a route. A persistent pause outlasts restarts, so its request waits
+ * until the change is stored; a temporary pause is kept in memory only.
  */
 record PauseOperation(MqttSessionParts parts, String id) {
 
@@ -60,7 +61,8 @@ record PauseOperation(MqttSessionParts parts, String id) {
 			return askTheLeader();
 		}
 		if (!isActive()) {
-			// It cannot know the stored pauses, and releases have accepted this request.
+			// An inactive instance cannot see the stored pauses. Warn rather than refuse,
+			// since released versions accept this request.
 			logger.warn(
 					"Session '{}': route '{}' is resumed on an instance that is not active. A persistent pause "
 							+ "stays, also after a takeover: resume the route on the active instance",
@@ -70,7 +72,8 @@ record PauseOperation(MqttSessionParts parts, String id) {
 		if (problem != null) {
 			return notStored("resumed", problem);
 		}
-		// Only this process has a temporary pause.
+		// Ending a temporary pause needs no check of the lease, since that pause exists
+		// only in this process.
 		if ((status == null || persistent) && mayBeDeposed(this.parts.pauses().status(this.id) == null)) {
 			return notConfirmed();
 		}
@@ -78,9 +81,11 @@ record PauseOperation(MqttSessionParts parts, String id) {
 	}
 
 	/**
-	 * A successor would not learn of a decision that needed no write, such as the resume
-	 * of a route that only the successor has paused.
-	 * @param holds whether the decision is still known here, which a new tenure may undo
+	 * Whether another replica may have become the leader, and so may miss this request. A
+	 * request that needed no write would not notice that otherwise, such as the resume of
+	 * a route that only the new leader has paused.
+	 * @param holds whether the pause or resume is still in effect here; losing and
+	 * regaining the lease may undo it
 	 */
 	private boolean mayBeDeposed(boolean holds) {
 		ReplicaStatus replica = this.parts.replica();
@@ -123,7 +128,7 @@ record PauseOperation(MqttSessionParts parts, String id) {
 				+ "restart would undo it. The write is repeated. " + problem);
 	}
 
-	/** Returns why a write is not durable, or {@code null} if it is. */
+	/** Waits for a write, and returns why it is not durable, or {@code null} if it is. */
 	private static @Nullable String await(CompletableFuture<Void> write) {
 		try {
 			write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);

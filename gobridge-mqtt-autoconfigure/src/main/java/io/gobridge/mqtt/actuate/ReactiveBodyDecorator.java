@@ -50,7 +50,10 @@ final class ReactiveBodyDecorator extends ServerHttpRequestDecorator {
 			.map((arguments) -> exchange.mutate().request(new ReactiveBodyDecorator(request, arguments)).build());
 	}
 
-	/** Drops the excess: a client that is still sending would miss the refusal. */
+	/**
+	 * Appends a buffer to the body, up to the capacity. Excess bytes are consumed and
+	 * dropped, because a client that is still sending would miss an early error response.
+	 */
 	private static void append(DataBuffer buffer, ByteArrayOutputStream body, int capacity) {
 		byte[] bytes = new byte[Math.min(buffer.readableByteCount(), capacity - body.size())];
 		buffer.read(bytes);

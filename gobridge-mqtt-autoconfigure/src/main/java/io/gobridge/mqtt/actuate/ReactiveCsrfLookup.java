@@ -24,7 +24,8 @@ final class ReactiveCsrfLookup {
 	}
 
 	static Mono<CsrfHeader> find(ServerWebExchange exchange, BeanFactory beans) {
-		// Subscribing also stores a new token in the session or cookie.
+		// Subscribing to this Mono also saves a newly generated token in the web session
+		// or cookie.
 		Mono<CsrfToken> published = exchange.getAttributeOrDefault(CsrfToken.class.getName(), Mono.empty());
 		ServerHttpRequest request = exchange.getRequest();
 		return published.flatMap((token) -> accepted(token, exchange, beans))

@@ -18,7 +18,8 @@ import org.springframework.web.server.ServerWebExchange;
 /**
  * Sends {@link EndpointHeaders} on WebFlux, where Spring Boot would write a
  * {@code ResponseEntity} as JSON, and applies {@link ReactiveOriginGuard} and
- * {@link ReactiveBodyDecorator}. The management port inherits handler adapters.
+ * {@link ReactiveBodyDecorator}. It is a handler adapter because the context of a
+ * separate management port inherits those.
  */
 public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 

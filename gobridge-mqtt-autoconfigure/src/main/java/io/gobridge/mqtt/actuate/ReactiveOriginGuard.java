@@ -16,7 +16,8 @@ import org.springframework.web.reactive.HandlerMapping;
 import org.springframework.web.server.ServerWebExchange;
 
 /**
- * Refuses a {@link WriteRequest} of another origin on WebFlux.
+ * Refuses cross-origin writes to the endpoints on WebFlux, by the rules of
+ * {@link WriteRequest}.
  */
 final class ReactiveOriginGuard {
 
@@ -36,7 +37,10 @@ final class ReactiveOriginGuard {
 			.isRefused();
 	}
 
-	/** A filter may have replaced it by the field {@code _method} of a form. */
+	/**
+	 * Returns the HTTP method that the client really sent. A web filter may have replaced
+	 * the POST of a form by the value of its field {@code _method}.
+	 */
 	private static HttpMethod sentMethod(ServerHttpRequest request) {
 		String type = String.valueOf(request.getHeaders().getFirst(HttpHeaders.CONTENT_TYPE));
 		return type.toLowerCase(Locale.ROOT).contains(MediaType.APPLICATION_FORM_URLENCODED_VALUE) ? HttpMethod.POST

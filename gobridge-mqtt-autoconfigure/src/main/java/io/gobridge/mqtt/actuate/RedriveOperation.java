@@ -17,7 +17,8 @@ import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Redrives one dead letter, as it is or with a corrected payload.
+ * Redrives one dead letter, that is, hands it to a route again, unchanged or with a
+ * corrected payload.
  *
  * @param patience how long a caller waits for the handler
  */
@@ -57,7 +58,7 @@ record RedriveOperation(MqttDeadLetters deadLetters, DeadLetterDescriber describ
 
 	private static byte[] decodeBase64(String payload) {
 		try {
-			// The base64 command wraps its lines.
+			// Remove line breaks, since the base64 command-line tool wraps its output.
 			return Base64.getDecoder().decode(payload.replaceAll("[\r\n]", ""));
 		}
 		catch (IllegalArgumentException ex) {

@@ -6,7 +6,11 @@ import java.util.function.Function;
 import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.jspecify.annotations.Nullable;
 
-/** What health, meters and the endpoints need of a replica. Safe for any thread. */
+/**
+ * The view of a replicated session that health, meters and the endpoints use. The replica
+ * that holds the session's lease in the database is its leader, and the other replicas
+ * are standbys. Thread-safe.
+ */
 public interface ReplicaStatus {
 
 	/** The host name of the leader, as last seen, or {@code null} if there is none. */
@@ -15,10 +19,10 @@ public interface ReplicaStatus {
 	/** Whether this replica has the lease, and has renewed it in time. */
 	boolean isConfirmed();
 
-	/** The name that this replica has as the {@link #leader}. */
+	/** The name by which {@link #leader} identifies this replica when it leads. */
 	String name();
 
-	/** Whether this replica has taken over, and has not learnt of a successor. */
+	/** Whether this replica has become the leader, and has not learnt of a successor. */
 	boolean leads();
 
 	/**
@@ -29,7 +33,10 @@ public interface ReplicaStatus {
 	 */
 	InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException;
 
-	/** Sets what runs the requests of standbys. Called before the start. */
+	/**
+	 * Sets the function that answers the standbys' requests while this replica leads.
+	 * Called before the session starts.
+	 */
 	void answerWith(Function<byte[], InputStream> operations);
 
 }

@@ -17,8 +17,10 @@ import tools.jackson.databind.node.ObjectNode;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Gives replicas one bulk run between them. It runs on the leaders, since any replica can
- * ask those, and each redrives the dead letters of its own sessions. Thread-safe.
+ * Coordinates a bulk run, a background redrive or deletion of dead letters, across
+ * replicas so that operators see a single run. The run executes on the sessions' leaders,
+ * since any replica can reach them. With several leaders, a redrive is divided into
+ * parts, and each leader redrives the dead letters of its own sessions. Thread-safe.
  */
 final class ReplicatedRuns {
 
@@ -30,7 +32,9 @@ final class ReplicatedRuns {
 
 	private final Leaders leaders;
 
-	/** The last part of a divided run that began here. */
+	/**
+	 * The description of the latest part of a divided run that this replica has started.
+	 */
 	private volatile @Nullable JsonNode ownPart;
 
 	ReplicatedRuns(Leaders leaders) {
@@ -38,9 +42,11 @@ final class ReplicatedRuns {
 	}
 
 	/**
-	 * Replaces the {@code run} in a response of this replica by that of the service.
-	 * @param request {@code null} if a standby has asked, which joins the runs itself
-	 * @param required whether to answer 503 unless all leaders tell theirs
+	 * Replaces the field {@code run} in a response of this replica by the combined run of
+	 * all leaders.
+	 * @param request the request, or {@code null} if it came from a standby, which
+	 * combines the runs itself
+	 * @param required whether to fail unless every leader reports its run
 	 */
 	@Nullable Object complete(@Nullable Object result, @Nullable LeaderRequest request, boolean required) {
 		if (!(result instanceof WebEndpointResponse<?> response && response.getBody() instanceof Map<?, ?> own)
@@ -81,7 +87,7 @@ final class ReplicatedRuns {
 		return this.leaders.mapper().treeToValue(run, Object.class);
 	}
 
-	/** Says so if this replica's run is a part. */
+	/** Adds the field {@code partOf} if this replica's run is a part of a divided run. */
 	private JsonNode marked(JsonNode run) {
 		JsonNode part = this.ownPart;
 		return (part != null && run instanceof ObjectNode own && RunParts.isSame(part, run))
@@ -90,17 +96,18 @@ final class ReplicatedRuns {
 
 	/**
 	 * Starts or stops a run.
-	 * @param forwarded whether a standby has asked, for this replica alone
+	 * @param forwarded whether the request came from a standby, and so applies to this
+	 * replica alone
 	 * @param here runs a request on this replica
 	 */
 	@Nullable Object act(LeaderRequest request, boolean forwarded, Function<LeaderRequest, @Nullable Object> here) {
 		String action = request.arguments().getOrDefault("action", "");
 		Function<LeaderRequest, LeaderAnswer> own = (part) -> actHere(part, here);
-		// Asked once, since a takeover can change it at any time.
+		// Take one snapshot, since leadership can change at any time.
 		List<MqttSessionParts> elsewhere = this.leaders.ledElsewhere(request.arguments().get("session"));
 		boolean alone = forwarded || elsewhere.isEmpty() || !List.of("redrive", DELETE, STOP).contains(action);
 		LeaderAnswer answer = alone ? own.apply(request) : actOnLeaders(request, action, elsewhere, own);
-		// As a map, in which the log finds the count.
+		// Return the body as a map, so that OperationLog finds the count in it.
 		return (answer.json().isEmpty() || answer.has(LeaderAnswer.NOT_RUN)) ? answer.toResponse()
 				: new WebEndpointResponse<>(plain(answer.body()), answer.status());
 	}
@@ -108,7 +115,8 @@ final class ReplicatedRuns {
 	private LeaderAnswer actHere(LeaderRequest request, Function<LeaderRequest, @Nullable Object> here) {
 		JsonNode whole = JsonMapper.shared().valueToTree(request.partOf());
 		JsonNode last = this.ownPart;
-		// During a takeover, one replica may be asked as the leader of two sessions.
+		// Refuse a second part of the same run. If a leader changes meanwhile, this
+		// replica may be asked twice, as the leader of two sessions.
 		if (last != null && last.path(RunParts.PART_OF).equals(whole)) {
 			return here(Responses.conflict("A leader has changed. Start the run again when this part has ended"));
 		}
@@ -145,14 +153,16 @@ final class ReplicatedRuns {
 				: (named != null && elsewhere.contains(named)) ? leaderOf(named) : own;
 		if (DELETE.equals(action)) {
 			LeaderAnswer answer = one.apply(request);
-			// A standby can delete too, but only it can then show and stop the run.
+			// If the leader was not reached, delete here. That is second best, since only
+			// this standby can then show and stop the run.
 			return answer.has(LeaderAnswer.NOT_RUN) ? own.apply(request) : answer;
 		}
 		if (local != null) {
 			return here(Responses.conflict("Only this instance can redrive its dead letters of session '" + local.name()
 					+ "', and only another replica some others. Give the 'session'"));
 		}
-		// A target may be in any session.
+		// A redrive of one session needs only one replica, unless it has a target route,
+		// which may be in a session with another leader.
 		if (named != null && (named.replica() == null || !request.arguments().containsKey("targetRoute"))) {
 			return one.apply(request);
 		}
@@ -180,7 +190,8 @@ final class ReplicatedRuns {
 
 	private LeaderAnswer divide(List<Function<LeaderRequest, LeaderAnswer>> runners, LeaderRequest request) {
 		String rate = request.arguments().getOrDefault("rate", "" + MqttDeadLettersEndpoint.REDRIVEN_A_SECOND).strip();
-		// The operation words the refusal of an invalid rate.
+		// Pass an invalid rate on unchanged, so that the operation refuses it with its
+		// usual message.
 		if (runners.size() == 1 || !rate.matches("\\+?0*[1-9]\\d{0,9}")) {
 			return runners.get(0).apply(request);
 		}
@@ -188,7 +199,10 @@ final class ReplicatedRuns {
 				Math.max(1, Long.parseLong(rate) / runners.size())));
 	}
 
-	/** A replica that has no run to stop is no failure. */
+	/**
+	 * Sends a request to all given replicas, and combines their answers. A 404, from a
+	 * replica that has no run to stop, does not count as a failure.
+	 */
 	private LeaderAnswer onAll(List<Function<LeaderRequest, LeaderAnswer>> runners, LeaderRequest request) {
 		List<LeaderAnswer> answers = runners.stream().map((runner) -> runner.apply(request)).toList();
 		JsonNode run = RunParts.join(

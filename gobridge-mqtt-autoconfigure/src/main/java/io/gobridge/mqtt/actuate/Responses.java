@@ -42,13 +42,19 @@ final class Responses {
 		return message(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, message);
 	}
 
-	/** Runs an operation that, among replicas, only the leader can run. */
+	/**
+	 * Runs an operation, or refers it to the leader if the session is replicated and this
+	 * replica does not lead it.
+	 */
 	static WebEndpointResponse<Object> onLeader(MqttSessionParts parts,
 			Supplier<WebEndpointResponse<Object>> operation) {
 		return parts.isLedElsewhere() ? Referral.to(parts.name()) : operation.get();
 	}
 
-	/** The same, if it also needs the store directory, which any other standby lacks. */
+	/**
+	 * Like {@link #onLeader}, for an operation that needs the session's stores. Answers
+	 * 503 on a standby that does not have the store directory yet.
+	 */
 	static WebEndpointResponse<Object> withStore(MqttSessionParts parts,
 			Supplier<WebEndpointResponse<Object>> operation) {
 		return onLeader(parts, () -> {
@@ -56,7 +62,8 @@ final class Responses {
 			if (refusal != null) {
 				return unavailable(refusal.getMessage());
 			}
-			// An exclusive session's standby waits for another lock, and has its stores.
+			// The standby of an exclusive session is exempt: it waits for the
+			// application's leader lock, not for the directory, and has its stores.
 			if (parts.session().state() == SessionState.STANDBY
 					&& parts.session().settings().mode() != SessionMode.EXCLUSIVE) {
 				return unavailable("This instance is still taking over its store directory. Try again");

@@ -8,7 +8,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Makes one description of the latest bulk runs of several replicas. */
+/**
+ * Merges several replicas' descriptions of their latest bulk run (a redrive or deletion
+ * of dead letters) into one. A run may be divided into parts, one for each leader.
+ */
 final class RunParts {
 
 	/** The field in which a part names its {@link Whole}. */
@@ -18,7 +21,10 @@ final class RunParts {
 
 	private static final String STARTED_AT = "startedAt";
 
-	/** The first that any part has is that of the whole. */
+	/**
+	 * The states by precedence: the whole run has the first of these states that any of
+	 * its parts has.
+	 */
 	private static final List<String> STATES = List.of("RUNNING", "FAILED", "STOPPED", "COMPLETED");
 
 	private RunParts() {
@@ -34,7 +40,8 @@ final class RunParts {
 	}
 
 	/**
-	 * Returns the run that is under way or else the newest; no object if there is none.
+	 * Returns the run in progress, or else the newest run, with its parts added up.
+	 * Returns a missing node if there is no run.
 	 */
 	static JsonNode join(List<JsonNode> runs) {
 		JsonNode latest = runs.stream()
@@ -70,7 +77,10 @@ final class RunParts {
 		return whole;
 	}
 
-	/** As text, since the application's mapper may be unable to read its own times. */
+	/**
+	 * Compares runs by a time field. The times are compared as text, since the
+	 * application's mapper may be unable to parse the format that it writes.
+	 */
 	private static Comparator<JsonNode> by(String time) {
 		return Comparator.comparing((run) -> run.path(time).toString());
 	}

@@ -53,7 +53,8 @@ public final class ServletBodyAdvice extends RequestBodyAdviceAdapter {
 		}
 		InputStream body = message.getBody();
 		byte[] bytes = body.readNBytes(limit + 1);
-		// A client that is still sending would miss the refusal.
+		// Consume the rest of an oversized body, since a client that is still sending
+		// would miss the error response.
 		body.transferTo(OutputStream.nullOutputStream());
 		Map<?, ?> selectors = (attribute(
 				HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE) instanceof Map<?, ?> variables) ? variables : Map.of();
@@ -74,7 +75,8 @@ public final class ServletBodyAdvice extends RequestBodyAdviceAdapter {
 	}
 
 	/**
-	 * What the application's converter reads instead.
+	 * An empty JSON object, which the application's message converter reads in place of
+	 * the body that is already consumed.
 	 */
 	private static final class EmptyObject implements HttpInputMessage {
 

@@ -31,7 +31,7 @@ final class ServletCsrfLookup {
 	}
 
 	private static CsrfHeader accepted(CsrfToken token, HttpServletRequest request, BeanFactory beans) {
-		// Reading the token also stores a new one in the session or cookie.
+		// Reading a newly generated token also saves it in the HTTP session or cookie.
 		CsrfHeader published = new CsrfHeader(token.getHeaderName(), token.getToken());
 		CsrfTokenRequestHandler handler = handler(request, beans);
 		if (handler == null) {

@@ -35,7 +35,8 @@ public final class ServletEndpointAdapter implements OperationInvokerAdvisor {
 		if (!id.toLowerCaseString().startsWith("mqtt")) {
 			return invoker;
 		}
-		// The standby that has asked sends the headers.
+		// Leave the result of a forwarded request as it is: the standby that has
+		// forwarded the request sends the headers.
 		return (context) -> (context.resolveArgument(SecurityContext.class) instanceof LeaderRequest.Remote)
 				? invoker.invoke(context) : adapt(invoker.invoke(context));
 	}

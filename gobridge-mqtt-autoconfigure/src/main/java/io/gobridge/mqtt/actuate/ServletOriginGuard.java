@@ -19,7 +19,8 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
- * Refuses a {@link WriteRequest} of another origin on Spring MVC and Jersey.
+ * Refuses cross-origin writes to the endpoints on Spring MVC and Jersey, by the rules of
+ * {@link WriteRequest}.
  */
 public final class ServletOriginGuard implements OperationInvokerAdvisor {
 
@@ -49,7 +50,10 @@ public final class ServletOriginGuard implements OperationInvokerAdvisor {
 			.isRefused();
 	}
 
-	/** A filter may have replaced it by the field {@code _method} of a form. */
+	/**
+	 * Returns the HTTP method that the client really sent. A servlet filter may have
+	 * replaced the POST of a form by the value of its field {@code _method}.
+	 */
 	private static String sentMethod(HttpServletRequest request) {
 		ServletRequest sent = request;
 		while (sent instanceof ServletRequestWrapper wrapper) {

@@ -17,20 +17,27 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Makes one message of a backlog a dead letter, and answers when that is durable. It
- * needs no confirmation, since the message is not lost. It also abandons a redrive or a
- * stored retry.
+ * Skips one waiting or hanging message of a route by making it a dead letter, and answers
+ * when that is durable. It needs no confirmation, since the message is not lost. Given
+ * the id of a dead letter or a stored retry, it abandons the handler call for that record
+ * instead.
  */
 record SkipOperation(MqttSessionParts parts, String route) {
 
 	private static final Pattern ID = Pattern.compile("[0-9]{1,18}");
 
-	/** That of a dead letter or a stored retry, which is always longer. */
+	/**
+	 * The id of a dead letter or a stored retry, which is always longer than the
+	 * {@link #ID} of a message in the inbox.
+	 */
 	private static final Pattern STORED_ID = Pattern.compile("[0-9a-z]{28,64}");
 
 	private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-	/** The dead letter is durable before that, but its endpoint does not show it yet. */
+	/**
+	 * How long to wait for the dead letter to reach the dead-letter store, where the
+	 * endpoint can show it. The skip is already durable before then.
+	 */
 	private static final Duration PATIENCE_WITH_STORE = Duration.ofSeconds(3);
 
 	WebEndpointResponse<Object> run(@Nullable String message, boolean routeExists) {
@@ -39,7 +46,8 @@ record SkipOperation(MqttSessionParts parts, String route) {
 
 	private WebEndpointResponse<Object> perform(@Nullable String message, boolean routeExists) {
 		boolean stored = message != null && STORED_ID.matcher(message).matches();
-		// First, since a route that was removed may still have a call.
+		// Try this before checking that the route exists, since a removed route may still
+		// have a running handler call.
 		if (message != null && stored
 				&& this.parts.router().abandon(this.route, message) instanceof SkipResult.Skipped skipped) {
 			return respond(skipped, message);

@@ -9,16 +9,20 @@ import io.gobridge.mqtt.topology.ProviderPoll;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the providers before a request that may concern a session that only other replicas
- * know yet. This replica cannot pass such a request on, since it reaches a leader through
- * that session's lease.
+ * Refreshes the sessions from the topology providers before an endpoint request that may
+ * concern a session that only other replicas know so far. This replica could not forward
+ * such a request, since it reaches a leader through that session's lease.
  */
 record TopologyCatchUp(ProviderPoll poll, SessionSet<MqttSessionParts> sessions) {
 
-	/** Less than the console waits for an answer. */
+	/** How long to wait for the providers; shorter than the console's request timeout. */
 	private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-	/** Returns the refusal of a request about a session, or {@code null}. May block. */
+	/**
+	 * Asks the providers if the session is unknown. May block.
+	 * @return a 503 if the session is unknown and the providers do not answer, otherwise
+	 * {@code null}
+	 */
 	@Nullable LeaderAnswer beforeRequestFor(String session) {
 		if (this.sessions.find(session) != null || refresh() || this.sessions.find(session) != null) {
 			return null;
@@ -27,12 +31,16 @@ record TopologyCatchUp(ProviderPoll poll, SessionSet<MqttSessionParts> sessions)
 				+ "', and its providers do not answer. Ask another replica, or try again", false);
 	}
 
-	/** Returns whether this instance is up to date. May block. */
+	/**
+	 * Asks the providers, if there are any, and returns whether this instance is now up
+	 * to date. May block.
+	 */
 	boolean refresh() {
 		if (!this.poll.isEnabled()) {
 			return true;
 		}
-		// A provider that hangs would hold up every such request.
+		// Do not wait for providers that are already failing: a hanging provider would
+		// delay every request.
 		if (this.poll.status().failure() != null) {
 			return false;
 		}

@@ -33,7 +33,10 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 
 	private static final String KEYS = "management.endpoint.mqtt.recording.";
 
-	/** A topic itself may be too long for a URL. */
+	/**
+	 * The paging cursor of the topic list: the time of a topic's last message, and the
+	 * topic's ordinal. The topic name itself may be too long for a URL.
+	 */
 	private static final Pattern TOPIC_CURSOR = Pattern.compile("(\\d{1,18})-(\\d{1,9})");
 
 	private static final Comparator<TopicActivity> LONGEST_SILENCE = Comparator
@@ -67,7 +70,8 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 
 	private static Predicate<String> filter(@Nullable String topic) {
 		if (topic != null && List.of(topic.split("/")).contains(" ")) {
-			// The empty answer would say that these devices have sent nothing.
+			// An unescaped + in a URL arrives as a space. Refuse it, since an empty
+			// result would suggest that the devices have sent nothing.
 			throw new IllegalArgumentException("Field 'topic' has a space for a level. In a URL, write + as %2B");
 		}
 		try {
@@ -79,8 +83,8 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 	}
 
 	/**
-	 * The recent messages, newest first. A page behind one that is no longer recent is
-	 * empty, since all older ones have gone too.
+	 * Lists the recent messages, newest first. If the message named by {@code after} is
+	 * no longer recorded, the page is empty, since all older messages are gone too.
 	 * @param payloads gives the fields of a payload as the caller may see them
 	 */
 	Map<String, @Nullable Object> recent(Function<RecentMessage, Map<String, @Nullable Object>> payloads,
@@ -111,7 +115,10 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 		return described;
 	}
 
-	/** The topics, longest silence first. One that sends between two pages moves back. */
+	/**
+	 * Lists the topics, longest silent first. A topic that gets a message between two
+	 * page requests moves to the end of the list.
+	 */
 	Map<String, @Nullable Object> topicActivity() {
 		List<TopicActivity> chosen = new ArrayList<>(
 				this.traffic.topics().stream().filter((topic) -> this.topics.test(topic.topic())).toList());

@@ -13,8 +13,8 @@ import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Decides who may see the values of messages in an endpoint, and tells the others what is
- * missing.
+ * Decides who may see the values of messages, such as payloads, in an endpoint, and tells
+ * other callers which setting or role they lack.
  */
 final class ValueAccess {
 
@@ -46,7 +46,10 @@ final class ValueAccess {
 		return (security instanceof LeaderRequest.Remote remote) ? remote.request().caller().masking() : null;
 	}
 
-	/** What a leader needs to apply both this rule and its own. */
+	/**
+	 * Describes the caller of a request that is forwarded to the leading replica, so that
+	 * the leader can apply both this replica's rule and its own.
+	 */
 	LeaderRequest.Caller caller(SecurityContext security) {
 		Principal principal = security.getPrincipal();
 		return new LeaderRequest.Caller((principal != null) ? String.valueOf(principal.getName()) : null,
@@ -63,7 +66,10 @@ final class ValueAccess {
 		return described;
 	}
 
-	/** What a caller who sees no values is missing. */
+	/**
+	 * Tells a caller whose values are masked which setting, role or login would show
+	 * them.
+	 */
 	String remedy(SecurityContext security) {
 		String ofStandby = standbysMasking(security);
 		if (ofStandby != null) {

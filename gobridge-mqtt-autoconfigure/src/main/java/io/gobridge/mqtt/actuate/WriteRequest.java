@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * A request to a write or delete operation, on any web stack. Any page can make a browser
- * send a plain POST to another origin, without the preflight that CORS would refuse. The
- * page cannot read the answer, but the operation would have run.
+ * Decides whether a request to a write or delete operation is refused as cross-origin, on
+ * any web stack. Any web page can make a browser send a plain POST to another origin,
+ * without the preflight that CORS would refuse. The page cannot read the answer, but the
+ * operation would have run.
  *
  * @param method the method that the client has sent, before any filter replaced it
  * @param headers the headers of the request
@@ -30,14 +31,24 @@ record WriteRequest(String method, HttpHeaders headers, String authority, @Nulla
 			+ "management.endpoints.web.cors.allowed-origins, and POST to allowed-methods. If the page is your own, "
 			+ "or CORS is handled elsewhere, let it send the header X-Requested-With: XMLHttpRequest";
 
-	/** Not every other type needs a preflight: pings and reports have their own. */
+	/**
+	 * The JSON content types, which prove that a CORS preflight took place. Not every
+	 * type other than a form's does: browsers send pings and reports with types of their
+	 * own.
+	 */
 	private static final Pattern JSON = Pattern
 		.compile("(?i)application/(vnd\\.spring-boot\\.actuator\\.v\\d\\+)?json\\s*(;.*)?");
 
-	/** Headers that only a script sets. A proxy may add {@code Authorization}. */
+	/**
+	 * Headers that only a script sets, and that therefore prove a CORS preflight.
+	 * {@code Authorization} is not among them, since a proxy may add it.
+	 */
 	private static final List<String> SCRIPT_HEADERS = List.of("X-Requested-By", "X-CSRF-TOKEN", "X-XSRF-TOKEN");
 
-	/** The second is what the user did, not a page. */
+	/**
+	 * The values of {@code Sec-Fetch-Site} that are not cross-origin. The value
+	 * {@code none} means that the user, not a page, has initiated the request.
+	 */
 	private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
 
 	private static final Pattern FORWARDED_HOST = Pattern.compile("(?i)\\bhost=\"?([^;,\"]+)");
@@ -47,8 +58,8 @@ record WriteRequest(String method, HttpHeaders headers, String authority, @Nulla
 	}
 
 	private boolean isFromOtherOrigin() {
-		// The browser's own verdict holds behind any proxy, but it tells it only to
-		// localhost and over TLS.
+		// Prefer Sec-Fetch-Site, which is correct behind any proxy. Browsers send it only
+		// to localhost and over TLS.
 		String site = this.headers.getFirst("Sec-Fetch-Site");
 		if (site != null) {
 			return !OWN_SITES.contains(site);
@@ -57,12 +68,17 @@ record WriteRequest(String method, HttpHeaders headers, String authority, @Nulla
 		if (origin == null) {
 			return false;
 		}
-		// A proxy may end TLS, so schemes are not compared. An opaque origin has none.
+		// A proxy may terminate TLS, so schemes are not compared. An opaque origin
+		// ("null") has no scheme, and counts as foreign.
 		int scheme = origin.indexOf("://");
 		return scheme < 0 || !ownAuthorities().contains(normalize(origin.substring(scheme + 3)));
 	}
 
-	/** A page cannot set any of these headers without a preflight. */
+	/**
+	 * Returns the hosts and ports by which the client may have addressed this server. The
+	 * forwarding headers can be trusted here, since a page cannot set them without a
+	 * preflight.
+	 */
 	private List<String> ownAuthorities() {
 		List<String> hosts = new ArrayList<>(List.of(this.authority));
 		hosts.addAll(values(HttpHeaders.HOST));
@@ -82,9 +98,13 @@ record WriteRequest(String method, HttpHeaders headers, String authority, @Nulla
 		return authority.strip().toLowerCase(Locale.ROOT).replaceFirst(":(80|443|-1)$", "");
 	}
 
-	/** Then somebody has allowed it, perhaps a proxy that answers preflights itself. */
+	/**
+	 * Whether a browser sends such a request only after a CORS preflight. If so, the
+	 * origin has already been allowed, perhaps by a proxy that answers preflights itself.
+	 */
 	private boolean neededPreflight() {
-		// Android's WebView sends X-Requested-With unasked, with the name of its app.
+		// Check the value of X-Requested-With: Android's WebView adds that header by
+		// itself, with the name of its app.
 		return !"POST".equals(this.method)
 				|| JSON.matcher(String.valueOf(this.headers.getFirst(HttpHeaders.CONTENT_TYPE))).matches()
 				|| "XMLHttpRequest".equalsIgnoreCase(this.headers.getFirst("X-Requested-With"))
