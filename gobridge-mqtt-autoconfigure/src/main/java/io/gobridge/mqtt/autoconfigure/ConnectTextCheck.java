@@ -17,9 +17,9 @@ import org.springframework.util.StringUtils;
 
 /**
  * Finds control characters in credentials and client identifiers, such as the line feed
- * that {@code echo} appends to a secret. What cannot be sent fails; what a broker may
- * accept causes one warning. No message shows more of a value than that character.
- * Thread-safe.
+ * that {@code echo} appends to a secret. A value that cannot be sent is refused, and a
+ * value that a broker may accept causes one warning. Messages name the character, but
+ * never quote the value. Thread-safe.
  */
 final class ConnectTextCheck {
 
@@ -35,7 +35,7 @@ final class ConnectTextCheck {
 
 	/**
 	 * Creates the check of one session.
-	 * @param prefix what its keys begin with
+	 * @param prefix the prefix of the session's properties
 	 */
 	ConnectTextCheck(String prefix, SessionProtocol protocol) {
 		this.prefix = prefix;
@@ -43,7 +43,8 @@ final class ConnectTextCheck {
 	}
 
 	/**
-	 * Checks fixed credentials now, and others whenever they are fetched.
+	 * Checks fixed credentials at once, and wraps any other provider so that its
+	 * credentials are checked whenever they are fetched.
 	 * @return the provider to use
 	 * @throws InvalidSettingException if fixed credentials cannot be sent
 	 */
@@ -89,12 +90,19 @@ final class ConnectTextCheck {
 		}
 	}
 
-	/** Paho's CONNECT does. Ours for MQTT 3.1.1 leaves it to the broker. */
+	/**
+	 * Whether a CONNECT with control characters cannot be encoded. Paho's encoder for
+	 * MQTT 5 refuses them, whereas our encoder for MQTT 3.1.1 leaves the decision to the
+	 * broker.
+	 */
 	private boolean refusesControlCharacters() {
 		return this.protocol == SessionProtocol.MQTT_5;
 	}
 
-	/** A password is binary data, so only its end is suspect. */
+	/**
+	 * Warns of a trailing line break. Other control characters pass, since a password may
+	 * be binary data.
+	 */
 	private void warnOfLineBreak(String subject, @Nullable String value) {
 		if (value != null && (value.endsWith("\n") || value.endsWith("\r"))) {
 			warn(subject, "ends in " + (value.endsWith("\r\n") ? "a carriage return and line feed (U+000D U+000A)"
@@ -150,8 +158,9 @@ final class ConnectTextCheck {
 			String problem = findControlCharacter(credentials.username());
 			if (problem != null) {
 				warn("The user name" + origin + "username", problem);
-				// The attempt then fails for its credentials, and not for the broker.
-				// Only a provider that may block may throw.
+				// Throw here, so that the failed connection attempt is blamed on the
+				// credentials, not on the broker. Only a provider whose mayBlock() is
+				// true is allowed to throw.
 				if (refusesControlCharacters() && mayBlock()) {
 					throw new InvalidSettingException("username", problem, REMEDY);
 				}

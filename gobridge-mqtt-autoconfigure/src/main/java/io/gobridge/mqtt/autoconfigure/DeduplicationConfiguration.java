@@ -31,8 +31,8 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
 
 /**
- * The message keys of routes that de-duplicate. Created with the first such route, so
- * that other applications need neither the table nor a database.
+ * Configures the store of de-duplication keys. The bean is created with the first route
+ * that de-duplicates, so that other applications need neither its table nor a database.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({ SingleConnectionDataSource.class, PlatformTransactionManager.class })
@@ -58,7 +58,11 @@ final class DeduplicationConfiguration {
 				SessionClock.SYSTEM, oldestWaiting(beanFactory));
 	}
 
-	/** Never creates the engines: routes are registered before they exist. */
+	/**
+	 * Supplies the limit that unhandled messages put on the expiry of de-duplication
+	 * keys. It does not trigger the creation of the session engines, since routes are
+	 * registered before the engines exist.
+	 */
 	private static Supplier<@Nullable ExpiryHold> oldestWaiting(ConfigurableListableBeanFactory beanFactory) {
 		OldestArrival oldest = new OldestArrival(SessionClock.SYSTEM);
 		return () -> beanFactory.containsSingleton(SessionBeans.ENGINES)

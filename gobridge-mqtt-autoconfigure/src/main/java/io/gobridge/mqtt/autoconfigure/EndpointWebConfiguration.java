@@ -15,8 +15,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * What Spring MVC and WebFlux share. Jersey gets none of it, and so no console, whose
- * headers it could not send.
+ * The endpoint support beans that Spring MVC and WebFlux share. Jersey gets none of them,
+ * and therefore no console, since it could not send the console's response headers.
  */
 @Configuration(proxyBeanMethods = false)
 class EndpointWebConfiguration {

@@ -25,8 +25,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
- * Warns of a client identifier that the next container will not have, where messages wait
- * under it. Nothing else shows that loss: both instances are healthy.
+ * Warns of a client identifier that will differ in the next container, because it is
+ * random or contains the host name. Messages that wait under the old identifier would be
+ * lost unnoticed, since both instances are healthy.
  */
 record IdentityWarnings(Environment environment) {
 
@@ -71,7 +72,11 @@ record IdentityWarnings(Environment environment) {
 		}
 	}
 
-	/** A host that is named after its application says nothing about the identifier. */
+	/**
+	 * Whether the client identifier contains the host name. A host name that equals the
+	 * application's name is ignored, since the identifier may well be derived from the
+	 * latter.
+	 */
 	private boolean hasHostName(String clientId) {
 		String application = this.environment.getProperty("spring.application.name", "");
 		return hostNames().map((host) -> host.strip().split("\\.", 2)[0])
@@ -97,7 +102,10 @@ record IdentityWarnings(Environment environment) {
 		return false;
 	}
 
-	/** Follows placeholders, since the random one may be in another property. */
+	/**
+	 * Whether a value uses a {@code random.*} placeholder, directly or through other
+	 * properties.
+	 */
 	private boolean resolvesToRandom(String text) {
 		List<String> used = new ArrayList<>();
 		new PropertyPlaceholderHelper("${", "}", ":", '\\', true).replacePlaceholders(text, (name) -> {
@@ -107,7 +115,7 @@ record IdentityWarnings(Environment environment) {
 		return used.stream().anyMatch((name) -> name.startsWith("random."));
 	}
 
-	/** What a placeholder stands for, with the placeholders in that left as they are. */
+	/** Returns the raw value of a property, without resolving the placeholders in it. */
 	private @Nullable String unresolved(String placeholder) {
 		if (this.environment instanceof ConfigurableEnvironment configurable) {
 			for (PropertySource<?> source : configurable.getPropertySources()) {

@@ -13,7 +13,10 @@ import io.gobridge.mqtt.session.SessionMode;
 
 import org.springframework.util.unit.DataSize;
 
-/** Maps and checks the keys of a session's inbox, and those that need one. */
+/**
+ * Maps and validates the properties of a session's inbox, the durable store of received
+ * messages, and the properties that require an inbox.
+ */
 final class InboxMapper {
 
 	private InboxMapper() {

@@ -21,7 +21,10 @@ import org.springframework.web.filter.RequestContextFilter;
 @ConditionalOnBean(ServletOriginGuard.class)
 class JerseyRequestConfiguration {
 
-	/** That of Spring Boot's own filter, which is before Jersey's. */
+	/**
+	 * The order of Spring Boot's own {@code RequestContextFilter}, which runs before
+	 * Jersey's filter.
+	 */
 	private static final int ORDER = -105;
 
 	@Bean

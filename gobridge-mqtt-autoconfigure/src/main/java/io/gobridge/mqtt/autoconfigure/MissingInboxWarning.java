@@ -17,14 +17,17 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Warns once of each durable session that has routes, and lacks an inbox although nobody
- * has chosen that. Its first route may come after the start, and on any thread.
+ * Warns once for each durable session that has routes but, merely by default, no inbox to
+ * store received messages. A session's first route may be registered after the start, and
+ * on any thread.
  */
 final class MissingInboxWarning implements SmartInitializingSingleton {
 
 	private static final Logger logger = LoggerFactory.getLogger(MissingInboxWarning.class);
 
-	/** The sessions that still have to warn, by name. */
+	/**
+	 * The sessions without an inbox for which no warning has been logged yet, by name.
+	 */
 	private final Map<String, EngineSettings> unwarned = new ConcurrentHashMap<>();
 
 	private final DefaultMqttRouteRegistry registry;

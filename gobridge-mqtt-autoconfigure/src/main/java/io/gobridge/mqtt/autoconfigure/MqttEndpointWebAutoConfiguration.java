@@ -25,7 +25,7 @@ import org.springframework.web.reactive.DispatcherHandler;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /**
- * Auto-configuration of what the endpoints need from the web stack.
+ * Auto-configuration of the beans that adapt the MQTT endpoints to the web stack.
  */
 @AutoConfiguration(after = GoBridgeMqttAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
@@ -42,7 +42,8 @@ public final class MqttEndpointWebAutoConfiguration {
 	}
 
 	/**
-	 * Without Jackson, which the starter brings, a standby refuses what needs the leader.
+	 * Lets a standby replica forward endpoint requests to the leader. This needs Jackson,
+	 * which the starter brings; without it, a standby refuses such requests.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(name = "tools.jackson.databind.json.JsonMapper")
@@ -56,7 +57,7 @@ public final class MqttEndpointWebAutoConfiguration {
 	}
 
 	/**
-	 * For Spring MVC and Jersey.
+	 * Guards against cross-origin writes on Spring MVC and Jersey.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -70,7 +71,7 @@ public final class MqttEndpointWebAutoConfiguration {
 	}
 
 	/**
-	 * For Spring MVC.
+	 * Adapts the endpoints to Spring MVC.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DispatcherServlet.class)
@@ -91,7 +92,7 @@ public final class MqttEndpointWebAutoConfiguration {
 	}
 
 	/**
-	 * For WebFlux.
+	 * Adapts the endpoints to WebFlux.
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ConditionalOnClass(DispatcherHandler.class)

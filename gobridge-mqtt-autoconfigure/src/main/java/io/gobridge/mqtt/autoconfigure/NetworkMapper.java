@@ -29,8 +29,9 @@ final class NetworkMapper {
 	}
 
 	/**
-	 * A retired session leaves the network as the session in use does. ALPN belongs to
-	 * the broker, so another broker gets its own or none.
+	 * Maps the settings for the connection that ends a retired session at its broker. The
+	 * proxy defaults to that of the session in use. ALPN is specific to a broker, so it
+	 * is inherited only if the retired session has no URL of its own.
 	 */
 	static NetworkSettings map(RetiredProperties retired, NetworkSettings used, SessionSettings session) {
 		boolean sameAlpn = retired.getUrl() == null && retired.getSsl().getAlpn().isEmpty();

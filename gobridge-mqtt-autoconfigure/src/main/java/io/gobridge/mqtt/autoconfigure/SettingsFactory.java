@@ -34,8 +34,10 @@ import org.springframework.boot.thread.Threading;
 import org.springframework.core.env.Environment;
 
 /**
- * Creates the settings of a session from its keys and the beans that belong to it. Each
- * method throws an {@link MqttConfigurationException} if they do not work.
+ * Creates the settings of a session from its properties and the beans that apply to it. A
+ * session is either configured in the application's properties, or provided at run time
+ * by a topology provider. Each method throws an {@link MqttConfigurationException} for
+ * invalid settings.
  */
 final class SettingsFactory {
 
@@ -47,7 +49,7 @@ final class SettingsFactory {
 
 	private final ConfigurableListableBeanFactory beanFactory;
 
-	/** They have the last word, in this order. */
+	/** The customizers, which are applied in this order and override the properties. */
 	private final List<MqttSessionCustomizer> customizers;
 
 	private final InboundMemory memory;
@@ -91,7 +93,10 @@ final class SettingsFactory {
 		}
 	}
 
-	/** The broker may be anybody's, so only the beans that opt in apply. */
+	/**
+	 * Creates the settings of a provided session. Its broker may belong to a third party,
+	 * so credentials providers, authenticators and customizers apply only if they opt in.
+	 */
 	EngineSettings provided(String name, Map<String, String> keys) {
 		try {
 			ConnectionProperties bound = ProvidedKeys.bind(keys, this.environment);

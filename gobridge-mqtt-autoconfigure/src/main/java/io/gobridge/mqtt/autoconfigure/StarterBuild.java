@@ -16,14 +16,17 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
 /**
  * Tells which build of the starter runs, since several releases share a version number.
  * <p>
- * Maven fills in the resource. A build from a source archive knows no commit, and that of
- * an IDE may leave out the resource or keep its placeholders.
+ * Maven fills in the resource. A build from a source archive has no commit, and an IDE's
+ * build may leave out the resource or keep its placeholders.
  */
 final class StarterBuild {
 
 	private static final Logger logger = LoggerFactory.getLogger(StarterBuild.class);
 
-	/** Not git.properties or build-info.properties, which are the application's. */
+	/**
+	 * The resource with the build's details. It is not named git.properties or
+	 * build-info.properties, since those files belong to the application.
+	 */
 	private static final String RESOURCE = "io/gobridge/mqtt/autoconfigure/build.properties";
 
 	private static final int SHORT_COMMIT = 8;

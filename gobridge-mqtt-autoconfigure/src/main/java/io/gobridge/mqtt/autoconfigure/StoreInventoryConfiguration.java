@@ -37,28 +37,32 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Imports and reports unclaimed records, after schema migrations have run and before the
- * sessions start. A standby or a replica does so when it takes over.
+ * Imports and reports unclaimed records: stored records that no session reads, as after a
+ * rename. This happens after schema migrations have run and before the sessions start,
+ * or, on a standby or a replica, when it takes over.
  */
 @Configuration(proxyBeanMethods = false)
 final class StoreInventoryConfiguration {
 
 	static final String PROVIDED_DATA = "mqttProvidedData";
 
-	/** The width of the column. */
+	/** The width of the database column that holds the application's name. */
 	private static final int MAX_APPLICATION_NAME = 200;
 
 	@Bean
 	StoreInventory mqttStoreInventory(SessionStores mqttSessionStores, ObjectProvider<Retirements> retirements,
 			Environment environment, ConfigurableBeanFactory beanFactory) {
-		// Creating these assigns the stores of the sessions, in use and retired.
+		// Create the engines and the retirements first, since that assigns the stores to
+		// the current and the retired sessions.
 		SessionEngines engines = beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class);
 		retirements.getIfAvailable();
 		DatabaseStores stores = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable();
-		// Without a session, nothing keeps those connections open.
+		// Use the replica's dedicated database connections only if a configured session
+		// is replicated. Otherwise nothing keeps them open.
 		boolean replica = configured(engines).stream().anyMatch((engine) -> engine.leadership() != null);
 		DataSource shared = (stores != null && replica) ? stores.replicaConnections() : null;
-		// A native image may not find the class by its name.
+		// A DatabaseStores bean also proves that JDBC is present, where a native image
+		// may not find the class by name.
 		boolean jdbc = stores != null || ClassUtils.isPresent("org.springframework.jdbc.core.simple.JdbcClient",
 				beanFactory.getBeanClassLoader());
 		DataSource dataSource = jdbc ? beanFactory.getBeanProvider(DataSource.class).getIfUnique() : null;
@@ -108,7 +112,10 @@ final class StoreInventoryConfiguration {
 				mqttReplicaImports::areRunning, SessionClock.SYSTEM);
 	}
 
-	/** Only these import, and they never leave. */
+	/**
+	 * Returns the sessions that come from properties rather than from a topology
+	 * provider. Only these import records, and they are never removed.
+	 */
 	private static List<SessionEngine> configured(SessionEngines engines) {
 		return engines.all().stream().filter((engine) -> !engine.settings().provided()).toList();
 	}
@@ -141,7 +148,8 @@ final class StoreInventoryConfiguration {
 			importer.accept(now);
 			mqttProvidedData.start();
 			boolean imported = now.stream().anyMatch((engine) -> !importFrom.apply(engine.session().name()).isEmpty());
-			// Otherwise the first connection starts it.
+			// If the reporter is not started here, the first connection to a broker
+			// starts it.
 			if (now.size() == configured(mqttSessionEngines).size()
 					&& (imported || mqttSessionEngines.isAutoStartup())) {
 				mqttUnclaimedRecordsReporter.start();

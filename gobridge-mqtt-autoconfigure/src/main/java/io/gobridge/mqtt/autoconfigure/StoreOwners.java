@@ -12,10 +12,16 @@ import io.gobridge.mqtt.store.StoreOwner;
 
 import org.springframework.core.env.Environment;
 
-/** Works out whom the lock file of a store directory names. */
+/**
+ * Determines the owner that is recorded in the lock file of a store directory: the
+ * application's name and its client identifiers.
+ */
 record StoreOwners(MqttProperties properties, Environment environment) {
 
-	/** Omits identifiers that the next process could not have as well. */
+	/**
+	 * Returns the owner for these sessions. Client identifiers that vary from process to
+	 * process are omitted, since the next process could not match them.
+	 */
 	StoreOwner of(List<SessionEngine> sessions) {
 		Set<String> clientIds = new TreeSet<>();
 		for (SessionEngine engine : sessions) {

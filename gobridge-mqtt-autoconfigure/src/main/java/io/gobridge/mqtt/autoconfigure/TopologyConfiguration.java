@@ -27,7 +27,8 @@ import org.springframework.context.annotation.Lazy;
 class TopologyConfiguration {
 
 	/**
-	 * Created before the sessions, since a bean may start one while it is initialized.
+	 * The poll is created before the sessions, since an application's bean may start a
+	 * session during its own initialization.
 	 */
 	@Bean
 	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,
@@ -44,7 +45,8 @@ class TopologyConfiguration {
 	@Bean
 	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
 			RouteConfiguration mqttRouteConfiguration) {
-		// A refused entry must not lead to a configured session with a similar name.
+		// Take a name that a provider has declared literally. If its session was refused,
+		// the name must not resolve to a configured session with a similar name.
 		UnaryOperator<String> exact = (name) -> (mqttSessionEngines.isAnswered() && mqttSessionEngines.isDeclared(name))
 				? name : mqttRouteConfiguration.session(name);
 		return new DefaultMqttTopologyManager(mqttProviderPoll, (name) -> mqttSessionEngines.session(exact.apply(name)),

@@ -12,8 +12,8 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Has the providers asked from just before the sessions start until their handlers have
- * ended, since a handler may wait for a refresh.
+ * Polls the topology providers from just before the sessions start until their handlers
+ * have ended, since a handler may wait for a refresh.
  */
 final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingleton {
 
@@ -43,7 +43,8 @@ final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingle
 			return;
 		}
 		this.beanFactory.getBean(Migrations.class);
-		// The declared type of a bean may not have shown that it is a provider.
+		// Enable the poll here too: the earlier check by declared bean type may have
+		// missed a provider.
 		this.poll.enable();
 		this.poll.reportTo(this.application::show, this.beanFactory.getBean(SessionReadiness.class)::look);
 	}

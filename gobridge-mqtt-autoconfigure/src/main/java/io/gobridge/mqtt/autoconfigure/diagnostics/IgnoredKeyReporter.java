@@ -26,7 +26,7 @@ import org.springframework.core.env.StandardEnvironment;
 
 /**
  * Warns about environment variables and system properties below {@code gobridge.mqtt}
- * that are no key. Spring Boot refuses unknown keys from all other sources.
+ * that match no known key. Spring Boot refuses unknown keys from all other sources.
  */
 public final class IgnoredKeyReporter {
 
@@ -34,7 +34,10 @@ public final class IgnoredKeyReporter {
 
 	private static final String VARIABLES = "GOBRIDGE_MQTT_";
 
-	/** What Kubernetes sets for a service whose name begins with gobridge-mqtt. */
+	/**
+	 * Matches the environment variables that Kubernetes sets for a service whose name
+	 * begins with gobridge-mqtt.
+	 */
 	private static final Pattern SERVICE_LINK = Pattern
 		.compile(".*_(SERVICE_(HOST|PORT(_.+)?)|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
@@ -55,7 +58,8 @@ public final class IgnoredKeyReporter {
 		}
 		for (ConfiguredKey key : List.copyOf(ignored)) {
 			List<String> meant = meanings.getOrDefault(key, meaningOutsideMaps(key));
-			// One with several meanings has a warning of its own.
+			// Do not report a key that is bound, or an ambiguous key, which gets its own
+			// warning elsewhere.
 			if (meant.size() > 1 || (meant.size() == 1 && property(key.source(), meant.get(0)) != null)) {
 				ignored.remove(key);
 				warnOfGap(key, meant.get(0));
@@ -65,7 +69,10 @@ public final class IgnoredKeyReporter {
 		Placeholders.unreferenced(ignored, sources).forEach((key) -> warn(key, maps));
 	}
 
-	/** Spring Boot notices a gap after IMPORTFROM_0, but not after IMPORT_FROM_0. */
+	/**
+	 * Warns of a list element whose preceding index is missing. Spring Boot notices such
+	 * a gap after IMPORTFROM_0, but not after IMPORT_FROM_0.
+	 */
 	private static void warnOfGap(ConfiguredKey key, String meaning) {
 		Matcher element = LATER_ELEMENT.matcher(meaning);
 		if (element.matches() && property(key.source(),
@@ -86,7 +93,11 @@ public final class IgnoredKeyReporter {
 				|| (key.written().endsWith("_PORT") && SERVICE_ADDRESS.matcher(key.value().toString()).matches());
 	}
 
-	/** Spring Boot reads {@code -DGOBRIDGE_MQTT_URL} as a single word. */
+	/**
+	 * Finds system properties that are spelled like environment variables, such as
+	 * {@code -DGOBRIDGE_MQTT_URL}. Spring Boot reads such a name as a single word, so it
+	 * has no effect.
+	 */
 	private static List<ConfiguredKey> variablesAmongSystemProperties(Iterable<ConfigurationPropertySource> sources) {
 		List<ConfiguredKey> keys = new ArrayList<>();
 		for (ConfigurationPropertySource source : sources) {

@@ -15,7 +15,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Warns about keys that only the session {@code default} would use, in an application
- * that has named or provided sessions alone.
+ * that has no such session, only named sessions or sessions from a topology provider.
  */
 public final class MissingDefaultSession {
 

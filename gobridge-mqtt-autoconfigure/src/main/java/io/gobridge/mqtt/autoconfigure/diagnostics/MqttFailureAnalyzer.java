@@ -31,7 +31,10 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
  */
 final class MqttFailureAnalyzer implements FailureAnalyzer {
 
-	/** If a failure has several of these among its causes, the first listed counts. */
+	/**
+	 * One analyzer per exception type. If several match the causes of a failure, the
+	 * first in this list wins.
+	 */
 	private static final List<FailureAnalyzer> ANALYZERS = List.of(
 			forCause(ConflictingDemandsException.class, MqttFailureAnalyzer::conflictingDemands),
 			forCause(CustomizerFailedException.class, MqttFailureAnalyzer::customizerFailed),

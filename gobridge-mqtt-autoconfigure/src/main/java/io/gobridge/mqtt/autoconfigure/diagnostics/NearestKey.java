@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * Finds what was meant by a key that is mistyped, or written at the wrong level.
+ * Suggests the property keys that were probably meant by a key that is mistyped, or
+ * written at the wrong level.
  */
 final class NearestKey {
 
@@ -42,9 +43,10 @@ final class NearestKey {
 	}
 
 	/**
-	 * Returns up to three keys that are equally near.
-	 * @param variable whether the name of a map entry may span several elements
-	 * @param maps the entries that exist, which are preferred to others
+	 * Returns the known keys that are nearest to a name; up to three if they tie.
+	 * @param variable whether the name is an environment variable, in which the name of a
+	 * map entry may span several elements
+	 * @param maps the configured map entries, whose names are preferred in suggestions
 	 */
 	static List<String> to(ConfigurationPropertyName name, boolean variable, List<MapEntries> maps) {
 		NearestKey search = new NearestKey(name, variable, maps);
@@ -65,7 +67,8 @@ final class NearestKey {
 			if (typos > 2) {
 				continue;
 			}
-			// 'session' and 'route' are also keys, and more likely meant.
+			// An inexact 'sessions' or 'routes' costs extra, since 'session' and 'route'
+			// are also keys, and more likely meant.
 			int base = cost + ((typos > 0) ? typos + SUPERFLUOUS : 0);
 			String prefix = KnownKeys.ROOT + "." + map.getKey();
 			int longest = Math.min(words.size() - 2, this.variable ? words.size() : 1);
@@ -82,18 +85,22 @@ final class NearestKey {
 							ofEntry + MISSING);
 				}
 				if (typos == 0) {
-					// Keys that exist only at the top, such as those of routes.
+					// Also try the rest of the name as a top-level key: some keys, such
+					// as routes.*, do not exist inside a map entry.
 					fromRoot(from + i + 1, base + i + 3 * SUPERFLUOUS);
 				}
 			}
 		}
 	}
 
-	/** A key that only single routes have, written without the id of one. */
+	/**
+	 * Tries the name as a key of {@code routes.<id>} that was written without the route's
+	 * id.
+	 */
 	private void ofSingleRoute(int from, int cost) {
 		List<String> words = KnownKeys.words(this.name, from);
 		if (words.size() > 2 && words.get(0).equals("routes")) {
-			// It has an id.
+			// The name already contains a route id.
 			return;
 		}
 		boolean prefixed = words.size() > 1 && words.get(0).matches("routes?");
@@ -119,14 +126,18 @@ final class NearestKey {
 			String meant = prefix + "." + key.replace("[0]", "[" + index + "]");
 			List<String> elements = List.of(key.split("\\."));
 			compare(meant, whole, "", elements, cost, true);
-			// 'ssl.enabled' does not mean the switch for everything.
+			// Also try without the first word, except against 'enabled': 'ssl.enabled'
+			// does not mean the switch for the whole starter.
 			if (!key.equals("enabled")) {
 				compare(meant, tail, "", elements, cost + SUPERFLUOUS, false);
 			}
 		}
 	}
 
-	/** Compares with a key, of which any element but the last may be left out. */
+	/**
+	 * Records a known key as a candidate if the written name is close to it. The written
+	 * name may lack any element of the key but the last.
+	 */
 	private void compare(String key, String written, String kept, List<String> rest, int cost, boolean complete) {
 		String longer = kept + letters(rest.get(0));
 		if (rest.size() > 1) {

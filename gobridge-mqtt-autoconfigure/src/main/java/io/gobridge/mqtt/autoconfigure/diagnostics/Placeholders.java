@@ -29,7 +29,10 @@ final class Placeholders {
 	private Placeholders() {
 	}
 
-	/** The names that a value refers to, those in defaults too. */
+	/**
+	 * Returns the names of a value's placeholders, including placeholders nested in
+	 * defaults.
+	 */
 	private static List<String> in(Object value) {
 		List<String> names = new ArrayList<>();
 		if (value instanceof CharSequence text) {
@@ -43,7 +46,8 @@ final class Placeholders {
 
 	/**
 	 * The names that a value refers to, directly or through other values, each with the
-	 * property that sets it. One that nothing sets may have a default.
+	 * property that sets it. A name that no property sets maps to empty; its placeholder
+	 * may have a default.
 	 */
 	static Map<String, Optional<ConfigurationProperty>> lookUp(String value,
 			Iterable<ConfigurationPropertySource> sources) {
@@ -57,7 +61,10 @@ final class Placeholders {
 		return found;
 	}
 
-	/** As in Spring Boot, only a name in canonical form matches other spellings. */
+	/**
+	 * Finds the property that a placeholder names. As in Spring Boot, only a name in
+	 * canonical form also matches other spellings.
+	 */
 	private static Optional<ConfigurationProperty> find(String name, Iterable<ConfigurationPropertySource> sources) {
 		ConfigurationPropertyName canonical = ConfigurationPropertyName.ofIfValid(name);
 		for (ConfigurationPropertySource source : sources) {
@@ -76,7 +83,10 @@ final class Placeholders {
 		return Optional.empty();
 	}
 
-	/** Leaves out the keys that a value refers to, as in mqtt://${GOBRIDGE_MQTT_HOST}. */
+	/**
+	 * Returns the keys that no placeholder refers to. For example, the value
+	 * mqtt://${GOBRIDGE_MQTT_HOST} excludes that variable.
+	 */
 	static List<ConfiguredKey> unreferenced(List<ConfiguredKey> keys, Iterable<ConfigurationPropertySource> sources) {
 		Set<String> referenced = keys.isEmpty() ? Set.of() : inAll(sources);
 		return keys.stream().filter((key) -> !referenced.contains(EntryName.plain(key.written()))).toList();

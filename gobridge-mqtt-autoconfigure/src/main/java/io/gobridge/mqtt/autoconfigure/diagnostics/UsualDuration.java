@@ -17,11 +17,11 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.Conventions;
 
 /**
- * How the duration of a key is usually written. A number without a unit most likely has
- * that unit.
+ * The unit in which a duration property is usually written, judged by its default. The
+ * author of a number without a unit most likely meant that unit.
  *
  * @param byDefault the default of the key, if it has one
- * @param unit the unit in which that is written
+ * @param unit the unit in which the default is written
  */
 record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
 
@@ -35,7 +35,10 @@ record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
 		return new UsualDuration(null, key.equals("dead-letter.retention") ? ChronoUnit.DAYS : ChronoUnit.SECONDS);
 	}
 
-	/** The key of a session that supplies the default, without its prefix. */
+	/**
+	 * Maps a property name to the session-level key that supplies its default, without
+	 * the prefix.
+	 */
 	private static String keyOfSession(ConfigurationPropertyName name) {
 		int first = KnownKeys.ROOT.getNumberOfElements();
 		return switch (name.getElement(first, Form.UNIFORM)) {
@@ -45,7 +48,10 @@ record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
 		};
 	}
 
-	/** One day is written 24h. */
+	/**
+	 * Returns the largest unit that divides the duration evenly, except that one day is
+	 * written as 24h.
+	 */
 	private static ChronoUnit unitOf(Duration duration) {
 		return Stream.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS)
 			.filter((unit) -> duration.toMillis() % unit.getDuration().toMillis() == 0)
@@ -54,12 +60,12 @@ record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
 			.orElse(ChronoUnit.MILLIS);
 	}
 
-	/** Whether hours or days are ordinary values. */
+	/** Whether the property is usually given in hours or days. */
 	boolean isLong() {
 		return this.unit.compareTo(ChronoUnit.HOURS) >= 0;
 	}
 
-	/** A number with the unit's suffix. */
+	/** Appends the unit's suffix to a number, as in {@code 30d}. */
 	String write(Object number) {
 		return number + print(this.unit.getDuration()).substring(1);
 	}

@@ -28,13 +28,17 @@ import org.springframework.core.io.Resource;
 
 /**
  * Warns about a value that is bound differently from what its author probably meant. The
- * value stays, since it may be meant after all, or be the identifier of a session by now.
+ * value is not corrected, since it may be intended, or may already identify a session at
+ * the broker.
  */
 public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
 
 	private static final Logger logger = LoggerFactory.getLogger(ValueAdvisor.class);
 
-	/** A variable or a key of several words. Anything else may be a password. */
+	/**
+	 * Matches a value that is safe to log: a single placeholder for an environment
+	 * variable or for a key of several words. Any other value may be a password.
+	 */
 	private static final Pattern LOGGABLE = Pattern
 		.compile("\\$\\{([A-Z][A-Z0-9_]*|[a-z][a-zA-Z0-9]*([._-][a-zA-Z0-9]+)++)}");
 
@@ -76,9 +80,10 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 		values.forEach((value) -> warnIfUnresolved(key, String.valueOf(value), unset));
 	}
 
-	/** Spring Boot binds a placeholder that nothing sets as it is written. */
+	/** Warns of an unresolved placeholder, which Spring Boot binds as literal text. */
 	private static void warnIfUnresolved(ConfigurationPropertyName key, String bound, List<String> unset) {
-		// The bound text alone does not show whether a placeholder was escaped.
+		// Search only for the unset placeholders of the raw value: in the bound text, an
+		// escaped placeholder looks like an unresolved one.
 		if (unset.stream().anyMatch((name) -> bound.contains("${" + name + "}"))) {
 			logger.warn(
 					"Property '{}' has an unresolved placeholder{}, which is used as literal text. Set that "
@@ -87,7 +92,10 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 		}
 	}
 
-	/** YAML turns 012345 into 5349, and OFF into false. No value is logged. */
+	/**
+	 * Warns of a text property that YAML has read as a number or boolean, which turns
+	 * 012345 into 5349, and OFF into false. The value is never logged.
+	 */
 	private static void warnIfUnquoted(ConfigurationPropertyName key, ConfigurationProperty property) {
 		Object value = property.getValue();
 		if ((value instanceof Number || value instanceof Boolean) && !isAsWritten(property)) {
@@ -99,7 +107,10 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 		}
 	}
 
-	/** Whether the file is at hand and has exactly this value, as with protocol: 5. */
+	/**
+	 * Whether the configuration file can be read and spells the value exactly as it was
+	 * parsed, as with {@code protocol: 5}.
+	 */
 	private static boolean isAsWritten(ConfigurationProperty property) {
 		Origin origin = property.getOrigin();
 		while (origin instanceof OriginProvider wrapper) {
@@ -128,8 +139,9 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 	}
 
 	/**
-	 * A duration without a unit is read as seconds, but may look like milliseconds, as
-	 * {@code keep-alive=30000} does, or like days, as {@code deduplication-retention=30}.
+	 * Warns of a duration without a unit, which is read as seconds, if it looks like
+	 * milliseconds ({@code keep-alive=30000}) or like hours or days
+	 * ({@code deduplication-retention=30}).
 	 */
 	private static void checkDuration(ConfigurationPropertyName name, Duration duration, BindContext context) {
 		long number = duration.toSeconds();
@@ -141,7 +153,8 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 		if (looksLikeMillis(number, usual.isLong() || name.toString().endsWith(".will.delay"))) {
 			warnOfUnit(name, duration, number + "ms", "milliseconds");
 		}
-		// As far from the default as milliseconds are from seconds.
+		// A value of a thousandth of the default or less was probably meant in the
+		// default's unit.
 		else if (usual.isLong() && byDefault != null && number <= byDefault.toSeconds() / 1000) {
 			warnOfUnit(name, duration, usual.write(number), usual.unitName());
 		}
@@ -155,13 +168,18 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 
 	static boolean looksLikeMillis(long number, boolean hoursAreOrdinary) {
 		if (hoursAreOrdinary) {
-			// Whole minutes as milliseconds, or whole seconds that make no whole hours.
+			// Large numbers are normal for this key. Suspect only a number that, read as
+			// milliseconds, is whole minutes, or a multiple of 1000 that, read as
+			// seconds, is not whole hours.
 			return number % 60_000 == 0 || (number % 1000 == 0 && number % HOUR != 0);
 		}
 		return number % 500 == 0 || number > HOUR;
 	}
 
-	/** Binds the key again, as the property itself may hold a placeholder. */
+	/**
+	 * Whether the value is a number without a unit. The key is bound again to resolve any
+	 * placeholder in it.
+	 */
 	private static boolean isBare(ConfigurationPropertyName name, BindContext context) {
 		return context.getBinder().bind(name, Bindable.of(Object.class)).get().toString().strip().matches("\\+?\\d+");
 	}

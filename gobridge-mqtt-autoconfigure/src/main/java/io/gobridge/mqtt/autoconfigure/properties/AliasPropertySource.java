@@ -16,8 +16,9 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Offers keys of another source under the name of the map entry that they belong to,
- * where the binder would not find them itself. It stands directly before that source, so
+ * Exposes the keys of another property source under the chosen spelling of their map
+ * entry, such as {@code sessions.plant-a.url} for {@code SESSIONS_PLANT_A_URL}, which the
+ * binder would not find otherwise. It is placed directly before the original source, so
  * precedence is unchanged.
  *
  * @see MapEntries
@@ -29,7 +30,10 @@ public final class AliasPropertySource extends EnumerablePropertySource<Map<Stri
 		super("mqttAliases[" + original + "]", aliases);
 	}
 
-	/** Adds the sources that an environment needs, in place of earlier ones. */
+	/**
+	 * Adds the alias sources that an environment needs, replacing any that were added
+	 * before.
+	 */
 	public static void attach(Environment environment, List<MapEntries> maps) {
 		MutablePropertySources sources = ((ConfigurableEnvironment) environment).getPropertySources();
 		sources.stream().filter(AliasPropertySource.class::isInstance).forEach((old) -> sources.remove(old.getName()));

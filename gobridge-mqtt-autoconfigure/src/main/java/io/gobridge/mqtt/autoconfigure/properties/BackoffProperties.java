@@ -10,8 +10,8 @@ import org.springframework.boot.convert.DurationUnit;
  * {@code additional-spring-configuration-metadata.json}, once for each use.
  * <p>
  * For durations of this size, some people think in milliseconds and others in seconds. So
- * a number without a unit is refused: no number can have the default unit
- * {@code FOREVER}.
+ * a number without a unit is refused, by declaring the default unit {@code FOREVER},
+ * which Spring Boot cannot convert.
  */
 public abstract class BackoffProperties {
 

@@ -13,8 +13,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Binds {@code 0} to a duration that otherwise needs a unit, as the attributes of a route
- * do: zero is the same in every unit.
+ * Accepts a plain {@code 0} for duration properties that otherwise require a unit, since
+ * zero is the same in every unit. The attributes of a route accept it too.
  */
 public final class BareZero implements ConfigurationPropertiesBindHandlerAdvisor {
 
@@ -26,7 +26,8 @@ public final class BareZero implements ConfigurationPropertiesBindHandlerAdvisor
 			public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target,
 					BindContext context) {
 				boolean zero = needsUnit(target) && KnownKeys.ROOT.isAncestorOf(name) && isZero(name, context);
-				// Without its annotation, the duration has Spring Boot's default unit.
+				// Dropping @DurationUnit lets the zero bind with Spring Boot's default
+				// unit.
 				return super.onStart(name, zero ? target.withAnnotations() : target, context);
 			}
 

@@ -42,24 +42,30 @@ public record ConfiguredKey(ConfigurationPropertySource source, ConfigurationPro
 		return keys;
 	}
 
-	/** Its value, with placeholders unresolved. */
+	/** Returns the key's value, with placeholders unresolved. */
 	public Object value() {
 		ConfigurationProperty property = this.source.getConfigurationProperty(this.name);
 		return (property != null) ? property.getValue() : "";
 	}
 
-	/** Whether underscores stand for both its dots and its dashes. */
+	/**
+	 * Whether the key is an environment variable, in which an underscore may stand for a
+	 * dot or a dash.
+	 */
 	public boolean isVariable() {
 		return this.source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource
 				&& !this.written.contains(".");
 	}
 
-	/** Whether Spring Boot refuses unknown keys from its source. */
+	/** Whether Spring Boot refuses unknown keys from this key's source. */
 	public boolean isChecked() {
 		return new UnboundElementsSourceFilter().apply(this.source);
 	}
 
-	/** Each binder wraps the same property source in an adapter of its own. */
+	/**
+	 * Compares the underlying property sources, since each binder wraps the same source
+	 * in its own adapter.
+	 */
 	@Override
 	public boolean equals(@Nullable Object other) {
 		return other instanceof ConfiguredKey key

@@ -21,8 +21,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 public final class EmptyValues implements ConfigurationPropertiesBindHandlerAdvisor {
 
 	/**
-	 * For other texts and for lists, empty is a value. Or it is refused, since the
-	 * default would be another broker, session, directory, lock or outbox.
+	 * The string properties for which empty means unset. For other strings and for lists,
+	 * empty is either a real value or refused, since falling back to the default would
+	 * select another broker, session, directory, lock or outbox.
 	 */
 	private static final List<String> OPTIONAL_TEXTS = List.of(".protocol", ".cluster-id", ".json-mapper",
 			".failure-handler", ".reply-topic", ".will.topic", ".birth.topic");
@@ -37,9 +38,10 @@ public final class EmptyValues implements ConfigurationPropertiesBindHandlerAdvi
 				if (!KnownKeys.ROOT.isAncestorOf(name) || takesEmpty(name, target) || !isEmpty(name, context)) {
 					return super.onStart(name, target, context);
 				}
-				// Otherwise Spring Boot reports the key as unknown.
+				// Mark the key as bound, or Spring Boot would report it as unknown.
 				super.onSuccess(name, Bindable.of(Object.class), context, "");
-				// An empty section may have keys in another source.
+				// Ignore only the empty value itself: another source may set keys below
+				// this name.
 				return super.onStart(name, target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY),
 						context);
 			}
@@ -56,7 +58,7 @@ public final class EmptyValues implements ConfigurationPropertiesBindHandlerAdvi
 	private static boolean isEmpty(ConfigurationPropertyName name, BindContext context) {
 		for (ConfigurationPropertySource source : context.getSources()) {
 			if (source.getConfigurationProperty(name) != null) {
-				// Binding resolves its placeholders.
+				// Bind the value in order to resolve its placeholders.
 				Object value = context.getBinder().bind(name, Bindable.of(Object.class)).orElse(null);
 				return value instanceof CharSequence text && text.toString().isBlank();
 			}

@@ -10,7 +10,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 
 /**
- * One spelling of the name of a map entry.
+ * One spelling of the name of an entry in a map of properties, such as {@code plant-a} in
+ * {@code gobridge.mqtt.sessions.plant-a.url}.
  *
  * @param text the key in the map
  * @param bracketed whether it is written in brackets, where case and punctuation count
@@ -39,7 +40,10 @@ public record EntryName(String text, boolean bracketed, String plain) {
 		return new EntryName(text, words == 1 && key.chop(from + 1).isLastElementIndexed());
 	}
 
-	/** A name without case and punctuation, which environment variables lack. */
+	/**
+	 * Reduces a name to lower case without punctuation, since environment variables
+	 * preserve neither case nor punctuation.
+	 */
 	public static String plain(String name) {
 		return PUNCTUATION.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
 	}
@@ -48,13 +52,16 @@ public record EntryName(String text, boolean bracketed, String plain) {
 		return List.of(PUNCTUATION.split(this.text.toLowerCase(Locale.ROOT)));
 	}
 
-	/** Whether the binder finds the keys of the one under the other. */
+	/** Whether Spring Boot's binder treats the two spellings as the same name. */
 	boolean bindsLike(EntryName other) {
 		return this.plain.equals(other.plain) && ConfigurationPropertyName.adapt(toString(), '.')
 			.equals(ConfigurationPropertyName.adapt(other.toString(), '.'));
 	}
 
-	/** The name as it follows that of its map. */
+	/**
+	 * Returns the name as it is appended to the map's key: {@code .name} or
+	 * {@code [name]}.
+	 */
 	@Override
 	public String toString() {
 		return this.bracketed ? "[" + this.text + "]" : "." + this.text;

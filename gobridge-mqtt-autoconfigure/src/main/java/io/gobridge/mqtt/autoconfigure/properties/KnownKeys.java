@@ -19,8 +19,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.core.ResolvableType;
 
 /**
- * The keys of a properties class. They are those that the binder asks for, so a new key
- * needs no entry here.
+ * The valid keys of a properties class. They are discovered by running Spring Boot's
+ * binder over the class, so a new property needs no entry here.
  */
 public final class KnownKeys {
 
@@ -64,7 +64,8 @@ public final class KnownKeys {
 	}
 
 	/**
-	 * Finds the key that some words spell. An element with dashes is one word or several.
+	 * Finds the key that a list of words spells. An element with dashes, such as
+	 * {@code no-local}, may be given as one word or as several.
 	 * @return the key, such as {@code subscriptions[1].no-local}; {@code null} if there
 	 * is none, or it is inside a map
 	 */
@@ -96,7 +97,10 @@ public final class KnownKeys {
 		return (key != null) ? "." + key : null;
 	}
 
-	/** All keys outside maps. Those in a list of objects have the index 0. */
+	/**
+	 * Returns all keys that are not inside a map. Keys inside a list of objects are given
+	 * with the index 0.
+	 */
 	public List<String> all() {
 		List<String> keys = new ArrayList<>();
 		this.children.forEach((name, type) -> {
@@ -110,7 +114,7 @@ public final class KnownKeys {
 		return keys;
 	}
 
-	/** The keys of one entry of each map, by the name of the map. */
+	/** Returns, for each map property by name, the keys that its entries can have. */
 	public Map<String, KnownKeys> maps() {
 		Map<String, KnownKeys> maps = new LinkedHashMap<>();
 		this.children.forEach((name, type) -> {

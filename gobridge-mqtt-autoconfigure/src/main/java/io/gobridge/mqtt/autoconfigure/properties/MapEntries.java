@@ -33,7 +33,10 @@ public final class MapEntries {
 
 	private final KnownKeys known;
 
-	/** By precedence. A variable may have several readings. */
+	/**
+	 * The interpretations of all configured keys, highest precedence first. An
+	 * environment variable may have several.
+	 */
 	private final List<Reading> readings = new ArrayList<>();
 
 	private final Set<String> ambiguities = new LinkedHashSet<>();
@@ -53,7 +56,10 @@ public final class MapEntries {
 		findAmbiguities(entries);
 	}
 
-	/** The entries of each map that has keys. A context has a {@link MapEntryCache}. */
+	/**
+	 * Returns the entries of each map that has configured keys. Within an application
+	 * context, use {@link MapEntryCache} instead.
+	 */
 	public static List<MapEntries> of(Environment environment) {
 		return of(ConfiguredKey.below(KnownKeys.ROOT, ConfigurationPropertySources.get(environment)));
 	}
@@ -79,14 +85,15 @@ public final class MapEntries {
 	}
 
 	/**
-	 * Reads a key that is no variable. An unknown one counts only where it fails the
-	 * start anyway.
+	 * Interprets a key that is not an environment variable. An unknown key creates an
+	 * entry only if Spring Boot checks its source, where the key fails the start anyway.
 	 */
 	private List<Reading> literally(ConfiguredKey key) {
 		List<String> words = KnownKeys.words(key.name(), EntryName.INDEX + 1);
 		String rest = this.known.find(words);
 		EntryName entry = EntryName.in(key.name(), 1);
-		// Outside variables, 'client.id' is not 'client-id'.
+		// The elements must match exactly: outside environment variables, 'client.id' is
+		// not 'client-id'.
 		if (rest != null && KnownKeys.words(ConfigurationPropertyName.of(rest), 0).equals(words)) {
 			return List.of(new Reading(key, entry, 1, rest));
 		}
@@ -136,7 +143,7 @@ public final class MapEntries {
 		return found.stream().filter((reading) -> !reading.beginsWith(sessions::contains)).toList();
 	}
 
-	/** Returns the entry of each spelling. */
+	/** Maps each spelling of an entry's name to the preferred spelling. */
 	private static Map<EntryName, EntryName> merge(List<Reading> spelled, List<ConfiguredKey> byPrecedence) {
 		List<ConfigurationPropertySource> sources = byPrecedence.stream()
 			.map(ConfiguredKey::source)
@@ -147,7 +154,7 @@ public final class MapEntries {
 			.sorted(Comparator.comparing((Reading reading) -> reading.key.isVariable())
 				.thenComparing((reading) -> !reading.rest.matches("url(\\[.*)?"))
 				.thenComparing((reading) -> -sources.indexOf(reading.key.source()))
-				// Variables have no order of their own.
+				// Sort environment variables by name, since their own order is arbitrary.
 				.thenComparing((reading) -> reading.key.isVariable() ? reading.entry.plain() + reading.words : ""))
 			.forEach((reading) -> spellings.computeIfAbsent(reading.entry, (name) -> new ArrayList<>()).add(reading));
 		Map<EntryName, EntryName> entries = new LinkedHashMap<>();
@@ -217,12 +224,15 @@ public final class MapEntries {
 		return this.readings.stream().map(Reading::entry).distinct().toList();
 	}
 
-	/** What the configuration leaves open, each with its remedy. */
+	/** Returns a warning, with its remedy, for each ambiguity in the configuration. */
 	Set<String> ambiguities() {
 		return this.ambiguities;
 	}
 
-	/** The keys that each configured key stands for, in the spelling of their entry. */
+	/**
+	 * Maps each configured key to the full keys that it can mean, written with the
+	 * preferred spelling of the entry's name.
+	 */
 	public Map<ConfiguredKey, List<String>> meanings() {
 		return this.readings.stream()
 			.filter((reading) -> !reading.rest.isEmpty())
@@ -231,7 +241,7 @@ public final class MapEntries {
 	}
 
 	/**
-	 * The keys that must not be bound. Released applications rely on PLANT_PROXY_URL
+	 * The keys that must not be bound. Users of released versions rely on PLANT_PROXY_URL
 	 * meaning the session plant-proxy alone, and not the proxy of the session plant.
 	 */
 	List<ConfigurationPropertyName> shadowedKeys() {
@@ -245,12 +255,14 @@ public final class MapEntries {
 	}
 
 	/**
-	 * The keys that the binder needs under another name. If one key of an entry does, all
-	 * get it, because a list is bound from a single source.
+	 * Returns an alias for each key that the binder would not find under its entry's
+	 * preferred spelling. If one key of an entry needs an alias, the entry's other keys
+	 * in that source get aliases too, because a list is bound from a single source.
 	 */
 	public Map<ConfiguredKey, String> aliases() {
 		List<EntryName> entries = names();
-		// An alias for one of two alike entries would apply to the other too.
+		// Skip entries whose names the binder cannot tell apart: an alias for one entry
+		// would apply to the other too.
 		Set<EntryName> respelled = this.readings.stream()
 			.filter(Reading::isRespelled)
 			.map(Reading::entry)

@@ -24,7 +24,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
  * spellings.
  *
  * @param cache has the entries
- * @param keyCheck gets the sources and their entries before anything is bound
+ * @param keyCheck called with the property sources and their map entries before anything
+ * is bound
  */
 public record MapEntryAdvisor(MapEntryCache cache,
 		BiConsumer<Iterable<ConfigurationPropertySource>, List<MapEntries>> keyCheck)
@@ -68,7 +69,8 @@ public record MapEntryAdvisor(MapEntryCache cache,
 			if (skipped || this.shadowed.contains(name)) {
 				return null;
 			}
-			// A value in place of an entry is a key that lacks the entry's name.
+			// Do not bind a plain value as a whole entry: such a key, like sessions.url,
+			// lacks the entry's name.
 			return super.onStart(name,
 					(names != null) ? target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY) : target,
 					context);
@@ -78,7 +80,8 @@ public record MapEntryAdvisor(MapEntryCache cache,
 		public void onFinish(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
 				@Nullable Object result) throws Exception {
 			if (context.getDepth() == 0) {
-				// Otherwise Spring Boot reports these keys as unknown.
+				// Mark the aliases and their original keys as bound, or Spring Boot would
+				// report them as unknown.
 				this.maps.forEach((map) -> map.aliases().forEach((key, alias) -> {
 					Bindable<Object> any = Bindable.of(Object.class);
 					super.onSuccess(key.name(), any, context, alias);

@@ -20,7 +20,10 @@ public final class MapEntryCache {
 	private MapEntryCache() {
 	}
 
-	/** Registers it on first use, since conditions need it before there are beans. */
+	/**
+	 * Returns the context's cache, and registers it as a singleton on first use, since
+	 * conditions need it before any bean is created.
+	 */
 	public static MapEntryCache of(SingletonBeanRegistry beanFactory) {
 		if (beanFactory.getSingleton(BEAN_NAME) instanceof MapEntryCache cache) {
 			return cache;

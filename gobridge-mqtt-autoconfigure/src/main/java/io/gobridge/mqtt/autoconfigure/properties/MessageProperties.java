@@ -3,8 +3,8 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that is published on the session's behalf. Its keys are described in
- * {@code additional-spring-configuration-metadata.json}, once for each use.
+ * The properties that a session's will and birth messages have in common. The keys are
+ * described in {@code additional-spring-configuration-metadata.json}, once for each use.
  */
 public abstract class MessageProperties {
 

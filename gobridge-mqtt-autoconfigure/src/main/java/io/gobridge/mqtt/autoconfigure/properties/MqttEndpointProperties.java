@@ -8,7 +8,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Who sees what messages say, and what is recorded of them.
+ * Properties of the {@code mqtt} endpoint: who may see the content of messages, and how
+ * much recent traffic is recorded.
  */
 @ConfigurationProperties("management.endpoint.mqtt")
 public final class MqttEndpointProperties {
@@ -44,7 +45,7 @@ public final class MqttEndpointProperties {
 	}
 
 	/**
-	 * The recent messages and the topics of each route.
+	 * Properties for recording the recent messages and the topics of each route.
 	 */
 	public static final class Recording {
 
@@ -55,7 +56,8 @@ public final class MqttEndpointProperties {
 		private boolean enabled = true;
 
 		/**
-		 * How much heap that may take in each session. Three quarters are for topics.
+		 * Maximum heap that the recording may use in each session. Three quarters are for
+		 * topics.
 		 */
 		private DataSize maxSize = DataSize.ofMegabytes(16);
 

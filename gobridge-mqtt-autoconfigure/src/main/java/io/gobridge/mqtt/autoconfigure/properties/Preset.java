@@ -7,7 +7,7 @@ package io.gobridge.mqtt.autoconfigure.properties;
  */
 public enum Preset {
 
-	/** The default of each single key. */
+	/** No preset: each property has its own default. */
 	NONE,
 
 	/**

@@ -6,8 +6,8 @@ import io.gobridge.mqtt.engine.OnLocked;
 import io.gobridge.mqtt.route.BatchRollback;
 
 /**
- * The keys of a session that a {@link Preset} supplies: as the user set them, or else as
- * the preset says.
+ * The effective values of the session properties for which a {@link Preset} has defaults:
+ * the user's value if set, otherwise the preset's.
  *
  * @param inbox {@code inbox.enabled}
  * @param minQos {@code inbox.min-qos}
@@ -34,7 +34,10 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 				Objects.requireNonNullElse(route.getHttpOutages(), resilient));
 	}
 
-	/** Whether a session has no inbox only because neither of its two keys is set. */
+	/**
+	 * Whether a session has no inbox only because neither {@code preset} nor
+	 * {@code inbox.enabled} is set.
+	 */
 	public static boolean lacksInboxByDefault(ConnectionProperties session) {
 		return !session.presetIsSet() && !session.getInbox().enabledIsSet();
 	}

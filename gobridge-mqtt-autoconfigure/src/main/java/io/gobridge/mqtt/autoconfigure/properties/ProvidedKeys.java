@@ -26,14 +26,16 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Binds the keys of a provided session. Users may have entered them, so no placeholder is
- * resolved, and no value is quoted in an error.
+ * Binds the keys of a provided session, which a topology provider declares at run time.
+ * The application's end users may have entered the values, so no placeholder is resolved,
+ * and no value is quoted in an error.
  */
 public final class ProvidedKeys {
 
 	/**
-	 * The keys that describe a connection. None names a store, imports records, or can
-	 * stop the process, as a huge payload could.
+	 * The keys that a provided session may set, which all describe its connection. None
+	 * of them selects a store, imports records, or could bring the process down, as a
+	 * huge payload limit could.
 	 */
 	public static final List<String> ALLOWED = List.of("url", "cluster-id", "client-id", "client-id-suffix", "username",
 			"password", "allow-plaintext-credentials", "ssl.bundle", "ssl.verify-hostname", "ssl.alpn", "proxy.url",
@@ -57,8 +59,8 @@ public final class ProvidedKeys {
 	}
 
 	/**
-	 * Binds the keys over those that a named session inherits.
-	 * @throws InvalidSettingException if a key is not allowed, or its value has another
+	 * Binds the keys on top of the values that every named session inherits.
+	 * @throws InvalidSettingException if a key is not allowed, or its value has the wrong
 	 * type
 	 */
 	public static ConnectionProperties bind(Map<String, String> keys, Environment environment) {
@@ -67,7 +69,8 @@ public final class ProvidedKeys {
 		Binder own = new Binder(new MapConfigurationPropertySource(prefixed));
 		ConnectionProperties properties = SessionInheritance.inherited(Binder.get(environment),
 				own.bind(PREFIX + "proxy.url", String.class).isBound());
-		// One user's broker must not fail the application.
+		// Never fail fast: one end user's unreachable broker must not fail the whole
+		// application.
 		properties.getSession().setFailFast(false);
 		boolean exclusive = properties.getSession().getMode() == SessionMode.EXCLUSIVE;
 		try {
@@ -94,7 +97,10 @@ public final class ProvidedKeys {
 		return key;
 	}
 
-	/** Leaves out the cause, which quotes the value. */
+	/**
+	 * Translates a binding failure. The original exception is not kept as the cause,
+	 * since its message quotes the value.
+	 */
 	private static InvalidSettingException unbound(BindException failure) {
 		if (failure.getCause() instanceof UnboundConfigurationPropertiesException left) {
 			return new InvalidSettingException(relative(left.getUnboundProperties().iterator().next().getName()),

@@ -8,8 +8,8 @@ import io.gobridge.mqtt.engine.LedgerStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that {@link Preset#REPLICATED} supplies beyond the {@link PresetKeys}: as the
- * user set them, or else as the preset says.
+ * The effective values of the properties for which {@link Preset#REPLICATED} has defaults
+ * beyond the {@link PresetKeys}: the user's value if set, otherwise the preset's.
  *
  * @param inboxStore {@code inbox.store}
  * @param ledgerStore {@code ledger.store}
@@ -30,7 +30,8 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 		InboxProperties inbox = session.getInbox();
 		Integer receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
 		Integer routeWindow = inbox.getRouteWindow();
-		// As released: if the key is 192, a replica's routes follow a customizer.
+		// For compatibility with released versions: if session.receive-maximum is 192,
+		// the route window stays unset, so it follows a customizer's Receive Maximum.
 		if (routeWindow == null && replicated && !Objects.equals(receiveMaximum, 192)) {
 			routeWindow = 192;
 		}
@@ -48,7 +49,7 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 		return this.inboxStore == InboxStorage.JDBC;
 	}
 
-	/** Whether one of these stores is in a database. */
+	/** Whether the inbox, the ledger or the dead letters are in a database. */
 	public boolean usesDatabase() {
 		return isReplicated() || this.ledgerStore == LedgerStorage.JDBC
 				|| this.deadLetterStore == DeadLetterStorage.JDBC;

@@ -6,7 +6,8 @@ import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.session.InvalidSettingException;
 
 /**
- * How the providers of routes and sessions are asked.
+ * Properties for polling the {@code MqttTopologyProvider} beans, which declare routes and
+ * sessions at run time.
  */
 public final class TopologyProperties {
 

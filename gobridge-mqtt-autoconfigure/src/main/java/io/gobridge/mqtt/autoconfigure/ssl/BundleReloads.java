@@ -13,7 +13,8 @@ import org.springframework.boot.ssl.SslBundles;
 
 /**
  * Passes the reloads of SSL bundles to the sessions that use them. Spring Boot cannot
- * remove a handler, so each bundle has one for all sessions. Safe for any thread.
+ * remove an update handler, so all sessions share one handler per bundle. Safe for any
+ * thread.
  */
 public final class BundleReloads {
 
@@ -21,14 +22,17 @@ public final class BundleReloads {
 
 	private final Set<String> watched = ConcurrentHashMap.newKeySet();
 
-	/** By the name of the session. */
+	/** The sessions that get reloads, by session name. */
 	private final Map<String, Follower> followers = new ConcurrentHashMap<>();
 
 	public BundleReloads(Supplier<@Nullable SslBundles> bundles) {
 		this.bundles = bundles;
 	}
 
-	/** Lets a session follow its bundle, if it has one that can be reloaded. */
+	/**
+	 * Registers a session for the reloads of its SSL bundle, if it has a reloadable
+	 * bundle.
+	 */
 	public void follow(ManagedSession session) {
 		if (!(session.settings().sslSocketFactory() instanceof ReloadedBundle bundle)) {
 			return;

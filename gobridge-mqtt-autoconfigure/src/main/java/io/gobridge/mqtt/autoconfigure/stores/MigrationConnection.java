@@ -18,8 +18,8 @@ import org.springframework.jdbc.support.JdbcUtils;
 import io.gobridge.mqtt.transaction.Database;
 
 /**
- * A connection for migrations beside the pool, whose SQL filter may be unable to parse
- * them.
+ * Opens a connection for schema migrations outside the application's pool, since a pool's
+ * SQL filter may be unable to parse the migration scripts.
  */
 final class MigrationConnection {
 
@@ -29,9 +29,10 @@ final class MigrationConnection {
 	}
 
 	/**
-	 * Opens one that would create the same tables as a connection of the pool.
-	 * @return {@code null} if there is none, since not every setting of a pool can be
-	 * copied
+	 * Opens an unpooled connection that would create tables in the same place as the
+	 * given pooled connection.
+	 * @return the connection, or {@code null} if that is not possible, since not every
+	 * setting of a pool can be copied
 	 */
 	static @Nullable Connection beside(DataSource pool, Connection pooled) {
 		Connection connection = null;
@@ -40,7 +41,8 @@ final class MigrationConnection {
 			});
 			connection = (unpooled != null) ? unpooled.getConnection() : null;
 			if (connection != null && place(connection).equals(place(pooled))) {
-				// The application's own limit, since a migration may take long.
+				// Use the pool's network timeout in place of our fixed one, since a
+				// migration may take long.
 				connection.setNetworkTimeout(Runnable::run, pooled.getNetworkTimeout());
 				return connection;
 			}
@@ -52,7 +54,10 @@ final class MigrationConnection {
 		return null;
 	}
 
-	/** Where new tables go, and whose they are. */
+	/**
+	 * Returns the values that determine where a connection creates tables, and who owns
+	 * them.
+	 */
 	private static List<String> place(Connection connection) throws SQLException {
 		String catalog = Objects.toString(connection.getCatalog());
 		String query = Database.of(connection).tables().placeQuery();

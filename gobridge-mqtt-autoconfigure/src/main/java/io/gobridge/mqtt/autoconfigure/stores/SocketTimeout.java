@@ -13,19 +13,25 @@ import org.springframework.beans.PropertyAccessorFactory;
 import static io.gobridge.mqtt.store.PoolSettings.read;
 
 /**
- * How each driver is given a socket timeout. Finds a missing one in the settings of a
- * pool, without a connection.
+ * How each JDBC driver is given a socket timeout. Detects a missing timeout in a URL or
+ * in a pool's settings, without connecting.
  */
 public enum SocketTimeout {
 
-	/** A service file may have any setting. */
+	/**
+	 * PostgreSQL. A URL with {@code service=} counts as having a timeout, since the
+	 * service file may set it.
+	 */
 	POSTGRESQL("jdbc:postgresql:", "socketTimeout=0*[1-9]|service=", "socketTimeout=30 (seconds)"),
 
 	MARIADB("jdbc:mariadb:", "(?i)socketTimeout=0*[1-9]", "socketTimeout=30000 (milliseconds)"),
 
 	MYSQL("jdbc:mysql", "(?i)socketTimeout=0*[1-9]", "socketTimeout=30000 (milliseconds)");
 
-	/** Those of HikariCP, Tomcat, Druid, c3p0 and Spring, and a driver's own property. */
+	/**
+	 * The bean properties in which HikariCP, Tomcat, Druid, c3p0 and Spring keep driver
+	 * settings, and the timeout property of a driver's own data source.
+	 */
 	private static final List<String> DRIVER_SETTINGS = List.of("dataSourceProperties", "dbProperties",
 			"connectProperties", "properties", "connectionProperties", "socketTimeout");
 
@@ -41,17 +47,23 @@ public enum SocketTimeout {
 		this.example = example;
 	}
 
-	/** The parameter of the URL, with its unit. */
+	/** Returns an example of the URL parameter, with its unit. */
 	public String example() {
 		return this.example;
 	}
 
-	/** The timeout that a URL lacks, if it is of one of these drivers. */
+	/**
+	 * Returns the constant of the URL's driver if the URL sets no socket timeout. Empty
+	 * for unknown drivers.
+	 */
 	public static Stream<SocketTimeout> missingIn(String url) {
 		return Stream.of(values()).filter((driver) -> url.startsWith(driver.scheme) && !driver.isIn(url));
 	}
 
-	/** The timeouts that a pool lacks. Empty if it does not show all its settings. */
+	/**
+	 * Returns the drivers for which a data source sets no socket timeout. Empty if the
+	 * data source does not expose its URL and driver settings.
+	 */
 	public static Stream<SocketTimeout> missingIn(DataSource source) {
 		BeanWrapper pool = PropertyAccessorFactory.forBeanPropertyAccess(source);
 		if (read(pool, "resolvedDataSources") instanceof Map<?, ?> routed) {

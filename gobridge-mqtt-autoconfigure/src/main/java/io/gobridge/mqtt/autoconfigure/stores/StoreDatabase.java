@@ -21,8 +21,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * The database of inbox, lease, ledger and dead letters: the one that {@code jdbc.url}
- * names, or else the application's. It is no {@link DataSource} bean, which would replace
- * the application's own.
+ * names, or else the application's. It is not exposed as a {@link DataSource} bean, since
+ * that would replace the application's auto-configured one.
  */
 public final class StoreDatabase implements AutoCloseable {
 
@@ -36,8 +36,9 @@ public final class StoreDatabase implements AutoCloseable {
 	}
 
 	/**
-	 * Opens no connection.
-	 * @param sessions the keys of the sessions that keep something there, by name
+	 * Chooses the database from the sessions' properties, without opening a connection.
+	 * @param sessions the JDBC properties of the sessions that use the database, by
+	 * session name
 	 * @param application the application's DataSource, if it has exactly one
 	 */
 	public static StoreDatabase of(Map<String, JdbcProperties> sessions, @Nullable DataSource application) {
@@ -54,7 +55,8 @@ public final class StoreDatabase implements AutoCloseable {
 			}
 		});
 		if (keys.getUrl() != null && keys.getUrl().isBlank()) {
-			// The default would be another inbox.
+			// Do not treat empty as unset: falling back to the application's database
+			// would silently switch to another inbox.
 			throw new MqttConfigurationException(prefix + "jdbc.url", "is empty",
 					"Set it, or remove it to use the application's DataSource.");
 		}
@@ -80,7 +82,8 @@ public final class StoreDatabase implements AutoCloseable {
 				.username(keys.getUsername())
 				.password(keys.getPassword())
 				.build();
-			// Only dead letters and retries use it, so it need not keep connections open.
+			// Only dead letters and retries use this pool, so it need not keep
+			// connections open.
 			BeanWrapper settings = PropertyAccessorFactory.forBeanPropertyAccess(pool);
 			Map.of("minimumIdle", 0, "poolName", "gobridge-mqtt").forEach((name, value) -> {
 				if (settings.isWritableProperty(name)) {
@@ -90,7 +93,7 @@ public final class StoreDatabase implements AutoCloseable {
 			return pool;
 		}
 		catch (RuntimeException | LinkageError ex) {
-			// Without the URL or the cause, which may quote a password.
+			// Leave out the URL and the cause, since both may contain a password.
 			throw new MqttConfigurationException(prefix + "jdbc.url",
 					"cannot be used (" + ClassNames.ofInstance(ex) + ")",
 					"Set a URL such as jdbc:postgresql://host/database?socketTimeout=30, and add its driver and "
@@ -102,7 +105,10 @@ public final class StoreDatabase implements AutoCloseable {
 		return this.dataSource;
 	}
 
-	/** Whether it is not the application's. */
+	/**
+	 * Whether this is the database of {@code jdbc.url} rather than the application's
+	 * {@link DataSource}.
+	 */
 	public boolean isSeparate() {
 		return this.separate;
 	}

@@ -31,9 +31,10 @@ import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Connects like another {@link DataSource}, but past its pool. Intake and the lease use
- * it, so they wait neither for handlers that have all connections, nor for the growing
- * delays with which a pool reconnects after an outage.
+ * Connects like another {@link DataSource}, but bypasses its pool. A replica uses it to
+ * store incoming messages and to renew its lease. These then wait neither for handlers
+ * that hold all pooled connections, nor for the growing delays with which a pool
+ * reconnects after an outage.
  */
 public final class UnpooledDataSource extends AbstractDataSource {
 
@@ -52,7 +53,7 @@ public final class UnpooledDataSource extends AbstractDataSource {
 	}
 
 	/**
-	 * Opens no connection.
+	 * Derives an unpooled data source from the original, without opening a connection.
 	 * @param whenConnected runs before each new connection is used
 	 * @return {@code null} if it is unknown how the original connects
 	 */
@@ -82,7 +83,10 @@ public final class UnpooledDataSource extends AbstractDataSource {
 		return (hikari != null) ? hikari : derived(source);
 	}
 
-	/** The plain data sources of the supported drivers have no pool. */
+	/**
+	 * Whether this is the plain data source of a supported driver, which has no pool to
+	 * bypass.
+	 */
 	private static boolean isOfDriver(DataSource source) {
 		return Stream.<Class<?>>iterate(source.getClass(), Objects::nonNull, Class::getSuperclass)
 			.anyMatch((type) -> OF_DRIVERS.contains(type.getName()));
@@ -96,7 +100,7 @@ public final class UnpooledDataSource extends AbstractDataSource {
 			return (copy.getUrl() != null && copy.getDriver() != null) ? copy::getConnection : null;
 		}
 		catch (RuntimeException ex) {
-			// It does not tell its URL or its credentials.
+			// The data source does not expose its URL or its credentials.
 			return null;
 		}
 	}
@@ -126,7 +130,10 @@ public final class UnpooledDataSource extends AbstractDataSource {
 
 	}
 
-	/** Reads the settings of the pool for each connection, since credentials rotate. */
+	/**
+	 * Connects with the settings of a HikariCP pool. They are read again for each
+	 * connection, since credentials may rotate.
+	 */
 	private record Hikari(HikariDataSource pool) implements Connector {
 
 		static @Nullable Connector connector(DataSource source) {
@@ -156,7 +163,10 @@ public final class UnpooledDataSource extends AbstractDataSource {
 			}
 		}
 
-		/** These decide where the tables are. */
+		/**
+		 * Applies the pool's catalog, schema and init SQL, since they determine which
+		 * tables the connection sees.
+		 */
 		private void prepare(Connection connection) throws SQLException {
 			if (this.pool.getCatalog() != null) {
 				connection.setCatalog(this.pool.getCatalog());
