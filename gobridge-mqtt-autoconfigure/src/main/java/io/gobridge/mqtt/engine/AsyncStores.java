@@ -34,7 +34,8 @@ public final class AsyncStores {
 	}
 
 	/**
-	 * Calls a bean that may block, throw, or return {@code null}.
+	 * Calls an operation of the application's store on the executor. If it throws or
+	 * returns {@code null}, the result fails.
 	 */
 	private static <T extends @Nullable Object> CompletableFuture<T> call(Executor threads,
 			Supplier<CompletableFuture<T>> operation) {

@@ -9,7 +9,10 @@ import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 
-/** Gives the coordinator of the second connection what it needs of a session. */
+/**
+ * Exposes a session's state and controls to the logic that coordinates its second
+ * connection, an extra broker connection that is only for publishing.
+ */
 record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 
 	@Override

@@ -10,12 +10,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The turn of whoever has the lock of a store directory. It is its own grant. */
+/**
+ * A {@link Turn} that lets sessions run once this process holds the lock of their store
+ * directory. The same object serves as the resulting {@link Grant}.
+ */
 final class DirectoryTurn implements Turn, Grant {
 
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
-	/** Adds to the time without a connection. A look takes a few system calls. */
+	/**
+	 * The interval between attempts to take the lock. It is short because it adds to the
+	 * time without a broker connection, and an attempt costs only a few system calls.
+	 */
 	private static final Duration POLL = Duration.ofMillis(10);
 
 	private final EmbeddedStore store;
@@ -31,7 +37,10 @@ final class DirectoryTurn implements Turn, Grant {
 		this.claim = claim;
 	}
 
-	/** Fails with a {@link StoreException} if a stranger uses the directory. */
+	/**
+	 * Tries to lock the directory. Throws a {@link StoreException} if its holder is
+	 * another application, or has sessions that this process lacks.
+	 */
 	@Override
 	public @Nullable Grant take() {
 		try {
@@ -58,7 +67,8 @@ final class DirectoryTurn implements Turn, Grant {
 	@Override
 	public void await() {
 		LockSupport.parkNanos(POLL.toNanos());
-		// It would close the channel of the lock.
+		// Clear the interrupt flag, since an interrupt would close the lock's file
+		// channel.
 		Thread.interrupted();
 	}
 

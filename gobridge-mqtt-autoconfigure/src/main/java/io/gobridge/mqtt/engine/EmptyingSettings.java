@@ -13,22 +13,32 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
- * Derives the settings of an {@link EmptyingEngine} from those of a session in use.
+ * Derives the settings of an {@link EmptyingEngine} from those of a session in use. Such
+ * an engine connects as a retired session, and turns the messages that the broker still
+ * queues for it into dead letters.
  */
 public final class EmptyingSettings {
 
 	public static final Duration FIRST_DELAY = Duration.ofMinutes(1);
 
-	/** No route is waited for, and nobody has to be told that none comes. */
+	/**
+	 * The factor by which an emptying engine's grace window for unmatched messages
+	 * exceeds the normal one. That engine has no routes, so an early warning about
+	 * messages without a route would be pointless.
+	 */
 	private static final int PATIENT = 4;
 
-	/** An attempt has ended before its session would connect again by itself. */
+	/**
+	 * A reconnect delay so long that an attempt to empty the session ends before the
+	 * session would reconnect by itself.
+	 */
 	private static final ReconnectSettings LATER = new ReconnectSettings(FIRST_DELAY, FIRST_DELAY, 1);
 
 	/**
-	 * The old session may have had a longer expiry than the one in use, and each
-	 * connection sets it anew. What waits must survive until the next attempt. Artemis
-	 * ends a session at once if this is more than 24 days.
+	 * The minimum session expiry. Each connection sets the expiry again, and the retired
+	 * session may have had a longer one than the session in use; its queued messages must
+	 * survive until the next attempt. Artemis ends a session at once if the expiry
+	 * exceeds 24 days.
 	 */
 	private static final Duration EXPIRY = Duration.ofDays(24);
 
@@ -41,7 +51,10 @@ public final class EmptyingSettings {
 		return used.router().unmatchedGrace().multipliedBy(PATIENT);
 	}
 
-	/** Connects like the session that it belongs to, without its will. */
+	/**
+	 * Returns the connection settings of a retired session: those of the session in use,
+	 * with the old client identifier and without a will.
+	 */
 	public static SessionSettings.Builder connection(EngineSettings engine, String clientId) {
 		SessionSettings used = engine.session();
 		return engine.connection(RetiredSession.name(used.name(), clientId), clientId)
@@ -50,7 +63,10 @@ public final class EmptyingSettings {
 			.drainTimeout(DRAIN);
 	}
 
-	/** Has no routes and no outbox, and keeps every message as a dead letter. */
+	/**
+	 * Returns the settings of an engine that has no routes and no outbox, and stores
+	 * every message as a dead letter.
+	 */
 	public static EngineSettings engine(EngineSettings used, SessionSettings.Builder connection,
 			List<TopicFilter> filters) {
 		SessionSettings session = connection.build();

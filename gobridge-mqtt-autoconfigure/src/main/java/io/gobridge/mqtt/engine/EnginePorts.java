@@ -18,7 +18,7 @@ import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.converter.StringMessageConverter;
 
 /**
- * What the application supplies to the engine of a session.
+ * The collaborators that the application supplies to the engine of a session.
  *
  * @param registry the routes of all sessions
  * @param converter writes the payloads of publishes
@@ -37,7 +37,7 @@ public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter co
 		PublishObservations publishObservations, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
 		SessionClock clock, ApplicationPools pools) {
 
-	/** For an engine whose handlers use no pool. */
+	/** Creates ports for an engine whose handlers use no connection pool. */
 	public EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
 			List<MqttConnectionOptionsCustomizer> customizers, ReceiveObservations receiveObservations,
 			PublishObservations publishObservations, Consumer<MqttSessionEvent> events,
@@ -46,7 +46,10 @@ public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter co
 				connector, clock, ApplicationPools.NONE);
 	}
 
-	/** For an engine with a registry of its own, which makes no requests. */
+	/**
+	 * Creates minimal ports for an internal engine, which has its own route registry and
+	 * sends no requests.
+	 */
 	static EnginePorts of(String session, Consumer<MqttSessionEvent> events, @Nullable BrokerConnector connector,
 			SessionClock clock) {
 		return new EnginePorts(new DefaultMqttRouteRegistry(List.of(session), session), new StringMessageConverter(),
@@ -55,7 +58,10 @@ public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter co
 				}, List.of(), ReceiveObservations.NONE, PublishObservations.NONE, events, connector, clock);
 	}
 
-	/** The same ports, with only the customizers that opt in to a provided session. */
+	/**
+	 * Returns a copy for a session from a topology provider, with only the customizers
+	 * that opt in to that session.
+	 */
 	public EnginePorts forProvided(String session) {
 		return new EnginePorts(this.registry, this.converter, this.replyConverter,
 				this.customizers.stream().filter((bean) -> bean.appliesToProvidedSession(session)).toList(),

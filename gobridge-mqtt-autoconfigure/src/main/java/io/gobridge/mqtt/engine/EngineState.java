@@ -3,30 +3,39 @@ package io.gobridge.mqtt.engine;
 import java.util.Set;
 
 /**
- * Where a session is in its life. A stop moves it to {@link #STOPPING} from anywhere and
- * at once, so any other move that was under way finds its origin gone, and does not
- * happen.
+ * The lifecycle state of a session's engine. A stop moves the engine to {@link #STOPPING}
+ * at once from any state. A concurrent transition then no longer finds the state that it
+ * expects, and does not happen.
  */
 enum EngineState {
 
 	STOPPED,
 
-	/** Accepts publishes, and waits for its {@link Turn}. */
+	/**
+	 * The session accepts publishes, and waits for its {@link Turn}: the directory lock
+	 * or the lease that allows it to run.
+	 */
 	STANDING_BY,
 
-	/** Has a {@link Grant}, and imports, opens its stores and activates its routes. */
+	/**
+	 * The session has the right to run (a {@link Grant}). It imports old records, opens
+	 * its stores and activates its routes.
+	 */
 	OPENING,
 
-	/** Handles messages, and connects. */
+	/** The session connects to its broker, and handles messages. */
 	ACTIVE,
 
-	/** Its database has lost commits, so it opens its inbox again, still connected. */
+	/**
+	 * The database has lost commits, as in a failover, so the session reopens its inbox
+	 * while it stays connected.
+	 */
 	RECOVERING,
 
-	/** Has lost its grant, and stops in order to stand by again. */
+	/** The session has lost its lease, and is stopping in order to stand by again. */
 	REVOKED,
 
-	/** Could not take over, and no longer waits for its turn. */
+	/** The takeover has failed, and the session no longer waits for the right to run. */
 	FAILED,
 
 	STOPPING;

@@ -4,26 +4,32 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/** The right to run, from a {@link Turn}. Only that of a lease ever ends. Thread-safe. */
+/**
+ * A session's right to run in this process, obtained from a {@link Turn}. Only a grant
+ * that rests on a replica's lease ever ends. Thread-safe.
+ */
 interface Grant {
 
 	Grant PERMANENT = new Grant() {
 	};
 
 	/**
-	 * Imports what has to be there before the stores open, or before the inbox opens
-	 * again after an {@link #interrupted interruption}.
-	 * @throws IOException if that was interrupted, and a later grant may succeed
+	 * Does the work that must precede the opening of the stores, such as imports. Also
+	 * called before the inbox is reopened after an {@link #interrupted interruption}.
+	 * @throws IOException if the work was cut short, and may succeed under a later grant
 	 */
 	default void prepare() throws IOException {
 	}
 
-	/** Where the prepared inbox is, given its place in the store directory. */
+	/**
+	 * Returns the path at which to open the inbox after {@link #prepare}.
+	 * @param local the inbox's path in the local store directory
+	 */
 	default Path inbox(Path local) {
 		return local;
 	}
 
-	/** The routes are active, and the sessions are about to connect. */
+	/** Called when the routes are active, and the sessions are about to connect. */
 	default void activated() {
 	}
 
@@ -35,16 +41,16 @@ interface Grant {
 		return new CompletableFuture<>();
 	}
 
-	/** Completes when it has ended, or the prepared inbox has lost commits. */
+	/** Completes when this grant has ended, or the inbox's database has lost commits. */
 	default CompletableFuture<Void> interrupted() {
 		return ended();
 	}
 
-	/** An attempt to open the inbox again has ended, with or without success. */
+	/** Called when an attempt to reopen the inbox has ended, with or without success. */
 	default void recovered() {
 	}
 
-	/** Ends it at once, and so every wait for its inbox. */
+	/** Ends this grant at once, which also aborts any wait for the inbox's database. */
 	default void release() {
 	}
 

@@ -10,9 +10,9 @@ import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 
 /**
- * Notices that an inbox which may have held messages is gone, and reports that as damage
- * of the inbox of one session. An inbox is marked from its start until it is known to be
- * empty.
+ * Detects that an inbox which may have held messages has disappeared from disk, and
+ * reports that as damage to this session's inbox. For this, an inbox has a mark outside
+ * its directory (see {@link InboxMarks}) from its start until it is known to be empty.
  */
 public final class InboxLossCheck {
 
@@ -26,7 +26,10 @@ public final class InboxLossCheck {
 
 	private final InboxMarks marks;
 
-	/** Counts the starts, so that a timer ends with its own. Guarded by this. */
+	/**
+	 * Counts the starts, so that a timer from an earlier start can tell that it is
+	 * obsolete. Guarded by this.
+	 */
 	private int run;
 
 	private boolean open;
@@ -76,12 +79,16 @@ public final class InboxLossCheck {
 		this.marks.update(session, holdsMessages).join();
 	}
 
-	/** Runs the start of the router, which opens the inbox if it is needed. */
+	/**
+	 * Starts the router, which opens the inbox if one is needed. Checks for a lost inbox
+	 * before that, and updates the mark afterwards.
+	 */
 	void start(Runnable routerStart) {
 		boolean marked = checkOwn();
 		routerStart.run();
 		boolean opened = this.assembly.router.inbox() != null;
-		// A full disk may have kept a new inbox from writing its first checkpoint.
+		// An open inbox may not exist on disk yet: a full disk can keep a new inbox from
+		// writing its first checkpoint.
 		boolean exists = opened && !Inbox.isGone(this.stores.inbox(this.inboxName));
 		if (exists != marked) {
 			mark(this.inboxName, exists);
@@ -95,7 +102,10 @@ public final class InboxLossCheck {
 		}
 	}
 
-	/** An inbox that is switched off may be deleted as soon as it shows no backlog. */
+	/**
+	 * Polls a disabled inbox, to remove its mark once it has drained. An operator may
+	 * delete it from then on, which must not be reported as a loss.
+	 */
 	private void checkDrainedLater(int run) {
 		this.assembly.loop.schedule(() -> this.assembly.inboxThread.execute(() -> checkDrained(run)),
 				DRAIN_CHECK_INTERVAL);
@@ -114,7 +124,10 @@ public final class InboxLossCheck {
 		}
 	}
 
-	/** The inbox is closed. The embedded store finishes the update before it closes. */
+	/**
+	 * Updates the mark after the inbox has closed. There is no need to wait, since the
+	 * embedded store finishes pending updates before it closes.
+	 */
 	synchronized void stopped() {
 		Path inbox = this.stores.inbox(this.inboxName);
 		if (this.open && !Inbox.isGone(inbox)) {

@@ -56,7 +56,8 @@ public final class InboxMarks {
 			}
 		}
 		catch (IOException | UncheckedIOException | CompletionException | IllegalArgumentException ex) {
-			// The start reports a store that cannot be opened.
+			// Only log this: if the store cannot be opened, the session's start reports
+			// that.
 			logger.debug("The marks of inboxes in {} cannot be read", this.settings.path(), ex);
 		}
 		return sessions;
@@ -68,7 +69,7 @@ public final class InboxMarks {
 		return keys;
 	}
 
-	/** Sets or removes a mark. The result never fails. */
+	/** Sets or removes a mark. The returned future never fails. */
 	public CompletableFuture<Void> update(String session, boolean marked) {
 		Path file = this.settings.path().resolve(this.settings.inbox(session).getFileName() + SUFFIX);
 		try {

@@ -7,12 +7,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a session's inbox and of its mark in a store directory. A configured
- * session has its own name there.
+ * Derives the name under which a session's inbox is kept in a store directory. A session
+ * from the properties uses its own name.
  * <p>
- * That of a provided session has a prefix with the number of its format, so it is neither
- * a configured one nor a device of Windows. A capital is written as {@code _} and its
- * small letter, and {@code _} is doubled, since file systems may ignore case.
+ * The name of a session from a topology provider gets a prefix with a format version, so
+ * that it matches neither a configured session nor a Windows device name. Since file
+ * systems may ignore case, a capital is written as {@code _} and its lower-case letter,
+ * and {@code _} is doubled.
  */
 public final class InboxName {
 
@@ -38,7 +39,10 @@ public final class InboxName {
 		return settings.stores().inbox(of(settings));
 	}
 
-	/** The provided session that has an inbox, or {@code null} for a configured one. */
+	/**
+	 * Decodes an inbox's name to the name of its provided session. Returns {@code null}
+	 * for the inbox of a configured session.
+	 */
 	public static @Nullable String providedSession(String inbox) {
 		return inbox.startsWith(PROVIDED) ? ESCAPED.matcher(inbox.substring(PROVIDED.length()))
 			.replaceAll((escape) -> escape.group(1).toUpperCase(Locale.ROOT)) : null;

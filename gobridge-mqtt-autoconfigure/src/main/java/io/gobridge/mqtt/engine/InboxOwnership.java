@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names the application in the lock file of its inbox, and warns if the backlog is that
- * of another. It cannot refuse, since a renamed application looks the same.
+ * Records the application's name in the lock file of its inbox, and warns if the inbox
+ * holds messages of another application. It only warns, since a renamed application looks
+ * like another application.
  */
 final class InboxOwnership {
 
@@ -20,7 +21,10 @@ final class InboxOwnership {
 	private InboxOwnership() {
 	}
 
-	/** Called when the inbox is open, and before any route reads it. */
+	/**
+	 * Records the new owner. Called when the inbox is open, and before any route reads
+	 * it.
+	 */
 	static void assume(String session, Path directory, long messages, StoreOwner owner) {
 		StoreOwner previous = StoreDirectory.sign(directory, owner);
 		if (previous != null && messages > 0 && !previous.application().equals(owner.application())) {

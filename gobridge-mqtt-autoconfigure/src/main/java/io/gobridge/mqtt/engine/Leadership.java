@@ -34,14 +34,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The turn of the replica that has the lease. Looks at the lease, takes it when it is
- * free and this replica is fit to lead, and reports what is in the way. Thread-safe.
+ * Competes for the leadership of one replicated session. The leader is the replica that
+ * holds the lease, a database row that it keeps renewing. This {@link Turn} polls the
+ * lease, takes it when it is free and this replica is fit to lead, and reports any
+ * obstacle. Thread-safe.
  */
 public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	private static final Logger logger = LoggerFactory.getLogger(Leadership.class);
 
-	/** How long the last checkpoint may take. Without it, the journal counts. */
+	/**
+	 * How long a handover waits for the inbox to write its last checkpoint. Without that
+	 * checkpoint, the next leader relies on the inbox's journal.
+	 */
 	private static final long CLOSE_SECONDS = 3;
 
 	private static final String REACH_IT = "Check that the database can be reached and written to; no restart is needed.";
@@ -60,16 +65,21 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	private final RowReader rowReader;
 
-	/** From the start until the stop, through all tenures. */
+	/**
+	 * Whether this replica wants to lead: true from the session's start until its stop,
+	 * however often the lease is won or lost.
+	 */
 	private volatile boolean wanted;
 
-	/** Completes after the first look of the current start. */
+	/** Completes after the first attempt to read the lease since the session started. */
 	private volatile CompletableFuture<Void> looked = new CompletableFuture<>();
 
-	/** The latest, which may be over. */
+	/**
+	 * The grant from the last time that this replica won the lease. It may have ended.
+	 */
 	private volatile @Nullable LeaseGrant grant;
 
-	/** Of the last successful look. */
+	/** The lease's row as it was last read successfully. */
 	private volatile @Nullable LeaseRow seen;
 
 	private volatile boolean last;
@@ -85,7 +95,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				assembly.settings.broker());
 	}
 
-	/** Called before the start. */
+	/** Sets a precondition for leading. Called before the session starts. */
 	public void require(Precondition precondition) {
 		this.precondition = precondition;
 	}
@@ -124,7 +134,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				}
 				this.looked.complete(null);
 				LockSupport.parkNanos(standby.lookInterval().toNanos());
-				// It would end every later pause at once.
+				// Clear the interrupt flag, or every later parkNanos would return at
+				// once.
 				Thread.interrupted();
 			}
 			this.rowReader.stopLooking(this.wanted);
@@ -252,7 +263,10 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 						+ "queue, avoids that limit. " + Runbook.LEASE_LAPSED);
 	}
 
-	/** An inbox reports its own stalls only once it is open. */
+	/**
+	 * Reports if this replica has the lease but cannot open the inbox. The inbox reports
+	 * its own stalls only once it is open.
+	 */
 	private void reportBlockedTakeover() {
 		LeaseGrant held = this.grant;
 		String obstacle = (held != null && !held.isLeading()) ? held.lease().obstacle() : null;
@@ -297,7 +311,10 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			});
 	}
 
-	/** The session has stopped, even if that was abandoned before the handover. */
+	/**
+	 * Called when the session has stopped. Releases the lease, in case the stop was cut
+	 * short before {@link #handOver}.
+	 */
 	void stopped() {
 		LeaseGrant held = this.grant;
 		this.grant = null;
@@ -309,12 +326,18 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
 
-	/** No replica will continue the broker's session, so the stop waits for none. */
+	/**
+	 * Declares that no replica will continue this broker session, so that the stop does
+	 * not wait for a successor.
+	 */
 	void expectNoSuccessor() {
 		this.last = true;
 	}
 
-	/** The session has stopped for good. */
+	/**
+	 * Withdraws from the lease polling that sessions share, after the session has stopped
+	 * for good.
+	 */
 	void close() {
 		this.candidate.group.leave(this.candidate);
 	}
@@ -341,15 +364,19 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				: held.lease().isConfirmed() ? Role.LEADER : Role.LAPSED;
 	}
 
-	/** Like {@link #isConfirmed}, but also while it is taking over. */
+	/**
+	 * Whether this replica holds the lease and has renewed it in time. Unlike
+	 * {@link #isConfirmed}, this is already true during the takeover.
+	 */
 	boolean hasRenewedLease() {
 		LeaseGrant held = this.grant;
 		return held != null && held.lease().isConfirmed();
 	}
 
 	/**
-	 * Whether it has been started, and has never been able to use its tables, could not
-	 * take the lease, or has it and cannot open the inbox.
+	 * Whether this started replica has yet to show that it could lead: it has never been
+	 * able to use its tables, cannot fulfil the {@link Precondition}, or has the lease
+	 * but cannot open the inbox.
 	 */
 	boolean isUnproven() {
 		return this.wanted && (this.seen == null || this.precondition.isOutOfReach()
@@ -403,28 +430,35 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				"Ask the leader, or try again after the takeover.", null);
 	}
 
-	/** Something that must have happened before any replica leads. */
+	/**
+	 * Work that must be done before any replica leads, such as an import of old records.
+	 */
 	public interface Precondition {
 
 		Precondition NONE = new Precondition() {
 		};
 
-		/** Whether it has happened, or this replica can now do it. Asked at each look. */
+		/**
+		 * Whether the work is done, or this replica can do it now. Called each time that
+		 * the lease is polled.
+		 */
 		default boolean allows(LeaseRow lease) {
 			return true;
 		}
 
 		/**
-		 * Whether it has not happened, and only another replica can do it. Any thread.
+		 * Whether the work is still to be done, and only another replica can do it. May
+		 * be called from any thread.
 		 */
 		default boolean isOutOfReach() {
 			return false;
 		}
 
 		/**
-		 * Does it if necessary, with the lease and before the inbox is opened.
-		 * @param lease as it was before this replica took it
-		 * @throws IOException if the tenure has ended
+		 * Does the work if necessary, after the lease is taken and before the inbox is
+		 * opened.
+		 * @param lease the lease's row as it was before this replica took it
+		 * @throws IOException if the work was cut short, as by the loss of the lease
 		 */
 		default void fulfil(LeaseRow lease, InboxVolume volume) throws IOException {
 		}

@@ -14,12 +14,17 @@ import io.gobridge.mqtt.replica.volume.InboxVolume;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time as the leader, with the inbox in the database. It takes one tenure, and one
- * more for each time that the database loses commits. Thread-safe.
+ * A replica's right to run a session as its leader, with the inbox in the database. The
+ * grant spans one or more tenures, each of which is one {@link Lease}. If the database
+ * loses commits, the tenure ends, and a recovery takes the lease again and reopens the
+ * inbox. Thread-safe.
  */
 final class LeaseGrant implements Grant {
 
-	/** Completes when its stores are open, so that the stop hands it over. */
+	/**
+	 * Completes when the session has opened its stores and activated its routes. From
+	 * then on, a stop hands the lease over in an orderly way.
+	 */
 	final CompletableFuture<Void> activation = new CompletableFuture<>();
 
 	/** The lease as it was before this replica took it. */
@@ -35,20 +40,27 @@ final class LeaseGrant implements Grant {
 
 	private volatile Lease lease;
 
-	/** Completes when the lease has ended, and {@link #isOver} is decided. */
+	/**
+	 * Completes when the current tenure has ended, and {@link #isOver} tells whether the
+	 * grant has ended with it.
+	 */
 	private volatile CompletableFuture<Void> interrupted;
 
 	/** Completes at the end of the next recovery. */
 	private volatile CompletableFuture<Void> recovery = new CompletableFuture<>();
 
-	/** The tenure in which the last recovery ended, or the first. */
+	/**
+	 * The tenure in which the last recovery ended, or the first tenure if there was no
+	 * recovery.
+	 */
 	private volatile Lease recoveredWith;
 
 	private @Nullable InboxVolume volume;
 
 	/**
-	 * Begins with a lease that has just been taken.
-	 * @param nextTenure takes the lease again, unless the condition cancels that
+	 * Creates a grant for a lease that has just been taken.
+	 * @param nextTenure takes the lease again for a recovery; its argument tells it when
+	 * to give up
 	 */
 	LeaseGrant(Lease lease, LeaseRow before, Leadership.Precondition precondition, RowWriter rowWriter,
 			Function<BooleanSupplier, @Nullable Lease> nextTenure) {
@@ -61,7 +73,7 @@ final class LeaseGrant implements Grant {
 		this.interrupted = watch(lease);
 	}
 
-	/** That of its latest tenure. */
+	/** Returns the lease of the latest tenure. */
 	Lease lease() {
 		return this.lease;
 	}
@@ -71,7 +83,8 @@ final class LeaseGrant implements Grant {
 	}
 
 	private CompletableFuture<Void> watch(Lease tenure) {
-		// Before it leads, it has acknowledged nothing, and simply takes over again.
+		// Only a leader recovers from lost commits. Before it leads, a replica has
+		// acknowledged nothing, so its grant ends and it simply takes over again.
 		return tenure.ended().thenRun(() -> {
 			if (!tenure.wentBack() || !isLeading()) {
 				this.ended.complete(null);
@@ -103,7 +116,8 @@ final class LeaseGrant implements Grant {
 
 	@Override
 	public void recovered() {
-		// First, so that whoever finds the next future finds this too.
+		// Set this before replacing the future, so that whenWhole() never sees the new
+		// future with the old tenure.
 		this.recoveredWith = this.lease;
 		CompletableFuture<Void> done = this.recovery;
 		this.recovery = new CompletableFuture<>();
@@ -141,7 +155,8 @@ final class LeaseGrant implements Grant {
 	@Override
 	public CompletableFuture<Void> interrupted() {
 		if (this.lease.isOver()) {
-			// The thread that has ended it may not have told everybody yet.
+			// Wait for the callback in watch(): the thread that has ended the lease may
+			// not have run it yet.
 			this.interrupted.join();
 		}
 		return this.interrupted;

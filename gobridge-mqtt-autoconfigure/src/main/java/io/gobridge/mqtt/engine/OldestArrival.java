@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds when the oldest message arrived that may still reach a handler, in any session
- * and on any replica. Records that time for the sessions that this replica leads. Errs
- * towards the past.
+ * Finds the arrival time of the oldest message that may still reach a handler, in any
+ * session and on any replica, so that the de-duplication keys that it needs are not
+ * deleted. For the sessions that this replica leads, it records that time in the database
+ * for the other replicas. In doubt, it reports an earlier time.
  */
 public final class OldestArrival {
 
@@ -36,10 +37,16 @@ public final class OldestArrival {
 
 	private final SessionClock clock;
 
-	/** One reading can miss the records that an inbox is moving to another segment. */
+	/**
+	 * The readings of the previous call, by session. They count too, since a single
+	 * reading can miss records that an inbox is moving to another segment file.
+	 */
 	private Map<String, Reading> previous = Map.of();
 
-	/** The last reading of each provided session in any tenure of this replica. */
+	/**
+	 * For each session from a topology provider, the last reading that was taken while
+	 * this replica led it.
+	 */
 	private final Map<String, Reading> lastLed = new HashMap<>();
 
 	private @Nullable ArrivalTable table;
@@ -49,7 +56,8 @@ public final class OldestArrival {
 	}
 
 	/**
-	 * Reads the sessions, and may wait for their stores.
+	 * Returns the limit that the oldest unhandled message puts on the expiry of keys. May
+	 * block on the sessions' stores.
 	 * @return {@code null} if no message waits
 	 */
 	public synchronized @Nullable ExpiryHold find(SessionEngines engines, ProvidedBacklogs provided) {
@@ -87,8 +95,9 @@ public final class OldestArrival {
 	}
 
 	/**
-	 * Records the sessions that this replica leads, and reads the records of the rest.
-	 * @param hasProvider whether those of provided sessions are left to
+	 * Writes the oldest arrivals of the sessions that this replica leads to the database,
+	 * and reads those that other leaders have written.
+	 * @param hasProvider whether the records of provided sessions are left to
 	 * {@link ProvidedBacklogs}
 	 */
 	private List<ExpiryHold> exchange(Map<SessionEngine, LeaseCandidate> replicated, Map<String, Reading> readings,
@@ -110,8 +119,9 @@ public final class OldestArrival {
 			Reading last = Objects.requireNonNull(readings.get(name));
 			Reading before = this.previous.get(name);
 			if (identity.isProvided()) {
-				// Tenures are short while its broker is down. It imports nothing, so an
-				// earlier one's reading stays true.
+				// A provided session changes leader often while its broker is down. It
+				// never imports older messages, so a reading under an earlier lease stays
+				// valid.
 				Reading earlier = (last.tenure() != 0) ? this.lastLed.put(name, last) : null;
 				if (earlier != null) {
 					records.write(identity, last.confirming(earlier));
@@ -129,7 +139,8 @@ public final class OldestArrival {
 	}
 
 	private Reading read(SessionEngine engine, boolean awaitingStart) {
-		// The time first: a message that arrives meanwhile is younger.
+		// Take the time first, so that any message that arrives during the reading is
+		// newer than that time.
 		Instant now = this.clock.now();
 		long tenure = tenure(engine);
 		Optional<ExpiryHold> hold = hold(engine, awaitingStart);
@@ -143,11 +154,12 @@ public final class OldestArrival {
 
 	private static Optional<ExpiryHold> hold(SessionEngine engine, boolean awaitingStart) {
 		String name = engine.session().name();
-		// A provided session that has failed must not keep the keys of all, unless it has
-		// files.
+		// A failed provided session must not stop the expiry of all keys, unless its
+		// inbox has files on disk.
 		boolean onlyForFiles = engine.settings().provided() && engine.leadership() == null;
 		if (!onlyForFiles && (engine.isStandingBy() || engine.storeRefusal() != null)) {
-			// The active instance may have a backlog, which only a replica records.
+			// The active instance may have a backlog. A leading replica records its
+			// backlog in the database; in any other case it is unknown, so keep all keys.
 			return (engine.leadership() != null) ? Optional.empty() : Optional.of(ExpiryHold.ofAll("session '" + name
 					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
 		}
@@ -165,10 +177,10 @@ public final class OldestArrival {
 	}
 
 	/**
-	 * What this process knows of a session.
+	 * One observation of a session's oldest unhandled message.
 	 *
-	 * @param tenure the number of its lease, if it led throughout the reading; otherwise
-	 * 0
+	 * @param tenure the number of the session's lease, if this replica led throughout the
+	 * reading; otherwise 0
 	 */
 	private record Reading(Instant at, long tenure, Optional<ExpiryHold> hold) {
 

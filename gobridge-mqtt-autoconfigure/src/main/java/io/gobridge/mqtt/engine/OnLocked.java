@@ -6,7 +6,7 @@ public enum OnLocked {
 	/** The start fails. */
 	FAIL,
 
-	/** It starts as a standby, and takes over when the directory is free. */
+	/** The process starts as a standby, and takes over when the directory is free. */
 	WAIT
 
 }

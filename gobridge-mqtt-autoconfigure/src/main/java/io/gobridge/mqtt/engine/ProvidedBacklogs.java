@@ -6,14 +6,15 @@ import java.util.Set;
 import io.gobridge.mqtt.store.ExpiryHold;
 
 /**
- * Finds the waiting messages of provided sessions, including those that are removed or
- * have no leader.
+ * Finds the unhandled messages of sessions from topology providers, including sessions
+ * that are removed or have no leader.
  */
 @FunctionalInterface
 public interface ProvidedBacklogs {
 
 	/**
-	 * Tells which de-duplication keys those messages need. May wait for the stores.
+	 * Returns the limits that the unhandled messages put on the expiry of de-duplication
+	 * keys. May block on the stores.
 	 * @param read the sessions whose inboxes the caller has just read
 	 */
 	List<ExpiryHold> holds(Set<String> read);

@@ -19,15 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes or awaits the store directory for the provided sessions, even while there are
- * none. It is also their {@link Turn}: each takes over by itself once the process has the
- * directory, so that one damaged inbox stops no other session. Thread-safe.
+ * Locks the store directory, or waits for its lock, on behalf of the provided sessions
+ * (those that topology providers declare), even while there are none. It is also their
+ * {@link Turn}: once the process has the directory, each session takes over separately,
+ * so that one damaged inbox stops no other session. Thread-safe.
  */
 public final class ProvidedDirectory implements Turn {
 
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
-	/** How long the thread of a session that stood by outlasts its stop. */
+	/**
+	 * The longest single wait for the directory, and so the time for which a standby's
+	 * waiting thread can outlive the stop of its session.
+	 */
 	private static final long LINGER_MILLIS = 1000;
 
 	private final EmbeddedStores.Use directory;
@@ -38,20 +42,27 @@ public final class ProvidedDirectory implements Turn {
 
 	private final boolean opensStore;
 
-	/** {@code null} if a locked directory fails the start instead. */
+	/**
+	 * Waits for the directory's lock; {@code null} if a locked directory fails the start
+	 * instead.
+	 */
 	private volatile @Nullable Takeover takeover;
 
-	/** The reservation; never completes while there is none. */
+	/**
+	 * Completes when this process has the directory. Until the directory is requested,
+	 * this is a placeholder that never completes.
+	 */
 	private volatile CompletableFuture<Grant> held = new CompletableFuture<>();
 
-	/** Guarded by this. */
+	/** Whether the context is stopping. Guarded by this. */
 	private boolean stopping;
 
 	/**
-	 * Touches no file.
-	 * @param owner names the configured sessions only, since the next process may have
-	 * other provided ones
-	 * @param opensStore whether the sessions keep their ledger or dead letters there
+	 * Creates an instance without touching any file.
+	 * @param owner the owner to record in the lock file. It names only the configured
+	 * sessions, since the next process may have other provided sessions
+	 * @param opensStore whether the sessions keep their ledger or dead letters in the
+	 * directory
 	 */
 	public ProvidedDirectory(EmbeddedStores.Use directory, StoreOwner owner, EngineSettings blueprint,
 			boolean opensStore) {
@@ -61,7 +72,10 @@ public final class ProvidedDirectory implements Turn {
 		this.opensStore = opensStore;
 	}
 
-	/** Shares the directory with the configured sessions that use it. */
+	/**
+	 * Sets up one takeover of the directory for the provided sessions and the configured
+	 * sessions that also use it.
+	 */
 	void arrange(List<SessionEngine> configured, Predicate<SessionEngine> automatic, boolean startsWithContext) {
 		Takeover shared = Takeover.arrange(this.directory, this.owner, configured, automatic, this.blueprint);
 		this.takeover = shared;
@@ -77,7 +91,8 @@ public final class ProvidedDirectory implements Turn {
 	}
 
 	/**
-	 * Throws a {@link StoreException} if the directory can be neither taken nor awaited.
+	 * Takes the directory, or begins to wait for it. Throws a {@link StoreException} if
+	 * neither is possible.
 	 */
 	void start() {
 		Takeover shared = this.takeover;
@@ -94,7 +109,10 @@ public final class ProvidedDirectory implements Turn {
 		}
 	}
 
-	/** A process that is stopping must not take the directory. */
+	/**
+	 * Stops waiting for the lock, since a process that is stopping must not take the
+	 * directory.
+	 */
 	synchronized void stopWaiting() {
 		this.stopping = true;
 		Takeover shared = this.takeover;
@@ -129,14 +147,17 @@ public final class ProvidedDirectory implements Turn {
 			return Grant.PERMANENT;
 		}
 		catch (CompletionException ex) {
-			// Another attempt would take the directory from the process that it was left
-			// to.
+			// Do not try again: the failed takeover has left the directory to another
+			// process, and a retry could take it away.
 			throw new IllegalStateException("This process could not take over the store " + this.directory.path()
 					+ ". Correct the cause in the log, and restart the application", ex.getCause());
 		}
 	}
 
-	/** A session that is started by hand may be the first to need the directory. */
+	/**
+	 * Requests the directory if that has not happened yet, since a session that is
+	 * started manually may be the first to need it.
+	 */
 	@Override
 	public synchronized void standBy(String session) {
 		if (this.stopping) {
@@ -156,11 +177,13 @@ public final class ProvidedDirectory implements Turn {
 			this.held.get(LINGER_MILLIS, TimeUnit.MILLISECONDS);
 		}
 		catch (CancellationException ex) {
-			// The session is about to be stopped.
+			// The wait was cancelled because the session is about to stop. Pause, so that
+			// the caller's loop does not spin.
 			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LINGER_MILLIS));
 		}
 		catch (ExecutionException | TimeoutException | InterruptedException ex) {
-			// take() reports a failure, and the takeover looks again otherwise.
+			// The caller calls take() next, which reports a failure, and otherwise waits
+			// again.
 		}
 	}
 

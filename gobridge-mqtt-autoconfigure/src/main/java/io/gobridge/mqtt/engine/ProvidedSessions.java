@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, starts and stops the sessions of the topology providers. A change is a
- * removal, and an addition once the old engine has stopped. Each start and stop has a
- * thread of its own, so that no session waits for another. Thread-safe.
+ * Creates, starts and stops sessions to match the answer of the topology providers, which
+ * lists all sessions that they want. A changed session is removed, and added again once
+ * its old engine has stopped. Each start and stop has its own thread, so that no session
+ * waits for another. Thread-safe.
  */
 public final class ProvidedSessions implements SessionTarget {
 
@@ -49,15 +50,24 @@ public final class ProvidedSessions implements SessionTarget {
 
 	private final Map<String, Slot> slots = new ConcurrentHashMap<>();
 
-	/** By name, for each wanted version that has yet to start. */
+	/**
+	 * For each new or changed session that has yet to start, by name, a future that
+	 * completes when it has started or is no longer wanted.
+	 */
 	private final Map<String, CompletableFuture<Void>> unstarted = new HashMap<>();
 
 	private volatile Map<String, Version> wanted = Map.of();
 
-	/** The names in the answer that is being applied, and of sessions that still stop. */
+	/**
+	 * The session names in the answer that is being applied, and the names of sessions
+	 * that are still stopping.
+	 */
 	private Set<String> names = Set.of();
 
-	/** Those names once they have their routes; {@code null} before the first answer. */
+	/**
+	 * The value of {@link #names}, published once those sessions have their routes;
+	 * {@code null} before the first answer.
+	 */
 	private volatile @Nullable Set<String> declared;
 
 	private volatile Runnable progress = () -> {
@@ -78,7 +88,7 @@ public final class ProvidedSessions implements SessionTarget {
 
 	@Override
 	public Outcome prepare(Map<String, Map<String, String>> entries, Set<String> invalid, Runnable progress) {
-		// Outside the lock, since it calls the application's beans.
+		// Admission runs outside the lock, since it calls the application's beans.
 		SessionAdmission.Result admitted = this.admission.admit(this.wanted, entries, invalid);
 		return this.lock.get(() -> {
 			this.progress = progress;
@@ -129,7 +139,10 @@ public final class ProvidedSessions implements SessionTarget {
 			.forEach(this.engines::remove);
 	}
 
-	/** A session that still stops may have the same name or client identifier. */
+	/**
+	 * Creates a session, unless a session with the same name or client identifier is
+	 * still stopping.
+	 */
 	private void createUnlessBlocked(String name, Version version) {
 		if (this.slots.values()
 			.stream()
@@ -184,7 +197,10 @@ public final class ProvidedSessions implements SessionTarget {
 		return this.lock.get(() -> CompletableFuture.allOf(this.unstarted.values().toArray(CompletableFuture[]::new)));
 	}
 
-	/** Starts the sessions with the context, and each later one at once. */
+	/**
+	 * Called when the context starts. Starts the existing sessions, and lets later
+	 * sessions start as soon as they are added.
+	 */
 	void resume() {
 		this.lock.run(() -> {
 			this.running = true;
@@ -192,7 +208,7 @@ public final class ProvidedSessions implements SessionTarget {
 		});
 	}
 
-	/** Starts no further session. The caller stops those that run. */
+	/** Prevents further sessions from starting. The caller stops the running sessions. */
 	void halt() {
 		this.lock.run(() -> {
 			this.running = false;
@@ -200,14 +216,14 @@ public final class ProvidedSessions implements SessionTarget {
 		});
 	}
 
-	/** From now on, no answer changes the set. */
+	/** Keeps later answers from creating or removing sessions. */
 	void close() {
 		this.lock.run(() -> this.closed = true);
 	}
 
 	/**
-	 * Runs a step of the context's stop after the session's start, unless it stops
-	 * anyway.
+	 * Queues a step of the context's shutdown behind the session's pending start. If the
+	 * session is already being removed, returns the future of that stop instead.
 	 */
 	CompletableFuture<Void> inOrder(SessionEngine engine, Function<SessionEngine, CompletableFuture<Void>> step) {
 		return this.lock.get(() -> {
@@ -237,8 +253,9 @@ public final class ProvidedSessions implements SessionTarget {
 	}
 
 	/**
-	 * Whether a replica has yet to show that it can use the tables. Only the first
-	 * answer's sessions count, and one suffices, so that no user can make it unready.
+	 * Whether this replica has yet to show that it can use its database tables, which
+	 * readiness requires. Only the sessions of the first answer count, and one working
+	 * session suffices, so that no end user's session can make the replica unready.
 	 */
 	boolean isUnproven() {
 		List<Slot> first = this.slots.values()
@@ -252,10 +269,12 @@ public final class ProvidedSessions implements SessionTarget {
 	/** Creates the engines of all sessions. */
 	public interface Factory {
 
-		/** Opens and starts nothing. */
+		/** Creates a session's engine, without opening its stores or starting it. */
 		SessionEngine create(EngineSettings settings);
 
-		/** Frees what {@link #create} has taken, also if that has failed. */
+		/**
+		 * Frees the resources that {@link #create} has acquired, even if it has failed.
+		 */
 		void release(EngineSettings settings);
 
 	}
@@ -269,15 +288,18 @@ public final class ProvidedSessions implements SessionTarget {
 
 		private final String name;
 
-		/** Whether it came with the first answer. */
+		/** Whether the session was in the providers' first answer. */
 		private final boolean first = !isAnswered();
 
-		/** The last of its starts and stops. Never fails. */
+		/**
+		 * The last step in the session's chain of start and stop steps. Never completes
+		 * exceptionally.
+		 */
 		private CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
 		private boolean routed;
 
-		/** Whether it has been started since the context last started. */
+		/** Whether the session has been started since the context last started. */
 		private boolean begun;
 
 		private volatile boolean starting;
@@ -303,7 +325,10 @@ public final class ProvidedSessions implements SessionTarget {
 			}
 		}
 
-		/** Takes the steps of a shutdown, so the broker keeps the subscriptions. */
+		/**
+		 * Stops the session with the same steps as an application shutdown, so the broker
+		 * keeps its subscriptions.
+		 */
 		void leave() {
 			if (!this.engine.isLeaving()) {
 				this.work = CompletableFuture.allOf(this.work, this.engine.leave());

@@ -20,8 +20,9 @@ import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 
 /**
- * Assembles the session behind a {@link SecondConnection}: an ephemeral one without
- * routes, stores, will or birth.
+ * Assembles the internal session behind the second connection, an extra broker connection
+ * that is only for publishing, so that a standby can publish too. That session is
+ * ephemeral, and has no routes, stores, will or birth message.
  */
 final class PublishingAssembly {
 
@@ -29,9 +30,9 @@ final class PublishingAssembly {
 	}
 
 	/**
-	 * Opens and starts nothing.
-	 * @param owner the session that it publishes for. Only its settings, handle and
-	 * coordinator need to exist
+	 * Assembles the publishing session, without opening or starting anything.
+	 * @param owner the main session, which is still being constructed: only its settings,
+	 * handle and coordinator need to exist
 	 */
 	static SessionAssembly create(SessionAssembly owner, SecondConnection second, EnginePorts ports, Losses losses) {
 		EngineSettings settings = settings(owner.settings);

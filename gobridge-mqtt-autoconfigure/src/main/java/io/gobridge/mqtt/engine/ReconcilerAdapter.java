@@ -18,7 +18,8 @@ import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
- * Connects the reconciler to the rest of a session: passes on its notices, and tells it
+ * Connects the reconciler, which keeps the broker's subscriptions in line with the
+ * routes, to the rest of a session. Passes on the reconciler's notices, and tells it
  * about the messages of removed filters that the router holds.
  *
  * @param session receives the notices for the session

@@ -13,21 +13,26 @@ import io.gobridge.mqtt.store.ExpiryHold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which de-duplication keys the inboxes need that this replica does not have
- * open, by what their leaders have recorded.
+ * Decides which de-duplication keys must be kept for the sessions that this replica does
+ * not lead. It relies on the arrival time of each session's oldest unhandled message,
+ * which the session's leader records in the database.
  *
  * @param entries all leases in the database
- * @param now the time of day
+ * @param now the current time
  */
 record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
 
 	/**
-	 * A session that does not run here counts as removed once nobody has recorded for it
-	 * this long. Its lease stays in the table, and would keep all keys forever.
+	 * A session that does not run here counts as removed once no leader has recorded its
+	 * backlog for this long. Its lease stays in the table, and would otherwise keep all
+	 * keys forever.
 	 */
 	static final Duration LONGEST_ABSENCE = Duration.ofDays(1);
 
-	/** For a session that this replica has, and does not lead. */
+	/**
+	 * Returns the limit on key expiry for a session that this replica has but does not
+	 * lead.
+	 */
 	Optional<ExpiryHold> of(String session, String clientId, boolean stopped) {
 		String subject = "session '" + session + "'";
 		for (ArrivalTable.Entry entry : this.entries) {
@@ -38,13 +43,14 @@ record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
 				return unused ? Optional.empty() : Optional.of(hold(subject, entry));
 			}
 		}
-		// Its first leader may have a backlog to import.
+		// The session has no lease yet, but its first leader may import an old backlog.
 		return stopped ? Optional.empty() : Optional.of(unrecorded(subject));
 	}
 
 	/**
-	 * For the application's sessions that only other replicas have. One without a record
-	 * holds nothing, since its replicas may not de-duplicate at all.
+	 * Returns the limits on key expiry for this application's sessions that only other
+	 * replicas have. A session without a recent record sets no limit, since its replicas
+	 * may not de-duplicate at all.
 	 */
 	List<ExpiryHold> ofOthers(String application, Set<String> ownClientIds) {
 		return this.entries.stream()

@@ -16,15 +16,17 @@ import io.gobridge.mqtt.store.EmbeddedStore;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Runs the steps of a takeover up to the connection, with an engine of its own in a
- * temporary directory. The JVM links a lambda only when it first runs, and a takeover has
- * hundreds. Nothing of the application takes part, and nothing is dialled.
+ * Warms up the JVM for a standby's takeover, by running its steps with a throwaway engine
+ * in a temporary directory. The JVM links a lambda only when it first runs, and a
+ * takeover has hundreds. No application code runs, and no connection is opened.
  */
 final class Rehearsal {
 
 	private static final String NAME = "warm-up";
 
-	/** The least that is allowed, so that any volume is large enough. */
+	/**
+	 * The smallest allowed inbox size, so that any temporary directory has enough space.
+	 */
 	private static final long INBOX_BYTES = 1 << 20;
 
 	private Rehearsal() {

@@ -17,12 +17,16 @@ import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which sessions of an answer are to run. A refused entry keeps its previous
- * version, and a new one never displaces another. For one thread at a time.
+ * Decides which of the sessions that the topology providers declare are to run. A session
+ * whose new entry is refused keeps its previous version, and a new entry never displaces
+ * an existing session. For one thread at a time.
  */
 public final class SessionAdmission {
 
-	/** A name becomes a directory on any system, a part of a URL and a meter's tag. */
+	/**
+	 * The valid session names. A name must work as a directory name on any operating
+	 * system, as a part of a URL, and as a meter's tag.
+	 */
 	private static final Pattern FIT_NAME = Pattern.compile("(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)$)\\w[\\w.-]{0,63}");
 
 	private final BiFunction<String, Map<String, String>, EngineSettings> settings;
@@ -34,8 +38,9 @@ public final class SessionAdmission {
 	private final int maxSessions;
 
 	/**
-	 * Creates the rules of an application.
-	 * @param settings checks the keys of a named session
+	 * Creates the admission rules.
+	 * @param settings builds a session's settings from its name and keys, and throws if
+	 * they are invalid
 	 * @param reservedName whether a name would be mistaken for a configured session's
 	 * @param existing all sessions, including those that are being retired
 	 */
@@ -47,7 +52,10 @@ public final class SessionAdmission {
 		this.maxSessions = maxSessions;
 	}
 
-	/** Changes nothing. An unchanged entry keeps its {@link Version} object. */
+	/**
+	 * Computes the sessions that are to run, without side effects. An unchanged entry
+	 * keeps its {@link Version} object.
+	 */
 	Result admit(Map<String, Version> previous, Map<String, Map<String, String>> entries, Set<String> invalid) {
 		Map<String, Version> wanted = new LinkedHashMap<>(previous);
 		wanted.keySet().removeIf((name) -> !entries.containsKey(name) && !invalid.contains(name));
@@ -67,7 +75,8 @@ public final class SessionAdmission {
 				}
 			}
 		});
-		// A version that comes back may clash with an entry that was to take its place.
+		// Repeat until no clash is left: a refused entry reverts to its previous version,
+		// which may clash with another new entry.
 		for (Map<String, Cause> clashes = clashes(previous, wanted); !clashes.isEmpty(); clashes = clashes(previous,
 				wanted)) {
 			refused.putAll(clashes);
@@ -109,7 +118,10 @@ public final class SessionAdmission {
 		return clashes;
 	}
 
-	/** Whether only the first of two sessions had the identity that both want. */
+	/**
+	 * Whether, of two sessions that want the same name or client identifier, only the
+	 * first already had it.
+	 */
 	private static boolean wasFirst(Version one, Version other, Map<String, Version> previous) {
 		return had(one, other, previous) && !had(other, one, previous);
 	}
@@ -147,14 +159,21 @@ public final class SessionAdmission {
 		return settings.session().addresses().stream().map(BrokerAddress::parse);
 	}
 
-	/** A broker has a port for each scheme, while a hoster gives each broker a port. */
+	/**
+	 * Guesses whether two addresses reach the same broker. On one host, different ports
+	 * with different schemes are taken for listeners of one broker. With the same scheme,
+	 * they are taken for separate brokers, as at a hosting provider.
+	 */
 	private static boolean isOneBroker(BrokerAddress one, BrokerAddress other) {
 		boolean sameHost = one.host().equalsIgnoreCase(other.host()) || (one.isLoopback() && other.isLoopback());
 		boolean sameScheme = one.tls() == other.tls() && one.webSocket() == other.webSocket();
 		return sameHost && (one.port() == other.port() || !sameScheme);
 	}
 
-	/** Spells keys as the provider's map does. */
+	/**
+	 * Turns a failure into the cause of a refusal. Keys are named without their prefix,
+	 * as in the provider's map.
+	 */
 	static Cause cause(String session, RuntimeException failure) {
 		if (failure instanceof MqttConfigurationException invalid) {
 			String text = invalid.key() + " " + invalid.reason() + ". " + invalid.action();
@@ -167,7 +186,10 @@ public final class SessionAdmission {
 	record Result(Map<String, Version> wanted, Map<String, Cause> refused) {
 	}
 
-	/** An accepted entry. No record, whose text would show the password. */
+	/**
+	 * The keys and settings of an accepted entry. Not a record, since a record's
+	 * {@code toString()} would show the password.
+	 */
 	static final class Version {
 
 		private final Map<String, String> keys;

@@ -92,23 +92,37 @@ final class SessionAssembly {
 
 	final RequestReplies replies;
 
-	/** Publishes over the connection of the session, as its replies do. */
+	/**
+	 * The template that always publishes over the session's main connection, as the
+	 * replies of handlers do.
+	 */
 	final MqttTemplate sessionTemplate;
 
-	/** That of the application. */
+	/**
+	 * The template that the application gets. It uses the second connection, if there is
+	 * one.
+	 */
 	final MqttTemplate template;
 
-	/** Has no thread unless there is a lease or a second connection. */
+	/**
+	 * Decides about leadership and the second, publish-only connection. Has no thread
+	 * unless the session has a lease or such a connection.
+	 */
 	final Coordinator coordinator;
 
-	/** The session behind the second connection. */
+	/**
+	 * The internal session behind the second, publish-only connection, if there is one.
+	 */
 	final @Nullable SessionAssembly publishing;
 
 	final @Nullable DeadLetterStore deadLetters;
 
 	final Router router;
 
-	/** An ephemeral session has no history. */
+	/**
+	 * The stored record of the session's subscriptions; {@code null} for an ephemeral
+	 * session.
+	 */
 	final @Nullable RecordedHistory history;
 
 	final FilterReconciler reconciler;
@@ -121,20 +135,29 @@ final class SessionAssembly {
 
 	final SessionHandle handle;
 
-	/** Owns the problems of the parts that work only while the session has its turn. */
+	/**
+	 * Holds the problems of the components that run only while this process is the
+	 * session's active instance, so that those problems end when the components stop.
+	 */
 	final Degradations workProblems;
 
 	final OperatorPauses pauses;
 
-	/** Only a replica has one. */
+	/**
+	 * Competes for the session's lease; {@code null} unless the session is replicated.
+	 */
 	final @Nullable Leadership leadership;
 
-	/** Replaced before the start if the session waits for its directory. */
+	/**
+	 * Decides when the session may run. Replaced before the start if the session waits
+	 * for the lock of its store directory.
+	 */
 	volatile Turn turn;
 
 	/**
 	 * Creates the components.
-	 * @param shared the losses of the session that this one publishes for
+	 * @param shared for a publish-only session, the loss counters of its main session;
+	 * otherwise {@code null}
 	 */
 	SessionAssembly(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
 			@Nullable Losses shared) {
@@ -182,7 +205,8 @@ final class SessionAssembly {
 		this.deadLetters = store.deadLetters().create(this.sessionTemplate);
 		this.router = createRouter(ports, losses);
 		if (shared == null) {
-			// The second connection has no routes for which a broker would queue.
+			// Only a main session needs these. A publish-only session has no routes, so
+			// the broker queues nothing for it.
 			this.router.watch().brokerQueue().enable();
 			this.router.onElected(() -> this.registry.provided().beginLead(name));
 		}
@@ -238,7 +262,8 @@ final class SessionAssembly {
 		if (stored == null) {
 			return null;
 		}
-		// What it gives up becomes a dead letter, which may be published to a topic.
+		// A publish that the outbox gives up becomes a dead letter. The store is passed
+		// lazily: it may publish to a topic, and so is created after the outbox.
 		UnsentMessages unsent = new UnsentDeadLetters(name, () -> this.deadLetters, this.store.reserve(),
 				this::deadLettered, CLOCK, (outcome) -> this.router.statistics().deadLetter(null, outcome));
 		PublishSettings publish = this.settings.publish();
@@ -319,7 +344,10 @@ final class SessionAssembly {
 		}
 	}
 
-	/** The broker's window may be far smaller than our Receive Maximum. */
+	/**
+	 * Whether unacknowledged messages may fill the broker's in-flight window. Two
+	 * messages suffice, since that window may be far smaller than our Receive Maximum.
+	 */
 	private boolean hasInboundBacklog() {
 		return !this.settings.router().inbox().enabled()
 				&& this.router.snapshot().unsettled() >= Math.min(2, this.settings.router().receiveMaximum());

@@ -23,7 +23,10 @@ record StoredWorkCounter(SessionAssembly session) {
 
 	private static final Logger logger = LoggerFactory.getLogger(StoredWorkCounter.class);
 
-	/** An unavailable database must not hold up a purge. */
+	/**
+	 * Limits the wait for a count, since an unavailable database must not hold up the
+	 * purge of a session.
+	 */
 	private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
 	StoredWork count() {
@@ -37,7 +40,7 @@ record StoredWorkCounter(SessionAssembly session) {
 		if (retries == null) {
 			return CompletableFuture.completedFuture(0L);
 		}
-		// A limit of 0 takes and changes nothing.
+		// With a limit of 0, take() only counts the retries.
 		Instant now = SessionClock.SYSTEM.now();
 		return retries.store().take(now, now, now, 0).thenApply(RetryStore.Taken::records);
 	}
@@ -52,7 +55,8 @@ record StoredWorkCounter(SessionAssembly session) {
 			return this.session.router.backlog();
 		}
 		if (Inbox.hasSegments(InboxName.directory(this.session.settings))) {
-			// Opening it here would lock it, and fail a start at that moment.
+			// The count is unknown: opening the closed inbox would lock it, and fail a
+			// concurrent start of the session.
 			return null;
 		}
 		return 0L;

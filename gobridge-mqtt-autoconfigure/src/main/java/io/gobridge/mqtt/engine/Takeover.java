@@ -23,8 +23,9 @@ import io.gobridge.mqtt.store.StoreOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the sessions that share a {@link Turn}: at once if it is theirs, and otherwise
- * together as soon as it is. Until then they stand by. Thread-safe.
+ * Starts the sessions that share a {@link Turn}, such as the lock of a store directory or
+ * a replica's lease. If this process has the turn, a session starts at once. Otherwise
+ * the sessions stand by, and start together as soon as the process gets it. Thread-safe.
  */
 public final class Takeover {
 
@@ -35,14 +36,16 @@ public final class Takeover {
 	private final String threadName;
 
 	/**
-	 * Held while sessions start or take over, so that a stop comes before or after. The
-	 * contexts of this process share that of a directory.
+	 * Held while sessions start or take over, so that a stop never overlaps with that.
+	 * All application contexts in this process that use one directory share this lock.
 	 */
 	private final Mutex lock;
 
 	private boolean watching;
 
-	/** Cancelled while nobody has {@link #reserve reserved} the turn. */
+	/**
+	 * The result of {@link #reserve}; a cancelled future while there is no reservation.
+	 */
 	private CompletableFuture<Grant> reservation = noReservation();
 
 	Takeover(Turn turn, List<SessionEngine> sessions, String threadName, Mutex lock) {
@@ -53,10 +56,12 @@ public final class Takeover {
 	}
 
 	/**
-	 * Gives the sessions of a directory their owner, and a takeover if one of them waits
-	 * for the directory. Begins to open the stores of those that start with the context,
-	 * except in a {@link TrainingRun}.
-	 * @param blueprint stands for the provided sessions, if they use this directory
+	 * Sets up the sessions that share a store directory: sets the directory's owner, and
+	 * creates a takeover if any of them is configured to wait for its lock. If the
+	 * directory is available, begins to open the stores of the sessions that start with
+	 * the context, except in a {@link TrainingRun}.
+	 * @param blueprint the settings that all sessions from topology providers inherit, if
+	 * those use this directory
 	 * @return {@code null} if no session waits for the directory
 	 */
 	public static @Nullable Takeover arrange(EmbeddedStores.Use directory, StoreOwner owner,
@@ -94,8 +99,9 @@ public final class Takeover {
 	}
 
 	/**
-	 * Instances of an exclusive or ephemeral session that keep nothing there run side by
-	 * side. Those of a persistent one would take each other's connection.
+	 * Whether a session must have the directory to itself before it runs. Instances of an
+	 * exclusive or ephemeral session that store nothing there can run side by side,
+	 * whereas instances of a persistent session would take each other's connection.
 	 */
 	private static boolean needsDirectory(EngineSettings settings) {
 		return settings.session().mode() == SessionMode.PERSISTENT || settings.router().inbox().enabled()
@@ -111,16 +117,16 @@ public final class Takeover {
 			return this.lock.get(() -> this.turn.take() != null);
 		}
 		catch (StoreException ex) {
-			// The start tries again, and reports it.
+			// The session's start tries again, and reports the failure.
 			return false;
 		}
 	}
 
 	/**
-	 * Leaves work on the stores to the takeover of a directory, unless that is ours
-	 * already or is never waited for.
+	 * Postpones work on the stores until this process takes the directory over. Does
+	 * nothing if the process already has the directory, or never waits for it.
 	 * @param work gets the sessions of the directory, before they open their stores
-	 * @return whether it was deferred
+	 * @return whether the work was postponed
 	 */
 	public boolean defer(Consumer<List<SessionEngine>> work) {
 		return this.turn instanceof DirectoryTurn directory
@@ -153,7 +159,8 @@ public final class Takeover {
 		if (!this.reservation.isCompletedExceptionally()) {
 			return this.reservation.join();
 		}
-		// Unless a session is open, another context may have opened their inboxes.
+		// Reuse the grant of an open session. Without one, ask the turn again, since
+		// another application context may have opened the inboxes meanwhile.
 		return this.sessions.stream()
 			.map(SessionEngine::grant)
 			.filter(Objects::nonNull)
@@ -214,7 +221,9 @@ public final class Takeover {
 		}
 	}
 
-	/** Stops waiting for the turn. A reservation that has it already stays. */
+	/**
+	 * Cancels a reservation that still waits for the turn. A fulfilled reservation stays.
+	 */
 	void cancelReservation() {
 		withdraw(() -> this.reservation.cancel(false));
 	}
@@ -228,7 +237,10 @@ public final class Takeover {
 		return CompletableFuture.failedFuture(new CancellationException());
 	}
 
-	/** Lets a session leave, once a start or takeover that is under way has ended. */
+	/**
+	 * Runs an action that removes a session or a reservation, after any start or takeover
+	 * in progress. Stops competing for the turn if nothing waits for it any more.
+	 */
 	void withdraw(Runnable leave) {
 		this.lock.run(() -> {
 			leave.run();

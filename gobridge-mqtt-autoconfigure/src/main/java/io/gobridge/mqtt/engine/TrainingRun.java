@@ -4,16 +4,17 @@ import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.SpringProperties;
 
 /**
- * A start that Spring halts before any session starts, to record the loaded classes. It
- * must leave the stores alone: its files would become part of an image, and belong to the
- * user who built that.
+ * Detects a training run ({@code spring.context.exit=onRefresh}), which records the
+ * loaded classes and exits before any session starts. Such a run must leave the stores
+ * alone: their files would become part of the container image, and belong to the user who
+ * built it.
  */
 public final class TrainingRun {
 
 	private TrainingRun() {
 	}
 
-	/** Whether this process is one. */
+	/** Whether this process is a training run. */
 	public static boolean isActive() {
 		return DefaultLifecycleProcessor.ON_REFRESH_VALUE
 			.equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));

@@ -4,39 +4,58 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants the right to run: always, by the lock of a directory, or by a lease. It never
- * calls the engine. Unless a method says otherwise, the {@link Takeover} calls it under
- * its lock.
+ * Decides when it is this process's turn to run a session: always, while it has the lock
+ * of the store directory, or while it has the replicas' lease. A turn never calls the
+ * engine. Unless a method says otherwise, the {@link Takeover} calls it while holding the
+ * takeover's lock.
  */
 interface Turn {
 
 	Turn ALWAYS = () -> Grant.PERMANENT;
 
-	/** Returns {@code null} while it is not the turn of this process. Does not wait. */
+	/**
+	 * Returns the right to run, or {@code null} while it is not this process's turn. Does
+	 * not wait.
+	 */
 	@Nullable Grant take();
 
-	/** A session has begun to stand by. */
+	/** Called when a session begins to wait for this turn. */
 	default void standBy(String session) {
 	}
 
-	/** Waits until the next {@link #take} may succeed. One thread, without the lock. */
+	/**
+	 * Blocks until the next {@link #take} may succeed. Called by a single thread, without
+	 * the takeover's lock.
+	 */
 	default void await() {
 	}
 
-	/** Waits, without the lock, to know whether another process has the turn. */
+	/**
+	 * Whether another process has the turn. May block to find out, and is called without
+	 * the takeover's lock.
+	 */
 	default boolean isTakenByAnother() {
 		return true;
 	}
 
-	/** A session stops, and no other stands by. Frees a grant that was not taken. */
+	/**
+	 * Called when a session stops and no other session is waiting. Releases a grant that
+	 * was obtained but not yet used.
+	 */
 	default void withdraw() {
 	}
 
-	/** A takeover has failed, and is undone. Leaves the turn to another process. */
+	/**
+	 * Called after a takeover has failed and was undone. Leaves the turn to another
+	 * process.
+	 */
 	default void giveUp(Throwable failure) {
 	}
 
-	/** Why the sessions cannot use their inboxes yet, or {@code null}. Any thread. */
+	/**
+	 * Why the sessions cannot use their inboxes yet, or {@code null}. May be called from
+	 * any thread.
+	 */
 	default @Nullable StoreException refusal() {
 		return null;
 	}

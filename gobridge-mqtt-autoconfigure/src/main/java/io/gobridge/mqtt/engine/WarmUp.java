@@ -27,10 +27,10 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /**
- * Loads and links the code of a takeover while a session stands by. Otherwise that takes
- * most of the time without a connection: the signature of Paho's jar alone is verified
- * for longer than the stores take to open. Opens none of the application's stores, and no
- * connection.
+ * Loads and links the code of a takeover while a session stands by. Class loading would
+ * otherwise take most of the time in which no process is connected: verifying the
+ * signature of Paho's jar alone takes longer than opening the stores. Opens none of the
+ * application's stores, and no connection.
  */
 final class WarmUp {
 
@@ -41,7 +41,10 @@ final class WarmUp {
 			"io/gobridge/mqtt/ledger/", "io/gobridge/mqtt/reconcile/", "io/gobridge/mqtt/session/",
 			"io/gobridge/mqtt/plan/", "io/gobridge/mqtt/engine/");
 
-	/** It writes temporary files, whose disk may hang. */
+	/**
+	 * Limits the wait for the warm-up, which writes temporary files to a disk that may
+	 * hang.
+	 */
 	private static final long MAX_SECONDS = 10;
 
 	private static final String SUFFIX = ".class";
@@ -52,8 +55,9 @@ final class WarmUp {
 	}
 
 	/**
-	 * Begins what has not begun in this process, and returns at once.
-	 * @return completes when all that the session needs is loaded
+	 * Starts the warm-up steps that have not run in this process yet, and returns at
+	 * once.
+	 * @return completes when all code that the session needs is loaded
 	 */
 	static CompletableFuture<Void> begin(EngineSettings settings) {
 		SessionSettings session = settings.session();
@@ -68,8 +72,9 @@ final class WarmUp {
 	}
 
 	/**
-	 * Holds up a standby's start, since the old process is stopped as soon as this one is
-	 * ready. A takeover does not wait for it, and a failure only makes that slower.
+	 * Delays a standby's start until the warm-up is done, since a deployment stops the
+	 * old process as soon as the new one is ready. A takeover does not wait for the
+	 * warm-up, and a failed warm-up only makes the takeover slower.
 	 */
 	static void await(EngineSettings settings) {
 		begin(settings).exceptionally((failure) -> null).completeOnTimeout(null, MAX_SECONDS, TimeUnit.SECONDS).join();
@@ -93,7 +98,7 @@ final class WarmUp {
 		}
 	}
 
-	/** Writes a ClientHello to memory. */
+	/** Loads the TLS classes by writing a ClientHello to a buffer in memory. */
 	private static void beginHandshake() throws IOException, GeneralSecurityException {
 		SSLContext context = SSLContext.getInstance("TLS");
 		context.init(null, new TrustManager[0], null);
@@ -107,7 +112,8 @@ final class WarmUp {
 			step.run();
 		}
 		catch (Exception | LinkageError ex) {
-			// Such as a class for an optional library. What is needed is loaded later.
+			// Harmless, as when a class needs an absent optional library. The takeover
+			// loads any missing class on demand.
 			logger.trace("A step of the warm-up failed", ex);
 		}
 	}

@@ -20,11 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the broker sessions that this application has abandoned in a shared ledger.
+ * Finds the broker sessions that this application has abandoned, for example by changing
+ * its client identifier. It reads the ledger in the database, which records each
+ * session's subscriptions and when the session was last connected.
  * <p>
  * At the start, a former client id looks like that of another instance. It counts as
- * abandoned once it has missed two renewals of its {@link LastSeen} while ours was
- * renewed, which rules out restarts, outages and clock skew. Used by one thread.
+ * abandoned once it has missed two renewals of its {@link LastSeen} while this instance's
+ * was renewed, which rules out restarts, outages and clock skew. Used by one thread.
  * <p>
  * An instance that is offline for that long is reported too. A client id is missed if it
  * was last used before schema version 4, or changed together with the name of the
@@ -51,8 +53,8 @@ public final class AbandonedSessionDetector {
 	}
 
 	/**
-	 * Checks the sessions that are due.
-	 * @return whether none is left to watch
+	 * Checks the possibly abandoned sessions whose next renewal is due.
+	 * @return whether no session is left to watch
 	 */
 	public boolean check(Instant now) {
 		if (this.ledgers.isEmpty()) {
@@ -69,7 +71,8 @@ public final class AbandonedSessionDetector {
 	}
 
 	private List<Candidate> register(Instant now) {
-		// First, since it runs a migration that an unavailable database has postponed.
+		// Read the ledger first, since that runs any schema migration that was postponed
+		// while the database was unavailable.
 		List<LedgerHistory> own = ownHistories();
 		String application = this.inventory.application();
 		RecordedAddresses addresses = new RecordedAddresses(this.store);
@@ -117,7 +120,10 @@ public final class AbandonedSessionDetector {
 		return Objects.requireNonNull(this.ledgers.values().iterator().next().store().ledger()).read(identity).join();
 	}
 
-	/** Applications without a name can only be told apart by their filters. */
+	/**
+	 * Whether recorded subscriptions belong to this application. Applications without a
+	 * name can only be told apart by their filters.
+	 */
 	private boolean isSameApplication(LedgerHistory history, List<LedgerHistory> own) {
 		return !this.inventory.application().isEmpty()
 				|| own.stream().anyMatch((ours) -> ours.filters().containsAll(history.filters()));
@@ -149,7 +155,10 @@ public final class AbandonedSessionDetector {
 			return !now.isBefore(this.due);
 		}
 
-		/** Returns whether the session has ended or has been reported. */
+		/**
+		 * Checks the session once, and warns if it is abandoned. Returns whether it needs
+		 * no further checks.
+		 */
 		boolean resolve(List<LedgerHistory> own, Instant now) {
 			LedgerHistory history = read(this.identity).orElse(null);
 			LastSeen current = (history != null) ? history.lastSeen() : null;
@@ -162,7 +171,8 @@ public final class AbandonedSessionDetector {
 			if (!current.equals(this.seen)) {
 				this.missed = 0;
 			}
-			// Each of ours, because only one of several brokers may be down.
+			// Count a miss only if all our own sessions were renewed meanwhile, since
+			// just one of several brokers may be down.
 			else if (!ownCurrent.isEmpty() && Collections.disjoint(ownCurrent, this.ownSeen)) {
 				this.missed++;
 			}

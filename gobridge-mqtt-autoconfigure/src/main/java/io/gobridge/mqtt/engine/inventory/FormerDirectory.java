@@ -17,8 +17,9 @@ import io.gobridge.mqtt.store.DirectoryProbe;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store directory that a replica has from the time before it was one. Nothing is
- * created in a directory that holds nothing to import. For one thread at a time.
+ * The local store directory that a session used before it became replicated, as the
+ * source of an import into the database. Nothing is created in a directory that holds
+ * nothing to import. For one thread at a time.
  */
 final class FormerDirectory {
 
@@ -41,7 +42,10 @@ final class FormerDirectory {
 		return this.own.directory().path();
 	}
 
-	/** A store that other sessions use too may be a new one, and proves nothing. */
+	/**
+	 * Whether the directory has something to import. An embedded store counts only if no
+	 * other session uses the directory, since such a session may have just created it.
+	 */
 	boolean exists() {
 		return !inboxes().isEmpty() || (DirectoryProbe.hasStore(path()) && neighbours().isEmpty());
 	}
@@ -50,7 +54,7 @@ final class FormerDirectory {
 		return this.inventory.localNeighboursOf(this.own.session());
 	}
 
-	/** The named inboxes in it. */
+	/** Returns the inboxes in the directory that {@code store.import-from} names. */
 	List<Path> inboxes() {
 		return UnclaimedInboxes.neighbours(this.settings.stores().inbox(this.own.session()))
 			.stream()
@@ -62,7 +66,9 @@ final class FormerDirectory {
 		return this.names.namesInbox(session) && neighbours().stream().noneMatch((it) -> it.session().equals(session));
 	}
 
-	/** Whether the process that had it has let go of it. */
+	/**
+	 * Whether the old process has released its locks on the directory and the inboxes.
+	 */
 	boolean isFree() {
 		return DirectoryProbe.isFree(this.own.directory().store(), inboxes(), keys());
 	}
@@ -72,11 +78,13 @@ final class FormerDirectory {
 	}
 
 	/**
-	 * Locks it.
-	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
+	 * Opens and locks the directory.
+	 * @throws io.gobridge.mqtt.store.StoreException if the directory is in use or cannot
+	 * be read
 	 */
 	Open open() {
-		// Of its own, since only closing a use frees the directory.
+		// Take a separate handle rather than the session's, since only closing a handle
+		// unlocks the directory.
 		EmbeddedStores.Use use = EmbeddedStores.use(path(), keys());
 		try {
 			return new Open(use);
@@ -108,7 +116,10 @@ final class FormerDirectory {
 					FormerDirectory.this.settings);
 		}
 
-		/** Moves the pauses to the ledger, and the backlogs to an inbox. */
+		/**
+		 * Moves the stored route pauses to the session's ledger, and the messages of the
+		 * old inboxes to the target inbox.
+		 */
 		void moveTo(Path target) {
 			EngineSettings settings = FormerDirectory.this.settings;
 			Set<String> sessions = new HashSet<>(Set.of(FormerDirectory.this.own.session()));

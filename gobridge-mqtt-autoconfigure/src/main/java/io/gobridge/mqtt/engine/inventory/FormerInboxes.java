@@ -23,15 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The inboxes in databases that a session's {@code store.import-from} names: by their
- * client identifier, or by the session's own name if it has that identifier. For one
- * thread at a time.
+ * Imports the messages of old inboxes that replicas have left in a database. A session's
+ * {@code store.import-from} selects such an inbox by its client identifier, or by the
+ * session's own name if the session has the same identifier. For one thread at a time.
  */
 final class FormerInboxes implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(FormerInboxes.class);
 
-	/** Long enough for the lease of a replica that was killed to run out. */
+	/**
+	 * How many times a start polls the leases: long enough for the lease of a killed
+	 * replica to run out.
+	 */
 	private static final int LOOKS_AT_START = 100;
 
 	private final StoreInventory inventory;
@@ -54,7 +57,7 @@ final class FormerInboxes implements AutoCloseable {
 				new InboxSettings(settings.session().name(), inbox, settings.router().inbox().maxSize(), 0, 0));
 	}
 
-	/** Moves a backlog, and reports of damage. */
+	/** Moves the messages and the damage reports of one inbox to another. */
 	static void move(Path from, Path to, EngineSettings settings) {
 		if (!Inbox.needsOpening(from)) {
 			return;
@@ -67,7 +70,10 @@ final class FormerInboxes implements AutoCloseable {
 		}
 	}
 
-	/** Reads the leases of those in some databases. */
+	/**
+	 * Reads the leases of the selected inboxes in the given databases, and stops watching
+	 * the inboxes in other databases.
+	 */
 	void look(List<JdbcRecordStore> databases) {
 		databases.forEach((database) -> this.byDatabase.computeIfAbsent(database, this::find));
 		this.byDatabase.forEach((database, inboxes) -> {
@@ -103,7 +109,7 @@ final class FormerInboxes implements AutoCloseable {
 		return this.inventory.assignment(this.session).settings();
 	}
 
-	/** The client identifiers of those that meet a condition. */
+	/** Returns the client identifiers of the selected inboxes that meet a condition. */
 	List<String> clientIds(Predicate<FormerInbox> condition) {
 		return all().stream().filter(condition).map(FormerInbox::clientId).toList();
 	}
@@ -117,8 +123,8 @@ final class FormerInboxes implements AutoCloseable {
 	}
 
 	/**
-	 * Moves the backlogs of those that the last look found abandoned.
-	 * @throws IOException if a replica has returned to one
+	 * Moves the messages of the inboxes that the last {@link #look} found abandoned.
+	 * @throws IOException if a replica has begun to use one of these inboxes again
 	 */
 	void moveTo(Path inbox) throws IOException {
 		for (FormerInbox former : all()) {
@@ -133,10 +139,14 @@ final class FormerInboxes implements AutoCloseable {
 		}
 	}
 
-	/** Waits for their leases, and moves them to a session that is no replica. */
+	/**
+	 * Waits for the leases of the selected inboxes to end, and moves their messages to
+	 * the local inbox of a session that is not replicated.
+	 */
 	void moveToDisk() {
 		if (this.inventory.takesTurns(this.session)) {
-			// The next leader of an exclusive session could not reach this disk.
+			// Import nothing for an exclusive session, whose next leader could not reach
+			// this disk.
 			return;
 		}
 		look(this.inventory.databases());

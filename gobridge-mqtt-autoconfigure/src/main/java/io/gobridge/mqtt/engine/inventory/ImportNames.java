@@ -5,14 +5,18 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The value of a session's {@code store.import-from}. A name is that of records, such as
- * {@code app/default}, or the client identifier of an inbox in a database.
+ * The value of a session's {@code store.import-from}. Each name is either the owner of
+ * stored records, such as {@code app/default}, or the client identifier of an inbox in a
+ * database.
  *
- * @param values as they are configured
+ * @param values the names as they are configured
  */
 record ImportNames(List<String> values) {
 
-	/** Before a name, it says that no directory belongs to it. */
+	/**
+	 * The prefix that limits a name to the database, so that no store directory is
+	 * expected for it.
+	 */
 	static final String ONLY_DATABASE = "jdbc:";
 
 	/** The name of a session's own records. */
@@ -24,24 +28,35 @@ record ImportNames(List<String> values) {
 		return this.values.isEmpty();
 	}
 
-	/** Whether it names records or an inbox in a database. */
+	/**
+	 * Whether the records or the inbox with this name are to be imported from a database.
+	 */
 	boolean namesInDatabase(String name) {
 		return this.values.contains(name) || this.values.contains(ONLY_DATABASE + name);
 	}
 
-	/** Whether it names the inbox that a session has had in the directory. */
+	/**
+	 * Whether the inbox that this session has left in the store directory is to be
+	 * imported.
+	 */
 	boolean namesInbox(String session) {
 		return this.values.stream()
 			.anyMatch((name) -> !name.startsWith(ONLY_DATABASE)
 					&& (name.equals(session) || name.endsWith("/" + session)));
 	}
 
-	/** Whether a name stands for a directory, being none of these client identifiers. */
+	/**
+	 * Whether any name refers to a store directory: it lacks the prefix {@code jdbc:},
+	 * and is not among the given client identifiers of inboxes in a database.
+	 */
 	boolean needsDirectory(Collection<String> clientIds) {
 		return this.values.stream().anyMatch((name) -> !name.startsWith(ONLY_DATABASE) && !clientIds.contains(name));
 	}
 
-	/** What the lease records of it, whatever the order of the names. */
+	/**
+	 * Returns the text by which a replica's lease records that this import is done. It is
+	 * independent of the order of the names.
+	 */
 	String recorded() {
 		return String.join(",", new TreeSet<>(this.values));
 	}

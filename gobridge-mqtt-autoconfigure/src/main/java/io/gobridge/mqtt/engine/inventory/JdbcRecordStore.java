@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The records in a database, which need not have our tables.
+ * A {@link RecordStore} over a database. A table of the starter that the database lacks
+ * counts as empty.
  */
 public final class JdbcRecordStore implements RecordStore {
 
@@ -67,10 +68,10 @@ public final class JdbcRecordStore implements RecordStore {
 	}
 
 	/**
-	 * Opens no connection.
-	 * @param polled the same database, for the looks at its leases
-	 * @param unpooled the same database past its pool
-	 * @param name names it in messages
+	 * Creates the store without opening a connection.
+	 * @param polled the same database, used to poll the replicas' leases
+	 * @param unpooled the same database, bypassing its pool
+	 * @param name the name of the database in log and error messages
 	 */
 	public JdbcRecordStore(DataSource dataSource, DataSource polled, DataSource unpooled, String name) {
 		this.dataSource = dataSource;
@@ -180,14 +181,18 @@ public final class JdbcRecordStore implements RecordStore {
 			}
 		}
 		catch (StoreException | CompletionException ex) {
-			// The table may be in a schema that this connection does not use.
+			// Treat a rejected statement as a missing table: the listed table may be in a
+			// schema that this connection does not use.
 			if (!JdbcFailures.isBadStatement(WriteFailure.of(ex).cause().getCause())) {
 				throw ex;
 			}
 		}
 	}
 
-	/** Asks the metadata, because drivers and servers log a query that fails. */
+	/**
+	 * Whether a table exists. Asks the JDBC metadata rather than trying a query, because
+	 * drivers and database servers log failed queries.
+	 */
 	private boolean isListed(String table) {
 		try (Connection connection = this.dataSource.getConnection()) {
 			DatabaseMetaData metaData = connection.getMetaData();
@@ -212,8 +217,8 @@ public final class JdbcRecordStore implements RecordStore {
 	}
 
 	/**
-	 * The leases of all applications, with what their leaders have recorded. For one
-	 * thread at a time.
+	 * Reads the leases of all applications, each with the arrival time of the oldest
+	 * unhandled message as its leader has recorded it. For one thread at a time.
 	 */
 	List<ArrivalTable.Entry> arrivals() {
 		try {
@@ -224,14 +229,15 @@ public final class JdbcRecordStore implements RecordStore {
 		}
 	}
 
-	/** The inboxes that it holds, of all applications. */
+	/** Lists the inboxes of all applications in this database. */
 	List<InboxCatalog.Entry> listInboxes() {
 		this.hasLeases = this.hasLeases || isListed("GOBRIDGE_SESSION_LEASE");
 		try {
 			return this.hasLeases ? this.inboxes.list() : List.of();
 		}
 		catch (SQLException ex) {
-			// The table may be in a schema that this connection does not use.
+			// The table that the metadata lists may be in a schema that this connection
+			// does not use.
 			if (BrokerSchema.isMissingOrForbidden(ex)) {
 				return List.of();
 			}
@@ -240,8 +246,9 @@ public final class JdbcRecordStore implements RecordStore {
 	}
 
 	/**
-	 * Whether another one has the very same tables. Addresses do not tell, since one may
-	 * be that of a proxy; so this writes an empty history there, and looks for it here.
+	 * Whether another store reaches the very same tables. URLs cannot show that, since
+	 * one may point at a proxy. So this writes a temporary ledger entry through the other
+	 * store, and looks for it here.
 	 */
 	boolean hasTablesOf(JdbcRecordStore other) {
 		if (!isListed("GOBRIDGE_LEDGER")) {
@@ -288,7 +295,9 @@ public final class JdbcRecordStore implements RecordStore {
 			List<String> ids = template.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?",
 					(row, number) -> row.getString(1), JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", name));
 			if (!ids.isEmpty()) {
-				// An import deletes the originals of these messages.
+				// An import deletes the originals of these messages. Update a row, so
+				// that the commit waits until the database's synchronous standby has the
+				// copies.
 				JdbcStatements.rewrite(template, "GOBRIDGE_OUTBOX", "STORED_AT", "MESSAGE", ids.get(ids.size() - 1));
 			}
 			return new HashSet<>(ids);

@@ -25,18 +25,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports backlogs that have to do with replicas, and that nobody reads: in a database
- * under a lease of this application that nobody renews, or on the disk of a session that
- * is replicated now. It leaves to {@link ProvidedData} what no configured session is to
- * be offered. It only reads. For one thread.
+ * Reports inboxes with messages that no session reads, in two cases: an inbox of this
+ * application in a database whose lease no replica renews, and the old inbox on disk of a
+ * session that is now replicated. The inboxes of sessions from topology providers are
+ * left to {@link ProvidedData}. It only reads. For one thread.
  */
 final class LeftInboxWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeftInboxWatch.class);
 
 	/**
-	 * After an outage of the database, a leader has a lease time between the second look
-	 * and the third. A handover changes the lease as a renewal does.
+	 * The number of consecutive checks in which a lease must be unchanged to count as
+	 * abandoned. After a database outage, this gives a leader a full lease duration to
+	 * renew, between the second check and the third. A handover also counts as a change.
 	 */
 	static final int UNCHANGED_LOOKS = 3;
 
@@ -46,7 +47,7 @@ final class LeftInboxWatch {
 
 	private final List<SessionEngine> replicas;
 
-	/** By the subject of their report. */
+	/** The watched leases, by the subject under which their inbox is reported. */
 	private final Map<String, Sighting> sightings = new HashMap<>();
 
 	private final Set<SessionEngine> countedOnDisk = new HashSet<>();
@@ -57,7 +58,11 @@ final class LeftInboxWatch {
 		this.replicas = engines.stream().filter((engine) -> engine.leadership() != null).toList();
 	}
 
-	/** Repeated, since the old process may still have the inbox, or come back to it. */
+	/**
+	 * Reports messages in a replicated session's old inbox on disk. The check is
+	 * repeated, since the old process may still have the inbox open, or may be started
+	 * again.
+	 */
 	private void checkDisk(SessionEngine replica) {
 		String session = replica.session().name();
 		Path inbox = replica.settings().stores().inbox(session);
@@ -94,14 +99,18 @@ final class LeftInboxWatch {
 		}
 	}
 
-	/** Returns whether the database has to be watched further. */
+	/**
+	 * Checks the inboxes in one database, and returns whether that database needs further
+	 * checks.
+	 */
 	boolean check(JdbcRecordStore database) {
 		if (this.engines.isEmpty()) {
 			return false;
 		}
 		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
 		if (home) {
-			// Once a round, since only that database is watched for good.
+			// Check the disks together with the replicas' database, since only that
+			// database is checked in every round.
 			this.replicas.forEach(this::checkDisk);
 		}
 		try {
@@ -112,7 +121,8 @@ final class LeftInboxWatch {
 				.toList();
 			Set<String> subjects = new HashSet<>();
 			inboxes.forEach((inbox) -> subjects.add(check(database, inbox)));
-			// An operator has deleted the others.
+			// End the reports of inboxes that are no longer listed, since an operator has
+			// deleted them.
 			for (Sighting sighting : List.copyOf(this.sightings.values())) {
 				if (sighting.database == database && !subjects.contains(sighting.subject)) {
 					this.sightings.remove(sighting.subject);
@@ -131,7 +141,7 @@ final class LeftInboxWatch {
 		}
 	}
 
-	/** Returns the subject of its report. */
+	/** Checks one inbox, and returns the subject under which it is reported. */
 	private String check(JdbcRecordStore database, InboxCatalog.Entry inbox) {
 		String subject = "'" + LogText.escaped(inbox.identity().name()) + "' in the " + database;
 		Sighting sighting = this.sightings.get(subject);
@@ -167,7 +177,8 @@ final class LeftInboxWatch {
 			content = "holds " + backlog + " messages";
 		}
 		catch (IOException | StoreException ex) {
-			// What a crash has torn is repaired only under the lease.
+			// A write torn by a crash can make the inbox unreadable here, since only the
+			// holder of the lease may repair it.
 			logger.debug("The inbox {} cannot be counted", sighting.subject, ex);
 			content = "may hold messages";
 		}
@@ -190,7 +201,7 @@ final class LeftInboxWatch {
 							+ Runbook.INBOX_STRANDED);
 	}
 
-	/** A lease, and how often in a row it was seen like this. */
+	/** The state of a lease, and in how many consecutive checks it was unchanged. */
 	private static final class Sighting {
 
 		private final JdbcRecordStore database;

@@ -32,9 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the stored data of provided sessions, from the first answer on. What a removed
- * one has left is a problem of the application, since the other sessions may be those of
- * other users. Does nothing without a provider.
+ * Watches the stored data of provided sessions, which topology providers declare, once
+ * the providers have answered. Data that a removed session has left is reported as a
+ * problem of the application, since the remaining sessions may belong to other end users.
+ * Does nothing without a provider.
  */
 public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 
@@ -58,7 +59,10 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 
 	private final List<Runnable> checks = new ArrayList<>();
 
-	/** By owner. Each remembers the arrivals that it has read. */
+	/**
+	 * The retry stores by owner. They are kept because each caches the arrival times that
+	 * it has read.
+	 */
 	private final Map<String, RetryStore> retries = new ConcurrentHashMap<>();
 
 	private final AtomicBoolean started = new AtomicBoolean();
@@ -68,8 +72,8 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	private final Thread thread = Threads.daemon("gobridge-mqtt-provided-data", null, this::watch);
 
 	/**
-	 * Starts nothing.
-	 * @param problems those of the application
+	 * Creates the watcher without starting it.
+	 * @param problems receives the problems of the application
 	 * @param importing whether a replica has yet to finish an import
 	 */
 	public ProvidedData(StoreInventory inventory, SessionEngines engines, Degradations problems,
@@ -97,7 +101,10 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 				+ "' again to continue it, or erase it: docs/erasing-a-session.md";
 	}
 
-	/** Begins to watch, unless it has. Call it after the imports of the start. */
+	/**
+	 * Starts the watching thread, unless it is already started. Call this after the
+	 * imports at startup.
+	 */
 	public void start() {
 		if (!this.checks.isEmpty() && this.started.compareAndSet(false, true)) {
 			this.thread.start();
@@ -115,7 +122,7 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 		}
 	}
 
-	/** Looks at each store once. */
+	/** Checks each store once. */
 	synchronized void check() {
 		for (Runnable check : this.checks) {
 			try {
@@ -124,7 +131,8 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 				}
 			}
 			catch (RuntimeException ex) {
-				// A session that needs the store reports its failure.
+				// Only log this: any session that needs the store reports the failure
+				// itself.
 				logger.debug("A store cannot be searched for the data of provided sessions", ex);
 			}
 		}
@@ -135,7 +143,10 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 				&& !(this.directories.isHome() && this.directories.isAwaited());
 	}
 
-	/** A configured session of that name does not read a provided one's inbox. */
+	/**
+	 * Whether the providers declare this session. A configured session of the same name
+	 * does not count, since it does not read the provided session's inbox.
+	 */
 	private boolean isProvided(String session) {
 		return this.engines.isDeclared(session) && !this.inventory.sessions().contains(session);
 	}
@@ -158,7 +169,10 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 		};
 	}
 
-	/** Returns {@code null} for an inbox whose session is going to read it. */
+	/**
+	 * Returns the advice for an unread inbox, or {@code null} if its session is going to
+	 * read it.
+	 */
 	private @Nullable String remedy(@Nullable String session, boolean home) {
 		if (session == null) {
 			return "It is that of a configured session. Configure that again until its backlog is handled. "
@@ -183,7 +197,8 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 		try {
 			Set<String> except = new HashSet<>(read);
 			this.inventory.sessions().forEach(except::remove);
-			// In the order in which a message moves, so that none is missed on its way.
+			// Read the inboxes before the retries, so that a message that moves from an
+			// inbox to the retries meanwhile is not missed.
 			List<Map<String, Instant>> arrivals = new ArrayList<>();
 			arrivals.add(this.directories.isHome() ? this.directories.arrivals(except) : Map.of());
 			this.leases.stream().filter(UnreadLeases::isHome).forEach((home) -> arrivals.add(home.arrivals(except)));
@@ -226,7 +241,10 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 						? "See its health, and check that its entry is accepted" : remedyForRemoved(session)));
 	}
 
-	/** Does not interrupt: that would close the file of an embedded database. */
+	/**
+	 * Stops the thread without interrupting it, since an interrupt would close the file
+	 * of an embedded database.
+	 */
 	@Override
 	public void close() {
 		this.closed.countDown();

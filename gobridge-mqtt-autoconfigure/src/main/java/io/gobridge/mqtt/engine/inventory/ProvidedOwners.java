@@ -10,11 +10,13 @@ import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.runtime.SessionSet;
 
 /**
- * Records which histories of a shared ledger belong to a provided session. Their keys are
- * hashes, so an operator could not erase them otherwise.
+ * Records which subscription histories in the database belong to which session of a
+ * topology provider. The histories' keys are hashes, so an operator could not otherwise
+ * find them to erase a session.
  * <p>
- * In format 1 the owner has a reserved application name. So no
- * {@link AbandonedSessionDetector} takes them for former sessions of a configured one.
+ * Format 1 stores the owners under a reserved application name, so that
+ * {@link AbandonedSessionDetector} does not take them for former identities of a
+ * configured session.
  */
 final class ProvidedOwners {
 
@@ -41,7 +43,7 @@ final class ProvidedOwners {
 		}
 	}
 
-	/** Records the sessions that have entered since the last call. May block. */
+	/** Records the sessions that were added since the last call. May block. */
 	void record() {
 		if (this.unrecorded.isEmpty()) {
 			return;

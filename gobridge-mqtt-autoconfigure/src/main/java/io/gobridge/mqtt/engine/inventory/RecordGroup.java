@@ -29,12 +29,15 @@ public record RecordGroup(Type type, String key, @Nullable String application, l
 		return owner.isEmpty() ? session() : owner + "/" + session();
 	}
 
-	/** The configured session of dead letters, which may be from a retired one. */
+	/**
+	 * Returns the configured session of a group of dead letters. The dead letters of a
+	 * retired session count for the configured session that it belongs to.
+	 */
 	String session() {
 		return SessionSettings.configured(this.key);
 	}
 
-	/** Says how many messages of each kind some groups have. */
+	/** Formats the number of messages of each type in the groups, for the log. */
 	static String counts(List<RecordGroup> groups) {
 		StringJoiner counts = new StringJoiner(", ");
 		groups.stream()

@@ -15,22 +15,28 @@ import io.gobridge.mqtt.outbox.Outbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An embedded store or a database with the records of all owners, whatever the sessions
- * are configured to use. Methods block; {@code toString()} names it in messages.
+ * Access to all records in one embedded store or database, whichever session or
+ * application owns them: dead letters, retries, outbox messages, and the ledger with each
+ * session's subscription history. Methods block; {@code toString()} names the store in
+ * log messages.
  */
 public interface RecordStore {
 
-	/** Counts the messages. Creates nothing. */
+	/** Counts the messages by type and owner. Creates no file or table. */
 	List<RecordGroup> groups();
 
-	/** The owners that have retries. Creates nothing. */
+	/** Returns the owners that have stored retries. Creates no file or table. */
 	Collection<String> retryOwners();
 
-	/** Reads the given histories, and all others unless the store is shared. */
+	/**
+	 * Reads subscription histories. A database, which applications may share, returns
+	 * only the given ones; an embedded store returns all.
+	 */
 	Map<LedgerIdentity, LedgerHistory> histories(Collection<LedgerIdentity> identities);
 
 	/**
-	 * Records whose history this is, if applications share the store.
+	 * Records the application and client identifier of a subscription history. Does
+	 * nothing unless applications can share the store.
 	 * @return whether the history had no owner before
 	 */
 	default boolean recordOwner(LedgerIdentity identity, String application, String clientId) {
@@ -44,7 +50,10 @@ public interface RecordStore {
 
 	void deleteHistory(LedgerIdentity identity);
 
-	/** Runs work on its ledger, if it has one that can hold pauses. */
+	/**
+	 * Passes the store's ledger to the callback if it is a ledger in a database, which
+	 * can also hold route pauses.
+	 */
 	default void withSharedLedger(Consumer<SubscriptionLedger> work) {
 	}
 
@@ -53,7 +62,7 @@ public interface RecordStore {
 
 	RetryStore retries(String owner);
 
-	/** An outbox without a limit. */
+	/** Returns the outbox with this name, without a limit on its size. */
 	Outbox outbox(String name);
 
 	/** The identifiers of the messages in an outbox. */
@@ -67,7 +76,10 @@ public interface RecordStore {
 		return false;
 	}
 
-	/** Whether this instance has yet to take it over from another one. */
+	/**
+	 * Whether another process still has the store, so that this process has yet to take
+	 * it over.
+	 */
 	default boolean isAwaited() {
 		return false;
 	}

@@ -9,10 +9,12 @@ import io.gobridge.mqtt.session.BrokerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker addresses of the histories in a shared ledger, whose identities are hashes.
+ * Records the broker addresses of the subscription histories in a database, so that
+ * warnings can name them. A history's own identity is only a hash.
  * <p>
- * In format 1 they are the client id of an owner with a reserved application name. So
- * they need no migration, and earlier releases ignore them.
+ * Format 1 stores the addresses in the table of owners, as the client identifier under a
+ * reserved application name. So they need no schema migration, and earlier releases
+ * ignore them.
  */
 final class RecordedAddresses {
 
@@ -22,20 +24,23 @@ final class RecordedAddresses {
 
 	private final Map<LedgerIdentity, String> recorded;
 
-	/** Reads them, which may block. */
+	/** Reads the recorded addresses from the store. May block. */
 	RecordedAddresses(RecordStore store) {
 		this.store = store;
 		this.recorded = store.clientIds(FORMAT);
 	}
 
-	/** Returns {@code null} for a history that only earlier releases have used. */
+	/**
+	 * Returns the addresses of a history, or {@code null} if only earlier releases have
+	 * used it.
+	 */
 	@Nullable String of(LedgerIdentity identity) {
 		return this.recorded.get(key(identity));
 	}
 
 	/** Records addresses without their credentials and query. */
 	void record(LedgerIdentity identity, List<String> addresses) {
-		// Not every database encoding has the ellipsis.
+		// Replace the ellipsis character, which not every database encoding can store.
 		String shown = addresses.stream()
 			.map(BrokerAddress::shown)
 			.collect(Collectors.joining(","))

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of the dead letters, retries and outbox messages in one store that provided
- * sessions have left: after the first answer, and after each removal.
+ * Warns of the dead letters, retries and outbox messages that removed sessions of the
+ * topology providers have left in one store. It checks after the providers' first answer,
+ * and after each removal.
  */
 final class RemovedRecords {
 
@@ -38,12 +39,19 @@ final class RemovedRecords {
 		engines.set().map((engine) -> engine.session().name()).watch(this.absent::remove, this.absent::add);
 	}
 
-	/** Whether no configured session is to be offered these unclaimed records. */
+	/**
+	 * Whether this class reports these unclaimed records, rather than
+	 * {@link UnclaimedRecordsReporter}, which suggests importing them into a configured
+	 * session.
+	 */
 	static boolean covers(StoreInventory inventory, RecordGroup group) {
 		return inventory.providedOwner(group.name()) != null || inventory.sessions().isEmpty();
 	}
 
-	/** For one thread at a time. */
+	/**
+	 * Reports all leftover records on the first call, and later those of newly removed
+	 * sessions. For one thread at a time.
+	 */
 	void check() {
 		Set<String> removed = this.absent.stream()
 			.filter((session) -> !this.engines.isDeclared(session))

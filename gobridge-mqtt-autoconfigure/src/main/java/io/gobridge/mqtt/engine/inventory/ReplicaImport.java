@@ -25,18 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out {@code store.import-from} for a replica, with the lease and before it
- * connects. Until the lease records that, only a replica that can do it may lead. Each
- * step can be repeated, and later takeovers collect what this replica can still find.
- * Used by the thread that looks at the lease.
+ * Carries out {@code store.import-from} for a replicated session, after the replica has
+ * won the lease and before it connects. Until the lease's row records the import as done,
+ * only a replica that can perform it may lead. Each step can be repeated, and later
+ * takeovers import any leftovers that this replica finds. Used by the thread that polls
+ * the lease.
  */
 final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReplicaImport.class);
 
 	/**
-	 * Nobody is connected during the import, and each dead letter or retry takes a
-	 * commit. They have no order, so more than these are moved after the takeover.
+	 * The most dead letters and retries that are imported before connecting, since no
+	 * replica is connected during the import and each record takes a commit. Their order
+	 * does not matter, so the rest are moved after the takeover.
 	 */
 	private static final int LETTERS_BEFORE_CONNECT = 100;
 
@@ -80,7 +82,10 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		this.inboxes = new FormerInboxes(inventory, this.session, this.names);
 	}
 
-	/** Whether records may be unclaimed only because it is not finished. Any thread. */
+	/**
+	 * Whether the import is unfinished, so that records without an owner may still be
+	 * imported. May be called from any thread.
+	 */
 	boolean isRunning() {
 		return this.pending || this.movingLetters.get();
 	}
@@ -128,11 +133,15 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		return (!exists || isDirectoryFree()) && this.inboxes.areAbandoned();
 	}
 
-	/** An inbox that is locked again belongs to an old process that has come back. */
+	/**
+	 * Whether this replica may lead once the import is recorded as done. It may not while
+	 * the old inbox on disk is locked, which means that the old process is running again.
+	 */
 	private boolean canLead() {
 		lacksDirectory(false);
 		this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
-		// The application's own database may be away, and must not hold up a takeover.
+		// Read only the replicas' database: the application's own database may be down,
+		// and must not hold up a takeover.
 		this.inboxes.look(this.inventory.databases().stream().filter(this.inventory::isHomeOfReplicas).toList());
 		return this.directory.inboxes().isEmpty() || isDirectoryFree();
 	}
@@ -140,7 +149,8 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	private void lacksDirectory(boolean lacks) {
 		if (this.lacksDirectory != lacks) {
 			this.lacksDirectory = lacks;
-			// Its event, or that of the next report, has the readiness checked.
+			// Ending the problem, or reporting it again afterwards, fires an event that
+			// has readiness checked again.
 			this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
 		}
 	}
@@ -213,7 +223,10 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		return sources;
 	}
 
-	/** Returns whether nothing is left for later. */
+	/**
+	 * Moves the ledger and the stored records, and returns whether no dead letters or
+	 * retries are left for later.
+	 */
 	private boolean moveRecords(List<Source> sources) {
 		long letters = 0;
 		for (Source source : sources) {
@@ -232,7 +245,10 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		return group.type() != RecordGroup.Type.OUTBOX;
 	}
 
-	/** Returns whether a thread does it, and closes the directory afterwards. */
+	/**
+	 * Moves the remaining dead letters and retries on a background thread, which then
+	 * closes the directory. Returns {@code false} if such a thread is already running.
+	 */
 	private boolean moveLettersLater(List<Source> sources, FormerDirectory.@Nullable Open open) {
 		if (!this.movingLetters.compareAndSet(false, true)) {
 			return false;
@@ -304,8 +320,8 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	/**
 	 * A store with records to import.
 	 *
-	 * @param listed as the inventory knows it
-	 * @param access as it is opened for changes
+	 * @param listed the store as the inventory knows it
+	 * @param access the same store, opened for changes
 	 */
 	private record Source(RecordStore listed, RecordStore access) {
 	}

@@ -30,7 +30,7 @@ public final class ReplicaImports implements AutoCloseable {
 		}
 	}
 
-	/** Whether one of them is not finished. Safe for any thread. */
+	/** Whether any import is unfinished. Thread-safe. */
 	public boolean areRunning() {
 		return this.imports.stream().anyMatch(ReplicaImport::isRunning);
 	}

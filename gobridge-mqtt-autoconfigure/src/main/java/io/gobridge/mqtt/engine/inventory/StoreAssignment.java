@@ -25,12 +25,18 @@ import org.jspecify.annotations.Nullable;
 public record StoreAssignment(EngineSettings settings, SessionStore store, @Nullable DeadLetterStore deadLetterBean,
 		boolean hasLedgerBean, EmbeddedStores.Use directory) {
 
-	/** The configured session, also for a retired one that belongs to it. */
+	/**
+	 * Returns the session's name or, for a retired session, the name of the configured
+	 * session that it belongs to.
+	 */
 	public String session() {
 		return SessionSettings.configured(this.settings.session().name());
 	}
 
-	/** Its identity, and those whose histories it takes over. */
+	/**
+	 * Returns the session's identity in the subscription ledger, followed by the
+	 * alternative identities whose recorded subscriptions it takes over.
+	 */
 	List<LedgerIdentity> identities() {
 		LedgerIdentity identity = this.store.identity();
 		if (identity == null) {
@@ -48,7 +54,10 @@ public record StoreAssignment(EngineSettings settings, SessionStore store, @Null
 		return identities;
 	}
 
-	/** Leaves the polls that it shares with other sessions. */
+	/**
+	 * Closes the session's outbox and retry store, which removes them from the database
+	 * polling that sessions share.
+	 */
 	public void release() {
 		Optional.ofNullable(this.store.outbox()).ifPresent(Outbox::close);
 		Optional.ofNullable(this.store.retries()).ifPresent((retries) -> retries.store().close());

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>
  * Dead letters keep their identifiers. Retries are due at once, and their count may begin
  * again. Outbox messages keep their order, and go to the broker of the importing session.
- * A history that the target already has is never changed.
+ * A subscription history that the target already has is never changed.
  */
 public final class StoreImporter {
 
@@ -53,13 +53,14 @@ public final class StoreImporter {
 		this.session = session;
 	}
 
-	/** Imports everything, for a session that is no replica. */
+	/** Imports all named records for a session that is not replicated. */
 	public void importFrom(List<String> values) {
 		ImportNames names = new ImportNames(values);
 		try {
 			for (RecordStore source : this.inventory.stores()) {
 				if (source.isAwaited()) {
-					// The directory of other sessions. It is reported after its takeover.
+					// Skip a directory of other sessions that another process still
+					// holds. Its records are reported after its takeover.
 					continue;
 				}
 				moveLedger(source, source);
@@ -81,12 +82,16 @@ public final class StoreImporter {
 				SessionSettings.prefix(this.session) + "store.import-from",
 				"is " + names + ", but the import failed: " + failure.problem(),
 				failure.remedy() + " No record is lost: start again to complete the import.");
-		// As a cause, it would be analyzed as a store that cannot be opened.
+		// Attach the failure as suppressed: given a StoreException as the cause, failure
+		// analysis would report a store that cannot be opened.
 		failed.addSuppressed(failure.cause());
 		return failed;
 	}
 
-	/** The unclaimed messages of a store that the session asks for and can take. */
+	/**
+	 * Returns the unclaimed messages in a store that the names select, and for which the
+	 * session has a store.
+	 */
 	List<RecordGroup> groups(RecordStore source, ImportNames names) {
 		return this.inventory.unclaimed(source)
 			.stream()
@@ -97,13 +102,15 @@ public final class StoreImporter {
 	}
 
 	/**
-	 * Moves the session's histories, and the pauses in a ledger.
-	 * @param access the same store, as it is opened for changes
+	 * Moves the session's subscription histories, and the route pauses that the source's
+	 * ledger holds.
+	 * @param access the source, opened for changes
 	 */
 	void moveLedger(RecordStore source, RecordStore access) {
 		this.inventory.unclaimedHistories(source).forEach((history) -> moveHistory(access, history));
 		StoreAssignment own = this.inventory.assignment(this.session);
-		// A bean may well use the same tables.
+		// Leave the pauses if the application has its own ledger bean, which may use the
+		// same tables as the source.
 		if (own.store().ledger() != null && !own.hasLedgerBean() && !this.inventory.hasLedgerIn(own, source)
 				&& !this.inventory.isAlias(source)) {
 			source.withSharedLedger((ledger) -> PauseTransfer.fromLedger(ledger, own.settings().session().clientId(),
@@ -167,7 +174,8 @@ public final class StoreImporter {
 			if (!failure.permanent()) {
 				throw ex;
 			}
-			// The embedded store is also the reserve for what the target refuses.
+			// Do not fail the import: the embedded store also serves as the fallback for
+			// dead letters that the target refuses, so such a letter can stay there.
 			logger.warn("Session '{}': {} is not imported. {}. {}", this.session, letter, failure.problem(),
 					failure.remedy());
 			return false;
@@ -197,7 +205,10 @@ public final class StoreImporter {
 		}
 	}
 
-	/** Lets the writes share a commit, and stops at the first known failure. */
+	/**
+	 * Submits all writes before waiting, so that they can share a commit. Stops
+	 * submitting at the first known failure.
+	 */
 	private static <T> void writeAll(List<T> page, Function<T, CompletableFuture<Void>> write) {
 		List<CompletableFuture<Void>> writes = new ArrayList<>();
 		for (T item : page) {
@@ -218,7 +229,8 @@ public final class StoreImporter {
 		LedgerIdentity identity = history.identity();
 		LedgerHistory content = history.content();
 		LedgerHistory existing = target.read(identity).join().orElse(null);
-		// The same entries, never seen connected, are an interrupted import.
+		// A target history with the same entries and no recorded connection comes from an
+		// interrupted import, so complete it.
 		if (existing == null || existing.lastSeen() == null && existing.entries().equals(content.entries())) {
 			logger.info("Session '{}': importing {} subscription(s) from the {}", this.session,
 					content.entries().size(), source);

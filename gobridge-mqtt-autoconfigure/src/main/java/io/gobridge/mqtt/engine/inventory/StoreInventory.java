@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares what the stores hold with what the sessions are configured to read. The
- * difference is <em>unclaimed</em>, whichever rename or change of settings caused it.
+ * difference is <em>unclaimed</em>, whichever rename or change of settings caused it. A
+ * session is either <em>configured</em> in the properties, or <em>provided</em> at run
+ * time by a topology provider.
  */
 public final class StoreInventory {
 
@@ -33,27 +35,36 @@ public final class StoreInventory {
 
 	private final String application;
 
-	/** That of inboxes, ledgers, dead letters and retries. */
+	/** The database of inboxes, ledgers, dead letters and retries. */
 	private final @Nullable JdbcRecordStore database;
 
-	/** That of outboxes, if {@code jdbc.url} names the other. */
+	/**
+	 * The application's own database, which holds the outboxes. Set only if
+	 * {@code jdbc.url} names a separate {@link #database}.
+	 */
 	private final @Nullable JdbcRecordStore ofApplication;
 
-	/** Whether the two are one after all; {@code null} until that is known. */
+	/**
+	 * Whether {@link #database} and {@link #ofApplication} turn out to be the same
+	 * database; {@code null} until that is known.
+	 */
 	private volatile @Nullable Boolean oneDatabase;
 
 	private final Map<Path, RecordStore> embedded = new LinkedHashMap<>();
 
-	/** As they are now, including those of retired sessions. */
+	/**
+	 * Supplies the current store assignments of all sessions, including retired sessions.
+	 */
 	private final Supplier<List<StoreAssignment>> assignments;
 
 	private final @Nullable StoreAssignment provided;
 
 	/**
-	 * Opens nothing.
-	 * @param provided stands for all provided sessions; {@code null} without a provider
-	 * @param database the one that {@code jdbc.url} names, or else the application's
-	 * @param ofApplication the application's, if {@code jdbc.url} is set
+	 * Creates the inventory without opening any store.
+	 * @param provided the store assignment that all provided sessions inherit;
+	 * {@code null} without a provider
+	 * @param database the database that {@code jdbc.url} names, or else the application's
+	 * @param ofApplication the application's database, if {@code jdbc.url} is set
 	 */
 	public StoreInventory(String application, Supplier<List<StoreAssignment>> assignments,
 			@Nullable StoreAssignment provided, @Nullable JdbcRecordStore database,
@@ -70,7 +81,10 @@ public final class StoreInventory {
 		}
 	}
 
-	/** Only configured sessions import records, or are offered those of others. */
+	/**
+	 * Returns the assignments of the configured sessions, by name. Provided sessions are
+	 * left out, since they never import records.
+	 */
 	private Map<String, StoreAssignment> bySession() {
 		Map<String, StoreAssignment> sessions = new LinkedHashMap<>();
 		this.assignments.get()
@@ -96,7 +110,10 @@ public final class StoreInventory {
 		return this.provided != null;
 	}
 
-	/** Stands for all provided sessions. Needs a provider. */
+	/**
+	 * Returns the store assignment that all provided sessions inherit. Requires
+	 * {@link #hasProvider}.
+	 */
 	StoreAssignment provided() {
 		return Objects.requireNonNull(this.provided);
 	}
@@ -132,14 +149,17 @@ public final class StoreInventory {
 		return Stream.concat(Stream.ofNullable(this.database), Stream.ofNullable(this.ofApplication)).toList();
 	}
 
-	/** Whether replicated sessions have their inboxes there. */
+	/**
+	 * Whether this store is the database in which replicated sessions keep their inboxes.
+	 */
 	boolean isHomeOfReplicas(RecordStore store) {
 		return store == this.database;
 	}
 
 	/**
-	 * Whether a store is only a second way to the database of {@code jdbc.url}. To move
-	 * records between the two would delete them. May wait for both.
+	 * Whether a store is the application's database, and has the same tables as the
+	 * database of {@code jdbc.url}. Moving records between the two would delete them. May
+	 * block on both databases.
 	 */
 	boolean isAlias(RecordStore store) {
 		if (this.ofApplication == null || store != this.ofApplication) {
@@ -170,7 +190,10 @@ public final class StoreInventory {
 		return Objects.requireNonNull(choose(assignment(session), false));
 	}
 
-	/** The sessions that keep something in the directory of a replicated one. */
+	/**
+	 * Returns the non-replicated sessions that have the same store directory as the given
+	 * replicated session.
+	 */
 	List<StoreAssignment> localNeighboursOf(String session) {
 		Path directory = assignment(session).directory().path();
 		return bySession().values()
@@ -179,13 +202,19 @@ public final class StoreInventory {
 			.toList();
 	}
 
-	/** What a session has in {@code store.import-from} to get records from a store. */
+	/**
+	 * Returns the value to put into a session's {@code store.import-from} in order to
+	 * import the named records from a store.
+	 */
 	String importName(String session, RecordStore store, String name) {
 		return (isShared(store) && assignment(session).settings().isReplicated()) ? ImportNames.ONLY_DATABASE + name
 				: name;
 	}
 
-	/** Whether the instances of a session take turns, and refuse the embedded store. */
+	/**
+	 * Whether the instances of a session elect a leader, and therefore cannot use the
+	 * embedded store.
+	 */
 	boolean takesTurns(String session) {
 		return assignment(session).settings().takesTurns();
 	}
@@ -194,7 +223,9 @@ public final class StoreInventory {
 		return store == this.database || store == this.ofApplication;
 	}
 
-	/** The messages that no session reads from where they are. */
+	/**
+	 * Returns the groups of messages in a store that no session reads from that store.
+	 */
 	public List<RecordGroup> unclaimed(RecordStore store) {
 		if (isAlias(store)) {
 			return List.of();
@@ -214,14 +245,18 @@ public final class StoreInventory {
 				&& (group.application() == null || group.application().equals(this.application));
 	}
 
-	/** Where a session keeps such messages; {@code null} for nowhere or in a bean. */
+	/**
+	 * Returns the store in which a session keeps messages of this type, or {@code null}
+	 * if it keeps none or uses an application's bean.
+	 */
 	@Nullable RecordStore storeOf(String session, RecordGroup.Type type) {
 		return storeOf(assignment(session), type);
 	}
 
 	@Nullable RecordStore storeOf(StoreAssignment assignment, RecordGroup.Type type) {
 		EngineSettings settings = assignment.settings();
-		// The embedded dead letters are also listed with a topic or without a store.
+		// Unless dead letters are in a database, the session claims the embedded ones: it
+		// still lists them if dead-letter.store is topic or none.
 		RecordStore deadLetters = choose(assignment, settings.stores().deadLetters() == DeadLetterStorage.JDBC);
 		return switch (type) {
 			case DEAD_LETTERS -> (assignment.deadLetterBean() == null) ? deadLetters : null;
@@ -240,12 +275,15 @@ public final class StoreInventory {
 		return assignment(session).deadLetterBean();
 	}
 
-	/** Whether a session has a place for such messages. */
+	/** Whether a session has a store for messages of this type. */
 	boolean accepts(String session, RecordGroup.Type type) {
 		return type == RecordGroup.Type.DEAD_LETTERS || storeOf(session, type) != null;
 	}
 
-	/** The key under which a session that accepts the messages would find them. */
+	/**
+	 * Returns the key under which the group's messages must be stored for this session to
+	 * find them.
+	 */
 	String keyOf(String session, RecordGroup group) {
 		EngineSettings settings = assignment(session).settings();
 		return switch (group.type()) {
@@ -255,7 +293,10 @@ public final class StoreInventory {
 		};
 	}
 
-	/** The subscription histories that no session reads from where they are. */
+	/**
+	 * Returns the subscription histories in a store that no session reads from that
+	 * store.
+	 */
 	public List<History> unclaimedHistories(RecordStore store) {
 		if (isAlias(store)) {
 			return List.of();
@@ -322,12 +363,12 @@ public final class StoreInventory {
 	 */
 	record History(LedgerIdentity identity, LedgerHistory content, @Nullable StoreAssignment owner) {
 
-		/** The ledger that its owner uses now. */
+		/** Returns the ledger that the owning session uses now. */
 		SubscriptionLedger currentLedger() {
 			return Objects.requireNonNull(Objects.requireNonNull(this.owner).store().ledger());
 		}
 
-		/** Its filters that another history lacks. */
+		/** Returns the filters of this history that another history lacks. */
 		List<TopicFilter> missingFrom(LedgerHistory other) {
 			Set<TopicFilter> known = other.byFilter().keySet();
 			return this.content.filters().stream().filter((filter) -> !known.contains(filter)).toList();

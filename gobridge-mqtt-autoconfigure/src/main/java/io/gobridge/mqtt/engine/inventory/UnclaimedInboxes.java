@@ -26,10 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the inboxes of sessions that are no longer configured, before the sessions start.
- * One that {@code store.import-from} names is moved to that session; any other degrades a
- * session until the next start. One that is gone with its messages is damage. What a
- * replica names is left to its {@link ReplicaImport}.
+ * Finds the inboxes on disk of sessions that are no longer configured, before the
+ * sessions start. If a session's {@code store.import-from} names such an inbox, its
+ * messages are moved to that session. Any other inbox with messages degrades a session
+ * until the next start, and an inbox that has disappeared with its messages is reported
+ * as damage. Inboxes that a replicated session imports are left to its
+ * {@link ReplicaImport}.
  */
 public final class UnclaimedInboxes {
 
@@ -46,16 +48,17 @@ public final class UnclaimedInboxes {
 	private final Function<String, List<String>> importFrom;
 
 	/**
-	 * Creates it.
+	 * Prepares a search of the given sessions' directories.
 	 * @param engines the sessions whose directories are searched
-	 * @param all the configured sessions
+	 * @param all all configured sessions
 	 * @param importFrom the value of {@code store.import-from}, by session
 	 */
 	public UnclaimedInboxes(StoreInventory inventory, Collection<SessionEngine> engines, Collection<SessionEngine> all,
 			Function<String, List<String>> importFrom) {
 		this.application = inventory.application();
 		this.hasProvider = inventory.hasProvider();
-		// Sessions with a directory first, so that they report what is in it.
+		// Sort replicated sessions last, so that a problem is reported by a session that
+		// really uses the directory.
 		this.engines = engines.stream().sorted(Comparator.comparing(UnclaimedInboxes::isReplica)).toList();
 		this.all = all;
 		this.importFrom = importFrom;
@@ -83,7 +86,10 @@ public final class UnclaimedInboxes {
 		}
 	}
 
-	/** Whether an inbox is that of a provided session, and no import names it. */
+	/**
+	 * Whether an inbox belongs to a session from a topology provider, and no session
+	 * imports it.
+	 */
 	private boolean isProvided(String name) {
 		return InboxName.providedSession(name) != null && importerOf(name).isEmpty();
 	}
@@ -124,7 +130,8 @@ public final class UnclaimedInboxes {
 		try (ClosedInbox source = open(inbox, neighbour)) {
 			long backlog = source.backlog();
 			if (importer != null) {
-				// The import would hide that its own inbox is gone.
+				// Check first whether the importer's own inbox has disappeared, since the
+				// import would recreate it and hide the loss.
 				importer.inboxLoss().checkOwn();
 				try (ClosedInbox target = open(inboxOf(importer), importer)) {
 					source.moveTo(target);
@@ -145,7 +152,8 @@ public final class UnclaimedInboxes {
 			if (importer != null) {
 				throw ex;
 			}
-			// One that is in use belongs to another application in the same directory.
+			// Do not report a locked inbox: it belongs to another application in the same
+			// directory.
 			if (ex.getKind() != StoreException.Kind.IN_USE) {
 				report(neighbour, inbox, "cannot be read (" + ex.getProblem() + ")");
 			}

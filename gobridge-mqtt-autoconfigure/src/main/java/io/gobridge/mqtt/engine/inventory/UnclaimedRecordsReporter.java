@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Warns once about unclaimed records, and keeps watching for left inboxes. Has its own
- * threads, so that an unavailable database does not delay the start.
+ * Warns once about stored records that no session reads, as after a rename, and keeps
+ * watching for abandoned inboxes. Has its own threads, so that an unavailable database
+ * does not delay the start.
  */
 public final class UnclaimedRecordsReporter implements ApplicationListener<MqttSessionConnectedEvent>, AutoCloseable {
 
@@ -59,10 +60,11 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	private final LeftInboxWatch inboxes;
 
 	/**
-	 * Starts nothing.
+	 * Creates the reporter without starting its threads.
 	 * @param engines the configured sessions
 	 * @param importing whether a replica has yet to finish an import
-	 * @param answered whether the provided sessions are known
+	 * @param answered whether the topology providers have answered, so that their
+	 * sessions are known
 	 */
 	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, Collection<SessionEngine> engines,
 			BooleanSupplier importing, BooleanSupplier answered) {
@@ -73,7 +75,10 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		this.usesDatabase = usesDatabase;
 	}
 
-	/** For sessions that do not start with the context. */
+	/**
+	 * Starts the reporter at the first connection, for sessions that do not start with
+	 * the context.
+	 */
 	@Override
 	public void onApplicationEvent(MqttSessionConnectedEvent event) {
 		start();
@@ -136,7 +141,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			return check.getAsBoolean();
 		}
 		catch (RuntimeException ex) {
-			// A session that needs the store reports its failure.
+			// Only log this: any session that needs the store reports the failure itself.
 			logger.debug("Failed to check a store for unclaimed records", ex);
 			return !(this.usesDatabase && WriteFailure.of(ex).cause() instanceof StoreException failure
 					&& failure.getKind() == StoreException.Kind.UNAVAILABLE);
@@ -184,7 +189,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 				reportHistory(this.inventory.application(), store, history.owner().session(), history);
 			}
 			else {
-				// Entries without an identifier were never subscribed by us.
+				// Skip entries without a subscription identifier, which this application
+				// has never subscribed itself.
 				history.content()
 					.entries()
 					.stream()
@@ -201,7 +207,11 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		}
 	}
 
-	/** A history does not say whether its session was provided. */
+	/**
+	 * Returns advice for each kind of session that the application has, since a
+	 * subscription history does not say whether its session came from the properties or
+	 * from a topology provider.
+	 */
 	private String remedyForAbandoned() {
 		String provided = "For a provided session that is removed, refused or changed, provide it as it was, or let it expire. ";
 		String configured = "keep those as dead letters, set gobridge.mqtt.retired[0].client-id to the old client id, "
@@ -230,7 +240,10 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		}
 	}
 
-	/** Does not interrupt: that would close the file of an embedded database. */
+	/**
+	 * Stops the threads without interrupting them, since an interrupt would close the
+	 * file of an embedded database.
+	 */
 	@Override
 	public void close() {
 		this.closed.countDown();

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the inboxes in the directory of the provided sessions that no session has open.
- * Reads each once. Thread-safe.
+ * Finds the inboxes that no session has open in the store directory of the provided
+ * sessions, which topology providers declare. Reads each inbox once, and caches the
+ * result. Thread-safe.
  */
 final class UnreadDirectories {
 
@@ -35,12 +36,16 @@ final class UnreadDirectories {
 
 	private final SessionSet<SessionEngine> sessions;
 
-	/** Otherwise {@link UnclaimedInboxes} reports the inboxes of configured sessions. */
+	/**
+	 * Whether no configured session uses this directory. Only then are the inboxes of
+	 * former configured sessions reported here; otherwise {@link UnclaimedInboxes}
+	 * reports them.
+	 */
 	private final boolean alone;
 
 	/**
-	 * A read locks the inbox, on which the start of its session would fail. So a session
-	 * that returns waits for the read of its own inbox.
+	 * The running and finished reads, by inbox. A read locks the inbox, which would fail
+	 * the start of its session, so a session that is added again waits for that read.
 	 */
 	private final Map<Path, CompletableFuture<@Nullable UnreadInbox>> reads = new ConcurrentHashMap<>();
 
@@ -64,7 +69,10 @@ final class UnreadDirectories {
 		return this.provided.directory().store().isRefusing();
 	}
 
-	/** Whether the provided sessions have their inboxes here. */
+	/**
+	 * Whether the provided sessions keep their inboxes in this directory, rather than in
+	 * a database.
+	 */
 	boolean isHome() {
 		return !this.provided.settings().isReplicated();
 	}
@@ -76,7 +84,10 @@ final class UnreadDirectories {
 		return inboxes.stream().flatMap((inbox) -> Stream.ofNullable(readOnce(inbox))).toList();
 	}
 
-	/** The oldest arrivals by provided session, except for some sessions. */
+	/**
+	 * Returns the arrival time of the oldest message in each provided session's inbox,
+	 * except for the given sessions.
+	 */
 	Map<String, Instant> arrivals(Set<String> except) {
 		Map<String, Instant> arrivals = new HashMap<>();
 		for (Path inbox : withSegments((each) -> sessionOf(each) != null && !except.contains(sessionOf(each)))) {
@@ -107,7 +118,10 @@ final class UnreadDirectories {
 		return !isAwaited() && (session != null || this.alone) && (engine == null || !engine.settings().provided());
 	}
 
-	/** Returns {@code null} if it is in use. */
+	/**
+	 * Reads an inbox, or returns the cached result. Returns {@code null} if the inbox is
+	 * in use.
+	 */
 	private @Nullable UnreadInbox readOnce(Path inbox) {
 		CompletableFuture<@Nullable UnreadInbox> read = new CompletableFuture<>();
 		CompletableFuture<@Nullable UnreadInbox> earlier = this.reads.putIfAbsent(inbox, read);
@@ -116,7 +130,8 @@ final class UnreadDirectories {
 		}
 		UnreadInbox content = null;
 		try {
-			// Checked after the read is announced, so that no session enters in between.
+			// Check only after registering the read, so that a session that is added
+			// meanwhile is either seen here or waits for the read.
 			if (isUnread(inbox)) {
 				content = UnreadInbox.read(inbox.toString(), sessionOf(inbox), inbox, this.provided.settings());
 			}

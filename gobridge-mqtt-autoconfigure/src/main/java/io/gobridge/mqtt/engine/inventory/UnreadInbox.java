@@ -11,12 +11,12 @@ import io.gobridge.mqtt.inbox.InboxSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an inbox holds that no session has open.
+ * The content of an inbox that no session has open.
  *
- * @param location names it in messages
- * @param session the provided session that it belongs to; {@code null} for a configured
- * one
- * @param messages negative if it cannot be read
+ * @param location the name of the inbox in reports
+ * @param session the name of its session, if that came from a topology provider;
+ * otherwise {@code null}
+ * @param messages the number of messages; negative if the inbox cannot be read
  * @param oldest the arrival of the oldest message that may still reach a handler
  */
 record UnreadInbox(String location, @Nullable String session, long messages, @Nullable Instant oldest) {

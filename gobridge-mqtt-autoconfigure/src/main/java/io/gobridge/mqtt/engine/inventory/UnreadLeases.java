@@ -22,17 +22,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the inboxes of provided sessions in one database that have no leader. An inbox
- * changes only with its lease, so it is read once after each tenure.
+ * Finds the inboxes in one database that belong to provided sessions (from topology
+ * providers) and have no leading replica. An inbox changes only while a leader renews its
+ * lease, so it is read once each time that the lease stops changing.
  * <p>
- * A provided session imports nothing. So no message in it is ever older than any leader
- * or any read has found.
+ * A provided session never imports messages. So its inbox never gains a message that is
+ * older than the oldest one that a leader or an earlier read has found.
  */
 final class UnreadLeases {
 
 	private static final Logger logger = LoggerFactory.getLogger(UnreadLeases.class);
 
-	/** A failed read costs a connection, and is repeated only after this many looks. */
+	/**
+	 * The number of lease checks before a failed read of an inbox is repeated, since each
+	 * read costs a database connection.
+	 */
 	private static final int LOOKS_BETWEEN_READS = 20;
 
 	private final StoreInventory inventory;
@@ -45,7 +49,10 @@ final class UnreadLeases {
 
 	private volatile Map<ReplicaIdentity, Sighting> sightings = Map.of();
 
-	/** Only de-duplication needs the content of an inbox whose session is declared. */
+	/**
+	 * Whether de-duplication has asked for arrival times. Only then is an inbox read
+	 * although the providers still declare its session.
+	 */
 	private volatile boolean arrivalsWanted;
 
 	private boolean looked;
@@ -57,21 +64,22 @@ final class UnreadLeases {
 		this.clock = clock;
 	}
 
-	/** Whether the provided sessions have their inboxes here. */
+	/** Whether the provided sessions keep their inboxes in this database. */
 	boolean isHome() {
 		return this.inventory.provided().settings().isReplicated() && this.inventory.isHomeOfReplicas(this.database);
 	}
 
 	/**
-	 * Looks at the leases, and returns the inboxes that have been read. For one thread at
-	 * a time, once in a lease time.
+	 * Checks the leases, and returns the leaderless inboxes whose content has been read.
+	 * Called once per lease duration, by one thread at a time.
 	 */
 	List<UnreadInbox> find() {
 		if (this.looked && !isHome() && this.sightings.isEmpty()) {
 			return List.of();
 		}
 		Instant now = this.clock.now();
-		// Otherwise a LeftInboxWatch reports those of configured sessions.
+		// Include the inboxes of former configured sessions only if no session is
+		// configured. Otherwise LeftInboxWatch reports them.
 		boolean alone = this.inventory.sessions().isEmpty();
 		Map<ReplicaIdentity, Sighting> next = new HashMap<>();
 		for (InboxCatalog.Entry entry : this.inventory.unclaimedInboxes(this.database)) {
@@ -95,7 +103,8 @@ final class UnreadLeases {
 		}
 		UnreadInbox content = last.content();
 		if (content != null && content.isCounted()) {
-			// Only this look proves that no leader began during the read.
+			// The lease is still unchanged, so no leader began during the read. Only now
+			// is the read's result a safe bound for arrival times.
 			return new Sighting(last.lease(), 0, content, Objects.requireNonNullElse(content.oldest(), now));
 		}
 		String session = entry.identity().providedSession();
@@ -113,19 +122,22 @@ final class UnreadLeases {
 						this.inventory.provided().settings()));
 		}
 		catch (IOException | StoreException ex) {
-			// What a crash has torn is repaired only under the lease.
+			// A write torn by a crash can make the inbox unreadable here, since only the
+			// holder of the lease may repair it.
 			logger.debug("The inbox {} cannot be counted", location, ex);
 			return UnreadInbox.unreadable(location, identity.providedSession());
 		}
 	}
 
 	/**
-	 * The oldest possible arrivals by provided session, except for some sessions. One
-	 * that has never had a leader has no messages. For one thread at a time.
+	 * Returns the earliest possible arrival time of a message for each provided session,
+	 * except for the given sessions. A session that has never had a leader has no
+	 * messages. For one thread at a time.
 	 */
 	Map<String, Instant> arrivals(Set<String> except) {
 		this.arrivalsWanted = true;
-		// First, so that the leases are read after the inboxes.
+		// Take the inbox contents before reading the leases, so that an unchanged lease
+		// proves that the content is still current.
 		Map<ReplicaIdentity, Sighting> known = this.sightings;
 		Map<String, Instant> arrivals = new HashMap<>();
 		for (ArrivalTable.Entry entry : this.database.arrivals()) {
@@ -141,9 +153,10 @@ final class UnreadLeases {
 	/**
 	 * A lease as it was last seen.
 	 *
-	 * @param content that of its inbox, if it was read since the lease last changed
-	 * @param noneBefore no message is older, as a read after this or an earlier tenure
-	 * has shown
+	 * @param content the content of its inbox, if that was read since the lease last
+	 * changed
+	 * @param noneBefore no message in the inbox is older than this, as the latest
+	 * confirmed read has shown
 	 */
 	private record Sighting(@Nullable LeaseRow lease, long looksUntilRead, @Nullable UnreadInbox content,
 			Instant noneBefore) {
