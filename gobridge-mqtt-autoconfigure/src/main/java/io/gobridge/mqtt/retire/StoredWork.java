@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished messages in a session's own stores, which its end at the broker leaves
- * alone. A count is {@code null} if its store cannot tell.
+ * The unfinished messages in a session's own stores, which remain when the session is
+ * ended at the broker. A count is {@code null} if its store cannot tell.
  *
  * @param storedRetries how many wait to be handled again later
  * @param outboxRecords how many wait to be published
@@ -21,7 +21,7 @@ public record StoredWork(@Nullable Long storedRetries, @Nullable Long outboxReco
 			.allMatch((count) -> count != null && count == 0);
 	}
 
-	/** Tells an operator what stays, and how it gets finished. */
+	/** Tells an operator which messages remain stored, and how to get them processed. */
 	public String advice() {
 		return ("Its own stores keep their messages (stored retries: %s, outbox: %s, inbox: %s), which wait until the "
 				+ "session is started again. Let them drain before you remove the session or its stores")
