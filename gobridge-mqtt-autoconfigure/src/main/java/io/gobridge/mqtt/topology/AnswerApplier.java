@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Gives an answer to the sessions and the registry. Sessions are created before their
- * routes, and started after them. For one thread at a time.
+ * Applies an answer of the topology providers, the full set of sessions and routes that
+ * they declare, to the running sessions and the route registry. Sessions are created
+ * before their routes, and started after them. For one thread at a time.
  */
 record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) {
 
@@ -33,7 +34,10 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 	private static final Cause UNEXPECTED = new Cause("its provider was found too late to prepare the stores. "
 			+ "Give the provider's @Bean method the return type MqttTopologyProvider", null);
 
-	/** For an application whose bean definitions have shown no provider. */
+	/**
+	 * Returns an applier that refuses all sessions. It is used if no provider was
+	 * recognisable from the bean definitions, so that no stores were prepared.
+	 */
 	static AnswerApplier refusingSessions(DefaultMqttRouteRegistry registry) {
 		return new AnswerApplier(registry,
 				(entries, invalid, progress) -> new SessionTarget.Outcome(
@@ -41,7 +45,7 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 						Set.of(), Set.of()));
 	}
 
-	/** Does not change the answer, which may be applied again. */
+	/** Applies an answer without modifying it, so that it can be applied again. */
 	Applied apply(Answer answer, Runnable progress) {
 		SessionTarget.Outcome prepared = this.sessions.prepare(answer.sessions.valid, answer.sessions.invalid.keySet(),
 				progress);

@@ -11,7 +11,10 @@ import io.gobridge.mqtt.transaction.TransactionSupport;
 import io.gobridge.mqtt.transaction.TransactionTracker;
 import org.jspecify.annotations.Nullable;
 
-/** Passes a refresh to the {@link ProviderPoll}, after the caller's commit. Internal. */
+/**
+ * The default {@link MqttTopologyManager}. Passes each refresh to the
+ * {@link ProviderPoll}, after the commit if the caller is in a transaction. Internal.
+ */
 public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 
 	private final ProviderPoll poll;
@@ -20,7 +23,9 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 
 	private final Function<String, MqttTemplate> templates;
 
-	/** Creates it with the functions that find a session and a template by name. */
+	/**
+	 * Creates the manager with the functions that find a session and a template by name.
+	 */
 	public DefaultMqttTopologyManager(ProviderPoll poll, Function<String, MqttSession> sessions,
 			Function<String, MqttTemplate> templates) {
 		this.poll = poll;
@@ -51,7 +56,11 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 		return find(this.templates, name);
 	}
 
-	/** Gives the reason of a refusal, which the application may show to its user. */
+	/**
+	 * Looks up a session or template by name. If the provider's entry for the session was
+	 * refused, the exception gives the reason, which the application may show to its
+	 * user.
+	 */
 	private <T> T find(Function<String, T> lookup, String name) {
 		try {
 			return lookup.apply(name);
@@ -68,10 +77,16 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 		}
 	}
 
-	/** Loaded only if {@code spring-tx} is present. */
+	/**
+	 * Defers a refresh until the caller's transaction has committed. Loaded only if
+	 * {@code spring-tx} is present.
+	 */
 	private static final class AfterCommit {
 
-		/** Returns {@code null} outside a transaction. */
+		/**
+		 * Requests a refresh for the end of the current transaction. Returns {@code null}
+		 * outside a transaction.
+		 */
 		static @Nullable CompletableFuture<Void> request(ProviderPoll poll) {
 			ApplicationTransaction transaction = TransactionTracker.current();
 			if (transaction == null || !transaction.isOpen()) {

@@ -12,23 +12,32 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns once that the application changes routes on this instance only, although another
- * instance may have their session. Internal, thread-safe.
+ * instance may take over their session. Internal, thread-safe.
  */
 public final class LocalChangeWarning {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttRouteRegistry.class);
 
-	/** Not a parameter, since an adapter may know the registry only by its interface. */
+	/**
+	 * Set while the current thread runs {@link #exempt}. It is a thread-local rather than
+	 * a parameter, since an adapter may know the route registry only by its interface.
+	 */
 	private static final ThreadLocal<@Nullable Boolean> EXEMPT = new ThreadLocal<>();
 
-	/** The sessions that were changed before they had been created. */
+	/**
+	 * The sessions whose routes were changed before the sessions existed;
+	 * {@link #sharedIf} checks them later.
+	 */
 	private final Set<String> early = new HashSet<>();
 
 	private @Nullable Predicate<String> shared;
 
 	private boolean warned;
 
-	/** Makes a change without the warning, for an adapter that every instance has. */
+	/**
+	 * Changes routes without the warning. Meant for adapters that make the same change on
+	 * every instance.
+	 */
 	public static <T> T exempt(Supplier<T> change) {
 		EXEMPT.set(true);
 		try {
@@ -39,13 +48,19 @@ public final class LocalChangeWarning {
 		}
 	}
 
-	/** Sets what tells whether another instance may have the session of a name. */
+	/**
+	 * Sets the predicate that tells, by a session's name, whether another instance may
+	 * take that session over.
+	 */
 	public synchronized void sharedIf(Predicate<String> shared) {
 		this.shared = shared;
 		this.early.forEach(this::changed);
 	}
 
-	/** The calling thread has registered, replaced or unregistered a session's route. */
+	/**
+	 * Called on the thread that has registered, replaced or unregistered a route of this
+	 * session.
+	 */
 	public synchronized void changed(String session) {
 		if (this.warned || EXEMPT.get() != null) {
 			return;

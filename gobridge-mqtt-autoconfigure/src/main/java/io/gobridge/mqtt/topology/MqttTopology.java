@@ -7,8 +7,8 @@ import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the entries of one call of an {@link MqttTopologyProvider}. Any thread may use it
- * until that call returns. Applications do not implement it.
+ * Collects the routes and sessions that an {@link MqttTopologyProvider} declares in one
+ * call. Any thread may use it until that call returns. Applications do not implement it.
  */
 public interface MqttTopology {
 
@@ -32,7 +32,7 @@ public interface MqttTopology {
 	 * of the last answer, the session restarts. <b>The application must check which
 	 * addresses its users may enter.</b>
 	 * <p>
-	 * If the callback throws, or the name or a key is unfit, only this entry and its
+	 * If the callback throws, or the name or a key is invalid, only this entry and its
 	 * routes are refused. Their previous versions keep running.
 	 * @param name identifies the session's stored data, so never reuse it for another
 	 * user. Up to 64 ASCII letters, digits, dots, underscores and dashes

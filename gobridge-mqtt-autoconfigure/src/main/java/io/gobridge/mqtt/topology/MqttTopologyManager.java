@@ -42,8 +42,9 @@ public interface MqttTopologyManager {
 	MqttSession session(String name);
 
 	/**
-	 * Returns the template that publishes through a session. Ask again for each use: that
-	 * of a provided session stops sending when the session is changed or removed.
+	 * Returns the template that publishes through a session. Ask again for each use: the
+	 * template of a provided session stops sending when the session is changed or
+	 * removed.
 	 * @param name the name of the session
 	 * @return the template
 	 * @throws IllegalArgumentException if there is no such session

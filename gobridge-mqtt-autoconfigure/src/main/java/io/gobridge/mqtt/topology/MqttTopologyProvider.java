@@ -3,7 +3,7 @@ package io.gobridge.mqtt.topology;
 /**
  * A bean that declares routes from the application's data, such as the rows of a table.
  * <p>
- * Every instance asks all its providers, also a standby: at the start, after the
+ * Every instance, even a standby, asks all its providers: at the start, after the
  * database's migrations; after each {@code gobridge.mqtt.topology.refresh-interval}; at a
  * takeover; and for {@link MqttTopologyManager#refresh()}. One thread calls them in their
  * order, outside any transaction. Together, their entries are one answer.
@@ -15,12 +15,12 @@ public interface MqttTopologyProvider {
 	 * Declares all routes that this provider wants now. A route that it no longer
 	 * declares is removed, so throw if the data cannot be read.
 	 * <p>
-	 * It may block. After 10 seconds, the sessions are {@code DEGRADED} until it returns.
-	 * A stop does not wait for the call, ignores its answer, and interrupts it once it
-	 * has taken that long.
+	 * This method may block. After 10 seconds, the sessions are {@code DEGRADED} until it
+	 * returns. A stop does not wait for the call, ignores its answer, and interrupts it
+	 * once it has taken that long.
 	 * @param topology takes the entries until this method returns
-	 * @throws Exception if there is no complete answer. The last complete one then stays
-	 * in force, and the sessions are {@code DEGRADED}
+	 * @throws Exception if there is no complete answer. The last complete answer then
+	 * stays in force, and the sessions are {@code DEGRADED}
 	 */
 	void provide(MqttTopology topology) throws Exception;
 

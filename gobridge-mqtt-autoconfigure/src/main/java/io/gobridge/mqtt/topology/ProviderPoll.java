@@ -32,14 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the providers on one thread, and has each complete answer applied. Internal. Any
- * thread may call it, and no method waits for a provider.
+ * Polls the topology providers on one thread. Each round asks all providers, and applies
+ * their combined answer: the sessions and routes that they declare. Internal.
+ * Thread-safe, and no method waits for a provider.
  */
 public final class ProviderPoll implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
 
-	/** A round that takes longer is reported. Its answer still counts. */
+	/**
+	 * The time after which an unfinished round is reported as a problem. A late answer is
+	 * still applied.
+	 */
 	private static final Duration PATIENCE = Duration.ofSeconds(10);
 
 	private static final String STOPPED = "This instance does not ask its providers, since its context has "
@@ -65,7 +69,10 @@ public final class ProviderPoll implements AutoCloseable {
 
 	private volatile AnswerApplier applier;
 
-	/** Whether a thread is about to apply the latest answer again, for all that ask. */
+	/**
+	 * Whether a thread is about to apply the latest answer again. Further requests to do
+	 * so are merged into that one.
+	 */
 	private final AtomicBoolean applicationDue = new AtomicBoolean();
 
 	private final AtomicBoolean readinessDue = new AtomicBoolean();
@@ -76,7 +83,7 @@ public final class ProviderPoll implements AutoCloseable {
 	/** The refreshes that have no result yet. */
 	private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
 
-	/** Opens when the next round must not wait for the interval. */
+	/** Counted down to start the next round without waiting for the interval. */
 	private CountDownLatch due = new CountDownLatch(1);
 
 	private TopologyStatus status = TopologyStatus.UNANSWERED;
@@ -87,13 +94,16 @@ public final class ProviderPoll implements AutoCloseable {
 	private Runnable readiness = () -> {
 	};
 
-	/** The thread that creates the context, until the first start or stop. */
+	/**
+	 * The thread that creates the application context, which must not wait for a refresh;
+	 * {@code null} after the first start or stop.
+	 */
 	private @Nullable Thread starter = Thread.currentThread();
 
-	/** From a start to its stop. */
+	/** The current polling thread and its state; {@code null} while stopped. */
 	private @Nullable Run run;
 
-	/** Creates it, without a thread. */
+	/** Creates the poll without starting its thread. */
 	public ProviderPoll(DefaultMqttRouteRegistry registry, Duration interval, SessionClock clock) {
 		this.registry = registry;
 		this.interval = interval;
@@ -101,12 +111,17 @@ public final class ProviderPoll implements AutoCloseable {
 		this.applier = AnswerApplier.refusingSessions(registry);
 	}
 
-	/** Sets who gets the sessions of each answer. Call it before the start. */
+	/**
+	 * Sets the component that runs the sessions of each answer. Call this before the
+	 * start.
+	 */
 	public void giveSessionsTo(SessionTarget sessions) {
 		this.applier = new AnswerApplier(this.registry, sessions);
 	}
 
-	/** Returns what has come of asking the providers so far. */
+	/**
+	 * Returns the time of the last answer, its refused entries, and any failure since.
+	 */
 	public TopologyStatus status() {
 		return this.lock.get(() -> this.status);
 	}
@@ -124,7 +139,7 @@ public final class ProviderPoll implements AutoCloseable {
 	}
 
 	/**
-	 * Sets who is told of the status.
+	 * Sets the callbacks for changes of the status.
 	 * @param listener called now and after each round; must not block
 	 * @param readiness called after each round and each start of a session; may block
 	 */
@@ -146,7 +161,10 @@ public final class ProviderPoll implements AutoCloseable {
 		}
 	}
 
-	/** Begins to ask, also after {@link #close()}. Does nothing without a provider. */
+	/**
+	 * Starts polling, or restarts it after {@link #close()}. Does nothing without a
+	 * provider.
+	 */
 	public void start(List<MqttTopologyProvider> providers, @Nullable ClassLoader loader) {
 		this.lock.run(() -> {
 			if (isEnabled() && this.run == null) {
@@ -158,16 +176,20 @@ public final class ProviderPoll implements AutoCloseable {
 		});
 	}
 
-	/** Whether it has been started, and not closed since. */
+	/** Whether polling has been started, and not closed since. */
 	public boolean isRunning() {
 		return this.lock.get(() -> this.run != null);
 	}
 
-	/** Stops asking, and fails the refreshes that wait. The routes stay. */
+	/**
+	 * Stops polling, and fails the pending refreshes. The provided routes stay
+	 * registered.
+	 */
 	@Override
 	public void close() {
 		this.lock.run(() -> {
-			// Only a call that hangs: an interrupt closes an embedded database's files.
+			// Interrupt only a provider that hangs, since an interrupt can close an
+			// embedded database's files.
 			if (this.run != null && this.run.overdue) {
 				this.run.thread.interrupt();
 			}
@@ -178,7 +200,10 @@ public final class ProviderPoll implements AutoCloseable {
 		});
 	}
 
-	/** Gives a future the result of a round that begins after this call. */
+	/**
+	 * Triggers a round, and completes the future with the result of a round that begins
+	 * after this call.
+	 */
 	public void request(CompletableFuture<Void> refresh) {
 		this.lock.run(() -> {
 			String refusal = (this.starter != null) ? null : (this.run == null) ? STOPPED : deadlock();
@@ -187,13 +212,17 @@ public final class ProviderPoll implements AutoCloseable {
 				return;
 			}
 			this.waiting.add(refresh);
-			// A caller's timeout frees it while a provider hangs.
+			// Forget a future that its caller has timed out, so that futures do not pile
+			// up while a provider hangs.
 			refresh.whenComplete((none, failure) -> this.lock.run(() -> this.waiting.remove(refresh)));
 			wake();
 		});
 	}
 
-	/** Says why no round can begin while the calling thread waits, if that is so. */
+	/**
+	 * Returns why the calling thread would deadlock if it waited for a round, or
+	 * {@code null} if it may wait.
+	 */
 	@Nullable String deadlock() {
 		this.lock.lock();
 		try {
@@ -236,8 +265,9 @@ public final class ProviderPoll implements AutoCloseable {
 	}
 
 	/**
-	 * Continues a change after a session has started or stopped. The providers are not
-	 * asked, since one that fails or hangs would leave the session without a successor.
+	 * Applies the latest answer again after a session has started or stopped, for example
+	 * to create the new version of a changed session. The providers are not asked, since
+	 * a failing or hanging provider would leave the stopped session without a successor.
 	 */
 	private void applyAgain() {
 		if (!this.applicationDue.compareAndSet(false, true)) {
@@ -257,23 +287,38 @@ public final class ProviderPoll implements AutoCloseable {
 		}
 	}
 
-	/** The thread of one start. A call that outlasts the stop changes nothing. */
+	/**
+	 * The polling thread from one start to the next stop. The result of a provider call
+	 * that outlasts the stop is ignored.
+	 */
 	private final class Run {
 
 		private final List<MqttTopologyProvider> providers;
 
 		private final Thread thread;
 
-		/** The kinds of failure since the last answer. */
+		/**
+		 * The summaries of the failures that were logged since the last answer, so that
+		 * each is logged once.
+		 */
 		private final Set<String> logged = new HashSet<>();
 
-		/** Whom the round waits for, as the subject of a sentence. */
+		/**
+		 * Names the provider or step that the round is in, for use as the subject of a
+		 * failure message.
+		 */
 		private volatile String callee = "";
 
-		/** Covers earlier answers too, whose changes an unchanged one does not repeat. */
+		/**
+		 * Completes when the route changes of all answers so far are in effect. Earlier
+		 * answers count because an unchanged answer does not wait for their changes.
+		 */
 		private CompletableFuture<Void> routed = CompletableFuture.completedFuture(null);
 
-		/** Guarded by the lock. */
+		/**
+		 * Whether the current round has taken longer than {@code PATIENCE}. Guarded by
+		 * the lock.
+		 */
 		private boolean overdue;
 
 		Run(List<MqttTopologyProvider> providers, @Nullable ClassLoader loader) {
@@ -317,12 +362,13 @@ public final class ProviderPoll implements AutoCloseable {
 
 		private void pause(CountDownLatch next) {
 			try {
-				// A provider that leaves the flag set would end every pause at once.
+				// Clear the interrupt flag: if a provider left it set, every pause would
+				// end at once.
 				Thread.interrupted();
 				ProviderPoll.this.clock.await(next, ProviderPoll.this.interval);
 			}
 			catch (InterruptedException ex) {
-				// Only a stop ends the thread.
+				// Ignore the interrupt: only close() ends the polling loop.
 			}
 		}
 
@@ -358,7 +404,10 @@ public final class ProviderPoll implements AutoCloseable {
 			}
 		}
 
-		/** The answer is incomplete after a stop. */
+		/**
+		 * Asks each provider in turn. After a stop, the remaining providers are skipped,
+		 * so the answer is incomplete.
+		 */
 		private Answer ask() throws Exception {
 			Answer answer = new Answer(ProviderPoll.this.registry.provided().mark());
 			for (MqttTopologyProvider provider : this.providers) {
@@ -394,7 +443,9 @@ public final class ProviderPoll implements AutoCloseable {
 		private void failed(Throwable failure, List<CompletableFuture<Void>> refreshes) {
 			try {
 				Cause cause = Cause.thrown(this.callee + " threw", failure);
-				// A problem is logged only as it begins, which may have been as a hang.
+				// Log each new kind of failure here. The session's problem is logged only
+				// when it begins, which may have been for a hang rather than this
+				// exception.
 				if (isCurrent() && this.logged.add(cause.summary())) {
 					logger.warn("The providers have given no complete answer: {}", cause.summary(), failure);
 				}

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 
 /**
- * Makes the provided sessions equal to an answer. Internal. No method waits for a
- * session, and one thread at a time calls {@link #prepare} and then {@link #start}.
+ * Creates and removes sessions to match an answer of the topology providers, which lists
+ * all sessions that they want. Internal. No method waits for a session, and one thread at
+ * a time calls {@link #prepare} and then {@link #start}.
  */
 public interface SessionTarget {
 
@@ -31,10 +32,11 @@ public interface SessionTarget {
 	}
 
 	/**
-	 * What came of an answer's sessions.
+	 * The result of {@link SessionTarget#prepare}.
 	 *
 	 * @param refused why entries were refused, by name
-	 * @param present the provided sessions that have a version
+	 * @param present the sessions that are to run, with their new or their previous
+	 * settings
 	 * @param changing the sessions that are stopping, or wait for another one to stop
 	 */
 	record Outcome(Map<String, Cause> refused, Set<String> present, Set<String> changing) {

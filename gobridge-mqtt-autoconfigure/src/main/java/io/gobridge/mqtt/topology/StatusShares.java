@@ -10,8 +10,10 @@ import java.util.stream.Collectors;
 import io.gobridge.mqtt.topology.TopologyStatus.Refusal;
 
 /**
- * Divides a {@link TopologyStatus} among those who report it. A provided session gets
- * only its own entries, so one user's mistake does not degrade the others. Internal.
+ * Divides a {@link TopologyStatus} among the sessions and the application, each of which
+ * reports its share as problems. A session from a provider gets only its own refused
+ * entries, so one end user's mistake does not degrade the sessions of other users.
+ * Internal.
  */
 public final class StatusShares {
 
@@ -23,7 +25,11 @@ public final class StatusShares {
 
 	private final List<Refusal> rest = new ArrayList<>();
 
-	/** Takes the names of the sessions that exist now. */
+	/**
+	 * Divides a status among the sessions that exist now.
+	 * @param configured the names of the sessions from the properties
+	 * @param provided the names of the sessions from the providers
+	 */
 	public StatusShares(TopologyStatus status, Set<String> configured, Set<String> provided) {
 		this.status = status;
 		this.configured = configured;
@@ -54,16 +60,20 @@ public final class StatusShares {
 		if (isSession(entry) || absent.contains(entry.named())) {
 			return Set.of();
 		}
-		// A route without a previous version holds back the removal of filters.
+		// A refused route without a previous version has unknown filters, so it blocks
+		// unsubscribing: in its provided session, or else in all configured sessions.
 		return (entry.named() != null && provided.contains(entry.named())) ? Set.of(entry.named()) : this.configured;
 	}
 
-	/** What a session reports. */
+	/** Returns the part of the status that this session reports. */
 	public TopologyStatus of(String session) {
 		return share(this.configured.contains(session), this.bySession.getOrDefault(session, List.of()));
 	}
 
-	/** What no session reports. */
+	/**
+	 * Returns the part of the status that no session reports, and so falls to the
+	 * application.
+	 */
 	public TopologyStatus ofApplication() {
 		return share(this.configured.isEmpty(), this.rest);
 	}

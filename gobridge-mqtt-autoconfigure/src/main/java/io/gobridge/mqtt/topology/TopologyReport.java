@@ -23,7 +23,10 @@ import org.springframework.util.StringUtils;
  */
 public final class TopologyReport {
 
-	/** Further refusals share one problem. The endpoint lists them all. */
+	/**
+	 * The most refused entries that get a problem each. Further refusals share one
+	 * problem, and the endpoint lists them all.
+	 */
 	private static final int NAMED = 10;
 
 	private static final int LONGEST_ID = 200;
@@ -38,25 +41,32 @@ public final class TopologyReport {
 
 	private volatile @Nullable TopologyStatus status;
 
-	/** Creates a report that is empty until it is shown a status. */
+	/** Creates a report that is empty until {@link #show} is called. */
 	public TopologyReport(Degradations problems, SessionClock clock) {
 		this.problems = problems;
 		this.created = clock.now();
 	}
 
-	/** Sets what tells whether the session waits to take over from another instance. */
+	/**
+	 * Sets the supplier that tells whether the session waits to take over from another
+	 * instance.
+	 */
 	public void standsByWhile(BooleanSupplier standby) {
 		this.standby = standby;
 	}
 
-	/** Returns what concerns this session, or {@code null} if there is no provider. */
+	/**
+	 * Returns the status last passed to {@link #show}, or {@code null} if there is no
+	 * provider.
+	 */
 	public @Nullable TopologyStatus status() {
 		return this.status;
 	}
 
 	/**
-	 * Says why this instance is not ready, or returns {@code null}. Every standby begins
-	 * like this, so it is not among the problems that are logged as warnings.
+	 * Returns the reason why a standby is not ready before its providers have answered,
+	 * or {@code null}. Every standby starts in this state, so it is not among the
+	 * problems that are logged as warnings.
 	 */
 	public @Nullable Degradation unready() {
 		TopologyStatus current = this.status;
@@ -69,7 +79,7 @@ public final class TopologyReport {
 				"Keep the running instance until they have. " + Runbook.PROVIDED_ROUTES, this.created);
 	}
 
-	/** Begins and ends the session's problems. Does not block. */
+	/** Updates the reported problems to match a new status. Does not block. */
 	public synchronized void show(TopologyStatus own) {
 		this.status = own;
 		showRefusals(withoutConsequences(own.refused()));
@@ -85,7 +95,9 @@ public final class TopologyReport {
 				failure.text());
 	}
 
-	/** The routes of a refused session are refused with it, and need no remedy. */
+	/**
+	 * Leaves out the routes of refused sessions, since they need no remedy of their own.
+	 */
 	private static List<Refusal> withoutConsequences(List<Refusal> refused) {
 		Set<String> sessions = refused.stream()
 			.filter(StatusShares::isSession)

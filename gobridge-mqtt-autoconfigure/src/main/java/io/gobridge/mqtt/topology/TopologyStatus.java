@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * What came of asking the providers. Internal.
+ * The result of asking the topology providers for their sessions and routes. Internal.
  *
  * @param answeredAt when the last answer was applied; {@code null} before the first
  * @param failure why there is no newer answer, or {@code null}
@@ -28,9 +28,9 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 	}
 
 	/**
-	 * An entry that was refused.
+	 * A route or session that a provider has declared, and that was refused.
 	 *
-	 * @param kind what it declares
+	 * @param kind whether the entry is a route or a session
 	 * @param id the id of the route or the name of the session, or an empty text if it
 	 * has none
 	 * @param cause why it was refused
@@ -54,15 +54,17 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 	/**
 	 * Why a provider or an entry has failed.
 	 *
-	 * @param summary what everybody may see
-	 * @param text what an exception says, which may quote values; or {@code null}
+	 * @param summary a description that is safe to show to any user
+	 * @param text the exception's message, which may quote sensitive values; or
+	 * {@code null}
 	 */
 	public record Cause(String summary, @Nullable String text) {
 
 		private static final int LONGEST_TEXT = 1000;
 
 		/**
-		 * The engine's refusals quote only a route's settings, so they are not masked.
+		 * Creates the cause for an exception. The starter's own refusals of a route quote
+		 * only the route's settings, so their text goes into the unmasked summary.
 		 */
 		public static Cause of(String action, Throwable failure) {
 			String message = failure.getMessage();
@@ -83,7 +85,10 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 					: new Cause(summary, (message != null) ? StringUtils.truncate(message, LONGEST_TEXT) : null);
 		}
 
-		/** For a text that quotes no secret. */
+		/**
+		 * Creates a cause from a text that contains no secret, and so may be shown to any
+		 * user.
+		 */
 		public static Cause open(String text) {
 			return new Cause(StringUtils.truncate(StringUtils.trimTrailingCharacter(text, '.'), LONGEST_TEXT), null);
 		}
