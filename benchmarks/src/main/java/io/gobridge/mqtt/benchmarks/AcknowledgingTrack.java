@@ -3,12 +3,15 @@ package io.gobridge.mqtt.benchmarks;
 import java.time.Duration;
 
 /**
- * An application with an inbox, fed as fast as it acknowledges. Its batch route runs
- * meanwhile, and falls behind.
+ * Measures how many messages a second an application with an inbox acknowledges. The
+ * publisher keeps pace with the acknowledgements, so the batch route falls behind.
  */
 final class AcknowledgingTrack extends DeploymentTrack {
 
-	/** Far more than arrive during a round trip, and less than the broker's queue. */
+	/**
+	 * How many published messages may be unacknowledged: far more than arrive during a
+	 * round trip to the database, and fewer than the broker's queue holds.
+	 */
 	private static final int UNACKNOWLEDGED = 20_000;
 
 	private final Duration delay;
@@ -25,7 +28,7 @@ final class AcknowledgingTrack extends DeploymentTrack {
 
 	@Override
 	void connect() {
-		// The deployment is running.
+		// Nothing to connect: the application is already running.
 	}
 
 	@Override
@@ -33,7 +36,7 @@ final class AcknowledgingTrack extends DeploymentTrack {
 		this.deployment.link().delay(this.delay);
 	}
 
-	/** Drains the backlog without the delay, which would only take long. */
+	/** Turns the database's artificial delay off, so that the backlog drains quickly. */
 	@Override
 	void finish(int messages) throws Exception {
 		this.deployment.link().delay(Duration.ZERO);

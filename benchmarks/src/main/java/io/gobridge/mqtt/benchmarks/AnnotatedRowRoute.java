@@ -7,7 +7,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.context.annotation.Profile;
 
 /**
- * The route of {@link ReadingsApplication} for single rows, unless a provider gives it.
+ * The route of {@link ReadingsApplication} that inserts single rows. With
+ * {@code provided-row=true}, {@link ProviderBeans} supplies that route instead.
  */
 @Profile("gobridge")
 @ConditionalOnBooleanProperty(name = "provided-row", havingValue = false, matchIfMissing = true)

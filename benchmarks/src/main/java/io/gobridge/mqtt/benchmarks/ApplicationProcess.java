@@ -13,7 +13,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One life of a {@link ReadingsApplication} in a JVM of its own. All times are this JVM's
+ * A {@link ReadingsApplication} in a child JVM, which reads commands from its standard
+ * input and writes reports to its standard output. All times are this JVM's
  * {@link System#nanoTime()} when a report arrived.
  */
 final class ApplicationProcess {
@@ -30,8 +31,8 @@ final class ApplicationProcess {
 
 	/**
 	 * Launches the JVM.
-	 * @param alarms receives, by the time that an alarm carries, when it was first
-	 * handled
+	 * @param alarms is filled with the time at which each alarm message was first
+	 * handled, keyed by the time at which it was sent
 	 */
 	ApplicationProcess(String classPath, List<String> jvmArguments, List<String> properties, Path log,
 			Map<Long, Long> alarms) throws IOException {
@@ -57,13 +58,13 @@ final class ApplicationProcess {
 					case "started" -> this.started.complete(System.nanoTime());
 					case "alarm" -> alarms.putIfAbsent(Long.valueOf(report[1]), System.nanoTime());
 					case "answer" -> this.answers.add(Long.valueOf(report[1]));
-					// The JVM's own output, such as that of a profiler
+					// Passes on the JVM's own output, such as a profiler's.
 					default -> System.err.println(line);
 				}
 			}
 		}
 		catch (IOException ex) {
-			// Killed
+			// The process was killed, so there are no more reports.
 		}
 	}
 

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Lets a fleet send all at once through a stock Mosquitto, and counts what each contender
- * has lost and doubled. The loss depends on a contender's speed, so they take turns.
+ * Lets many devices publish all at once through a stock Mosquitto, and counts the
+ * messages that each compared client loses or duplicates. The loss depends on a client's
+ * speed, so the clients run one after another.
  */
 final class AtOnceComparison {
 
@@ -20,7 +21,10 @@ final class AtOnceComparison {
 
 	private static final int DEFAULT_WINDOW = 0;
 
-	/** Of equally good windows, the widest has the most to spare. */
+	/**
+	 * Sorts by missing rows, then by duplicate rows. In a tie, the largest Receive
+	 * Maximum wins, since it has the most headroom.
+	 */
 	private static final Comparator<Outcome> BEST_FIRST = Comparator.comparingLong(Outcome::missing)
 		.thenComparingLong(Outcome::doubled)
 		.thenComparing(Outcome::window, Comparator.reverseOrder());
@@ -47,7 +51,10 @@ final class AtOnceComparison {
 		}
 	}
 
-	/** Each size starts afresh, so that one overflow cannot affect the next. */
+	/**
+	 * Measures each burst size with a new broker and application, so that a queue
+	 * overflow cannot affect the next measurement.
+	 */
 	private void measure(Setup setup, int window) throws Exception {
 		for (int size : MESSAGES_PER_DEVICE) {
 			this.testbed.deploy(List.of(setup), List.of("-Xmx256m"), (all) -> {
@@ -65,7 +72,11 @@ final class AtOnceComparison {
 		}
 	}
 
-	/** Markers must wait: they would add to the event, and can overtake the queue. */
+	/**
+	 * Waits until no more rows are inserted. {@link Deployment#awaitRows} must not be
+	 * called earlier: its marker messages would add to the burst, and can overtake queued
+	 * messages.
+	 */
 	private void awaitLastRow(Deployment deployment, long complete) throws Exception {
 		Await.until("the last row of " + deployment.setup().name(), () -> {
 			long before = deployment.stored();

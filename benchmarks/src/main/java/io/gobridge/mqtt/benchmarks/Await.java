@@ -9,11 +9,13 @@ import java.util.concurrent.TimeoutException;
 import org.springframework.util.function.ThrowingConsumer;
 
 /**
- * Waiting in the end-to-end benchmark.
+ * Waits for conditions and parallel actions in the end-to-end benchmark.
  */
 final class Await {
 
-	/** Generous, since many JVMs may be starting on few processors. */
+	/**
+	 * The default timeout. It is long, since many JVMs may be starting on few processors.
+	 */
 	static final Duration TIMEOUT = Duration.ofMinutes(5);
 
 	private Await() {

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 /**
  * Builds a long backlog in the inbox of an application with a small heap, restarts the
  * application on it, and drains it. The publisher pauses for garbage collections that the
- * benchmark forces and for the restart: the broker's queue holds only half a second.
+ * benchmark forces and for the restart: the broker's queue holds only half a second of
+ * traffic.
  */
 final class BacklogRun {
 
@@ -18,7 +19,10 @@ final class BacklogRun {
 
 	private static final double MIB = 1024 * 1024;
 
-	/** Soft references expire with time, which would hide a heap that grows. */
+	/**
+	 * The application's JVM options. Soft references are cleared at once, since their
+	 * expiry over time would hide a growing heap.
+	 */
 	private static final List<String> JVM = List.of("-Xmx128m", "-XX:SoftRefLRUPolicyMSPerMB=0",
 			"-XX:+ExitOnOutOfMemoryError");
 
@@ -60,7 +64,10 @@ final class BacklogRun {
 		this.rows.forEach((row) -> this.testbed.print("%s", row));
 	}
 
-	/** The table is printed in one piece, at the end. */
+	/**
+	 * Adds a row to the result table, which is printed at the end, and logs it as
+	 * progress.
+	 */
 	private void row(String format, Object... arguments) {
 		this.rows.add(String.format(Locale.ROOT, format, arguments));
 		this.testbed.note(format, arguments);
@@ -89,7 +96,10 @@ final class BacklogRun {
 		return alarms;
 	}
 
-	/** The database is still down, and an alarm waits at the broker. */
+	/**
+	 * Times a restart while the database is still down. An alarm message that is
+	 * published between stop and start shows when the application receives again.
+	 */
 	private void restart(Deployment deployment) throws Exception {
 		long emptyStart = deployment.application().startedAt() - deployment.application().startingAt();
 		long stopping = System.nanoTime();
@@ -111,7 +121,7 @@ final class BacklogRun {
 	private void drain(Deployment deployment) throws Exception {
 		this.testbed.note("Backlog: draining");
 		long start = System.nanoTime();
-		// Enough for 100 rows a second
+		// The timeout allows for a drain of only 100 rows a second.
 		deployment.awaitRows(this.ingest, Track.TIMEOUT.plusSeconds(this.readings / 100));
 		row("| Drained after the database's return | %,.0f s |", (System.nanoTime() - start) / 1e9);
 		ReadingTable.Count count = deployment.table().count(1, this.readings);
@@ -120,7 +130,10 @@ final class BacklogRun {
 		row("| Store on disk, drained | %,.0f MiB |", size(deployment.store().toFile()) / MIB);
 	}
 
-	/** Tolerates files that are deleted meanwhile. */
+	/**
+	 * Returns the bytes of a file or directory, tolerating files that are deleted
+	 * meanwhile.
+	 */
 	private static long size(File file) {
 		File[] children = file.listFiles();
 		return (children != null) ? Stream.of(children).mapToLong(BacklogRun::size).sum() : file.length();

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * A child JVM that holds warmed-up contenders and measures one run on request. It prints
- * their names, then answers each name that it reads with a rate.
+ * A child JVM that keeps the compared clients (contenders) warmed up, and measures one
+ * run on request. It prints their names, then answers each name that it reads with that
+ * client's messages per second.
  */
 final class BenchmarkProcess implements AutoCloseable {
 
@@ -61,14 +62,15 @@ final class BenchmarkProcess implements AutoCloseable {
 
 	public static void main(String[] args) {
 		PrintStream answers = System.out;
-		// Log lines must not be read as answers.
+		// Logs go to stderr, since the parent process reads stdout as answers.
 		System.setOut(System.err);
 		try {
 			serve(Integer.parseInt(args[0]), Integer.parseInt(args[1]), answers);
 			System.exit(0);
 		}
 		catch (Throwable ex) {
-			// Threads of the contenders would keep the process, and its parent, waiting.
+			// Exits explicitly, since the clients' threads would keep this JVM alive and
+			// its parent waiting.
 			ex.printStackTrace(System.err);
 			System.exit(1);
 		}

@@ -47,7 +47,9 @@ final class BrokenDeviceComparison {
 				(all) -> measure(all, title, Fleet.withBrokenDevices(1000, 50, defect), 10, 20));
 	}
 
-	/** Each device publishes once a second. */
+	/**
+	 * Lets each device publish once a second, and prints the delays of the good readings.
+	 */
 	private void measure(List<Deployment> all, String title, Fleet fleet, int warmUpSeconds, int seconds)
 			throws Exception {
 		this.testbed.note("%s", title);
@@ -76,7 +78,10 @@ final class BrokenDeviceComparison {
 		}
 	}
 
-	/** A contender that is still behind at the deadline has a result, too. */
+	/**
+	 * Waits until every reading is stored or is a dead letter. Returns normally at the
+	 * deadline, so that a client that is still behind gets a result too.
+	 */
 	private void awaitOutcome(Deployment deployment, long total, long bad) throws Exception {
 		long deadline = System.nanoTime() + this.options.patience().toNanos();
 		Await.until("the outcome of " + deployment.setup().name(), this.options.patience().plus(Await.TIMEOUT),

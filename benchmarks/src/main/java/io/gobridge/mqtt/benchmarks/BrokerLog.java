@@ -63,7 +63,10 @@ final class BrokerLog {
 		}
 	}
 
-	/** The nanoseconds between each two connections of a client identifier, so far. */
+	/**
+	 * Returns the nanoseconds from each disconnect to the next connect with the same
+	 * client identifier.
+	 */
 	List<Long> gaps() {
 		return List.copyOf(this.gaps);
 	}

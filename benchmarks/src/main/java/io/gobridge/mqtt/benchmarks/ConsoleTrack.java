@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.util.Assert;
 
 /**
- * A {@link StoringTrack} whose runs have the polls of some open consoles beside them.
+ * Measures the rows per second of a {@link StoringTrack} while simulated web consoles
+ * poll the Actuator endpoints.
  */
 final class ConsoleTrack extends RateTrack {
 
@@ -25,7 +26,7 @@ final class ConsoleTrack extends RateTrack {
 
 	private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
 
-	/** That of the current run. */
+	/** Sends the consoles' requests. Each run has a new executor. */
 	private ScheduledExecutorService polls = Executors.newScheduledThreadPool(0);
 
 	ConsoleTrack(String id, StoringTrack rows, Endpoints endpoints, int consoles) {
@@ -47,7 +48,10 @@ final class ConsoleTrack extends RateTrack {
 		poll(Endpoints.SUMMARY, SUMMARY_MILLIS);
 	}
 
-	/** The phases are spread evenly, so that even a short run has its share of polls. */
+	/**
+	 * Repeats a request for each console. The consoles are staggered over the period, so
+	 * that even a short run has its share of requests.
+	 */
 	private void poll(String request, long period) {
 		for (int console = 0; console < this.consoles; console++) {
 			this.polls.scheduleAtFixedRate(() -> {
@@ -74,7 +78,8 @@ final class ConsoleTrack extends RateTrack {
 			throw this.failures.remove();
 		}
 		this.rows.finish(messages);
-		// Also without consoles, so that all runs follow the same pause.
+		// Lets the leader stop polling for further requests. Runs without consoles wait
+		// too, so that every run follows the same pause.
 		Thread.sleep(OperatorComparison.UNTIL_ASLEEP_MILLIS);
 	}
 

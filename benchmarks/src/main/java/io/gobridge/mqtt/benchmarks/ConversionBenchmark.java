@@ -40,7 +40,8 @@ import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.support.GenericConversionService;
 
 /**
- * What a route needs to convert one clean message and call a handler that does nothing.
+ * Measures how long a route takes to convert one valid message and call a handler that
+ * does nothing.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -91,10 +92,10 @@ public class ConversionBenchmark {
 		/** Numbers, text, a boolean and an enum. */
 		RECORD(Reading.class, "{'id':4711,'room':'kitchen','celsius':21.5,'battery':87,'open':true,'power':'ON'}"),
 
-		/** The same for a class with fields. */
+		/** The payload of {@link #RECORD}, converted to a class with public fields. */
 		CLASS(ReadingBean.class, RECORD.payload),
 
-		/** One known member among others. */
+		/** JSON with four members, of which the target type declares only one. */
 		EXTRA_MEMBERS(Press.class, "{'battery':87,'action':'single','linkquality':120,'voltage':3.01}"),
 
 		/** Times with and without an offset. */
@@ -103,7 +104,7 @@ public class ConversionBenchmark {
 		/** A hundred numbers. */
 		LIST(Samples.class, "{'values':[" + "1234,".repeat(99) + "1]}"),
 
-		/** No declared properties. */
+		/** The payload of {@link #RECORD}, converted to a map. */
 		MAP(Map.class, RECORD.payload),
 
 		/** A number without JSON around it. */

@@ -28,13 +28,16 @@ public final class DatabaseLink extends ObservedSockets {
 		this.delayNanos = new SharedCounter(Path.of(directory, "delay"));
 	}
 
-	/** Changes a JDBC URL that has parameters, so that it uses this link. */
+	/**
+	 * Returns a JDBC URL that connects through this link. The given URL must already have
+	 * a query string.
+	 */
 	String through(String url) {
 		return url + "&socketFactory=" + getClass().getName() + "&socketFactoryArg="
 				+ URLEncoder.encode(this.directory, StandardCharsets.UTF_8);
 	}
 
-	/** Also applies to open connections. */
+	/** Sets the delay of each request, also for connections that are already open. */
 	void delay(Duration roundTrip) {
 		this.delayNanos.set(roundTrip.toNanos());
 	}

@@ -14,9 +14,12 @@ import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One contender of the end-to-end benchmark with all that it has to itself: a Mosquitto,
- * a publisher, a database, a directory and a JVM. For a shared subscription, it gets a
- * second JVM.
+ * One application under test in the end-to-end benchmark, with its own Mosquitto,
+ * publisher, database, directory and JVM. For a shared subscription, it gets a second
+ * JVM.
+ * <p>
+ * The application receives readings, which it inserts as rows, and alarms, which need no
+ * database and carry the time at which they were sent.
  */
 final class Deployment implements AutoCloseable {
 
@@ -56,7 +59,11 @@ final class Deployment implements AutoCloseable {
 
 	private final List<ApplicationProcess> otherMembers = new ArrayList<>();
 
-	/** Markers are readings with negative ids, which no count includes. */
+	/**
+	 * The id of the last marker. A marker is a reading that is published to detect that
+	 * earlier readings are handled. Its id is negative, which keeps it out of the
+	 * results.
+	 */
 	private long lastMarker;
 
 	/** Launches the application, without waiting for it. */
@@ -84,7 +91,10 @@ final class Deployment implements AutoCloseable {
 		return launch(APPLICATION, store());
 	}
 
-	/** The name is also the client identifier, and the one that the database sees. */
+	/**
+	 * Launches an application. Its name is also its MQTT client identifier and its
+	 * {@code application_name} in PostgreSQL.
+	 */
 	private ApplicationProcess launch(String name, Path store) throws IOException {
 		List<String> properties = new ArrayList<>(this.setup.properties());
 		properties.addAll(List.of("spring.application.name=" + name, "spring.profiles.active=" + this.setup.client(),
@@ -109,19 +119,22 @@ final class Deployment implements AutoCloseable {
 		this.application = launch();
 	}
 
-	/** Stops the application in order, and then starts its successor. */
+	/** Stops the application gracefully, and then starts its successor. */
 	void stopThenStart() throws Exception {
 		this.application.stop();
 		relaunch();
 		this.application.startedAt();
 	}
 
-	/** Starts the successor, and then stops the application in order. */
+	/** Starts the successor, and then stops the old process gracefully. */
 	void startThenStop() throws Exception {
 		startSuccessor().stop();
 	}
 
-	/** Starts the successor beside the application, and returns the latter. */
+	/**
+	 * Starts a new process of the application, and returns the old process, which keeps
+	 * running.
+	 */
 	ApplicationProcess startSuccessor() throws Exception {
 		ApplicationProcess old = this.application;
 		try {
@@ -157,12 +170,13 @@ final class Deployment implements AutoCloseable {
 	}
 
 	/**
-	 * Returns once every reading so far is stored or will never be. A route keeps the
-	 * order of each topic, so a marker behind them on each proves that. Markers are
-	 * repeated, since a full broker drops them too.
+	 * Waits until every reading published so far is stored or lost. Routes keep the order
+	 * within a topic, so this publishes a marker reading to each topic and waits for its
+	 * row. Markers are repeated, since a broker with a full queue drops them too.
 	 */
 	void awaitRows(Fleet fleet, Duration timeout) throws Exception {
-		// Mosquitto serves the members in turn, so each gets one of the copies.
+		// Mosquitto serves the members of a shared subscription in turn, so each member
+		// gets one copy of a marker.
 		int copies = 1 + this.otherMembers.size();
 		long first = this.lastMarker - 1;
 		long[] before = { -1 };
@@ -174,7 +188,8 @@ final class Deployment implements AutoCloseable {
 				}
 			}
 			this.publisher.flush();
-			// The query scans the table, so it waits until only markers are being stored.
+			// countSites scans the table, so it is not called while more than markers are
+			// being inserted.
 			long stored = this.stored.get();
 			boolean quiet = stored - before[0] < 10 + fleet.devices() * copies;
 			before[0] = stored;
@@ -183,7 +198,7 @@ final class Deployment implements AutoCloseable {
 		});
 	}
 
-	/** Returns once every alarm so far is handled or will never be. */
+	/** Waits until every alarm published so far is handled or lost. */
 	void awaitAlarms() throws Exception {
 		List<Long> markers = new ArrayList<>();
 		Await.until("the alarms of " + this.setup.name() + "; see " + this.directory, () -> {
@@ -205,7 +220,10 @@ final class Deployment implements AutoCloseable {
 		return this.alarms.get(alarm);
 	}
 
-	/** Describes how many of the alarms were handled, as two cells of a table. */
+	/**
+	 * Returns two cells of a Markdown table: how many of the alarms were handled, and
+	 * their 99th percentile latency.
+	 */
 	String alarmCells(List<Long> sent) {
 		long[] latencies = sent.stream()
 			.filter(this.alarms::containsKey)
@@ -229,7 +247,7 @@ final class Deployment implements AutoCloseable {
 		return this.table;
 	}
 
-	/** How many rows the handlers have inserted, in all lives. */
+	/** How many rows the handlers have inserted, across restarts. */
 	long stored() {
 		return this.stored.get();
 	}

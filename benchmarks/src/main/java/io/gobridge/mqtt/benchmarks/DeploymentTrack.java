@@ -8,7 +8,8 @@ import java.util.concurrent.TimeoutException;
 import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 /**
- * A running application, fed by a fleet as fast as it makes progress.
+ * Measures the throughput of a running {@link Deployment}. The publisher stays at most
+ * {@code ahead} messages ahead of the application's {@link #progress()}.
  */
 abstract class DeploymentTrack extends RateTrack {
 
@@ -51,7 +52,7 @@ abstract class DeploymentTrack extends RateTrack {
 
 	@Override
 	void disconnect() {
-		// The deployment serves other tracks too.
+		// The deployment keeps running, since other measurements use it too.
 	}
 
 }

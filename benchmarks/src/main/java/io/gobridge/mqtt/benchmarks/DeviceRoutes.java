@@ -69,15 +69,16 @@ final class DeviceRoutes implements MqttTopologyProvider {
 	}
 
 	/**
-	 * Waits until the broker has confirmed the table's filters, and the removal of all
-	 * others.
-	 * @return the {@link System#currentTimeMillis() time} of that
+	 * Waits until the broker has confirmed a subscription for each row of the device
+	 * table, and the removal of all other device subscriptions.
+	 * @return the {@link System#currentTimeMillis() time} at which the wait ended
 	 */
 	long awaitSubscriptions(SessionEngine engine) {
 		Set<String> wanted = Set.copyOf(this.jdbc.query("select topic from device", (row, number) -> row.getString(1)));
 		ReconcileSnapshot seen = null;
 		while (true) {
-			// Without a connection, each snapshot would be a copy of all subscriptions.
+			// Takes no snapshot while disconnected, when each call would copy all
+			// subscriptions.
 			ReconcileSnapshot now = CONNECTED.contains(engine.session().state()) ? engine.reconciler().snapshot()
 					: null;
 			if (now != null && now != seen && now.state() == ReconcileState.CONVERGED && filters(now).equals(wanted)) {

@@ -10,14 +10,17 @@ import java.util.concurrent.locks.LockSupport;
 
 import org.HdrHistogram.Histogram;
 
-/** Times what an inbox cannot avoid: appending to a file and syncing it. */
+/**
+ * Times appending to a file and syncing it, which is the least that an inbox on disk must
+ * do before it acknowledges a message.
+ */
 final class DiskSync {
 
 	private DiskSync() {
 	}
 
 	/**
-	 * Returns the nanoseconds of each sync. A slow one counts once, although it would
+	 * Returns the nanoseconds of each sync. A slow sync counts once, although it would
 	 * delay many messages.
 	 */
 	static Histogram time(int syncs, double perSecond, int bytes) throws IOException {

@@ -13,12 +13,12 @@ import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
 import io.gobridge.mqtt.benchmarks.RateRounds.Target;
 
 /**
- * Measures rows and acknowledgements a second with a database that is some milliseconds
- * away, and holds GoBridge against its targets.
+ * Measures rows and acknowledgements per second with a network delay of some milliseconds
+ * to the database, and compares GoBridge's results with its targets.
  */
 final class DistanceComparison {
 
-	/** Enough for each of eight threads to get about the same share. */
+	/** Enough devices to spread their topics evenly over eight handler threads. */
 	private static final int DEVICES = 1000;
 
 	/** How far the publisher runs ahead of the handlers: four batches for each thread. */
@@ -72,7 +72,10 @@ final class DistanceComparison {
 		this.rounds.printTargets(this.targets);
 	}
 
-	/** Returns the title of the comparison. */
+	/**
+	 * Compares the setups' rows per second with a delayed database, and returns the title
+	 * under which the results are kept.
+	 */
 	private String store(String name, List<Deployment> all, List<Setup> setups, Ingest ingest)
 			throws InterruptedException {
 		Duration delay = this.options.delay();
@@ -116,7 +119,9 @@ final class DistanceComparison {
 		return name + " at " + BigDecimal.valueOf(delay.toNanos(), 6).stripTrailingZeros().toPlainString() + " ms";
 	}
 
-	/** Setups of GoBridge, and the peers that they have to keep up with. */
+	/**
+	 * Setups of GoBridge, and the other MQTT clients (peers) whose rate they must reach.
+	 */
 	private record Match(List<Setup> ours, List<Setup> peers) {
 
 		Stream<Setup> setups() {

@@ -25,7 +25,7 @@ final class EndToEnd {
 			System.exit(0);
 		}
 		catch (Exception ex) {
-			// Threads of the contenders would keep the process.
+			// Exits explicitly, since the clients' threads would keep the JVM alive.
 			ex.printStackTrace(System.err);
 			System.exit(1);
 		}

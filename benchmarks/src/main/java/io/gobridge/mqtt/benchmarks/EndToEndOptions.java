@@ -19,25 +19,28 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.StringUtils;
 
 /**
- * What an end-to-end run is to do, read from properties that begin with {@code bench.}.
+ * The options of an end-to-end run, read from properties that begin with {@code bench.}.
  *
- * @param common the options that it shares with a side-by-side run
+ * @param common the options shared with the {@link SideBySide} benchmark
  * @param parts the parts to run
- * @param contenders the names of those that take part
- * @param scale the factor for the durations of the events
+ * @param contenders the names of the setups and JDBC loops to measure
+ * @param scale the factor for the durations of events such as outages and bursts
  * @param kills how often each application is killed
- * @param deployments how many deployments in a row the gaps are measured in
- * @param patience how long rows are awaited behind the last reading
- * @param peerWindows the windows that the peers try when a fleet sends all at once
+ * @param deployments how many consecutive deployments are run to measure the time without
+ * a connection
+ * @param patience how long to wait for rows after the last reading was published
+ * @param peerWindows the Receive Maximum values that the clients other than GoBridge try
+ * when all devices publish at once
  * @param routeWindow GoBridge's Receive Maximum while rows a second are measured, or
- * empty to set no key
+ * empty for its default
  * @param delay the round trip to a distant database, while rows are measured
- * @param intakeDelay the same while acknowledgements are measured
+ * @param intakeDelay the round trip to a distant database, while acknowledgements are
+ * measured
  * @param storedKeys how many de-duplication keys a large table has
  * @param backlog how long the backlog grows
  * @param backlogIngest the route that gets the backlog
  * @param takeoverBacklog how many messages wait when a replica takes over
- * @param growth how long the tables of a replica are watched
+ * @param growth how long the size of a replica's tables is watched
  * @param requests how often each request through a standby is timed
  * @param routes the numbers of provided routes to measure
  * @param sessions the numbers of provided sessions to measure
@@ -79,7 +82,10 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		return window.equals("default") ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(window));
 	}
 
-	/** Gives a setup its window and broker for measuring rows a second. */
+	/**
+	 * Returns the setup with the Receive Maximum and the raised broker queue that
+	 * throughput measurements use.
+	 */
 	Setup forRates(Setup setup) {
 		OptionalInt window = setup.isGoBridge() ? this.routeWindow : OptionalInt.of(RateComparison.RECEIVE_MAXIMUM);
 		return (window.isPresent() ? setup.withRouteWindow(window.getAsInt()) : setup).withRaisedQueue();
@@ -88,8 +94,9 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 	String classPath(Setup setup) throws IOException {
 		String classPath = setup.isBaseline() ? BaselineComparison.classPathWith(this.baseline)
 				: System.getProperty("java.class.path");
-		// Maven lists these jars apart, since their presence alone adds meters and
-		// start-up time. Tests have them anyway.
+		// Only setups with endpoints get the web jars, since their presence alone adds
+		// meters and start-up time. Maven lists the jars in this file; tests have them on
+		// the class path anyway.
 		Resource web = new ClassPathResource("web-classpath.txt");
 		return (setup.hasEndpoints() && web.exists())
 				? classPath + File.pathSeparator + web.getContentAsString(StandardCharsets.UTF_8) : classPath;
@@ -104,12 +111,15 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		return Math.round(seconds * 1000 * this.scale);
 	}
 
-	/** The same in seconds, for a title. */
+	/** Returns the scaled duration of an event in seconds, for a title. */
 	String scaledSeconds(int seconds) {
 		return BigDecimal.valueOf(scaledMillis(seconds), 3).stripTrailingZeros().toPlainString();
 	}
 
-	/** The parts, each with the group that also selects it. */
+	/**
+	 * The parts of the benchmark. {@code bench.parts} selects a part by its name or its
+	 * group.
+	 */
 	enum Part {
 
 		OUTAGE("events"), BURST("events"), AT_ONCE("events"), PAUSE("events"), KILLS("events"), QOS0("events"),

@@ -11,7 +11,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 /**
  * The Actuator endpoints of one application. Safe for any thread.
  *
- * @param port that of its web server
+ * @param port the port of the application's web server
  */
 record Endpoints(long port) {
 
@@ -21,7 +21,10 @@ record Endpoints(long port) {
 
 	private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-	/** Takes a method and a path, and returns the body. Fails unless that has a 200. */
+	/**
+	 * Sends a request such as {@code GET /actuator/mqtt}, and returns the response body.
+	 * Fails unless the status is 200.
+	 */
 	String send(String request) throws IOException, InterruptedException {
 		String[] line = request.split(" ");
 		HttpResponse<String> response = HTTP

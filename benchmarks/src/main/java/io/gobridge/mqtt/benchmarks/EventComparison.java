@@ -15,8 +15,8 @@ import org.springframework.util.function.ThrowingBiFunction;
 import org.springframework.util.function.ThrowingConsumer;
 
 /**
- * Puts all contenders through the same events at the same time, and counts what each has
- * lost and doubled.
+ * Puts all compared clients through the same events at the same time: database outages, a
+ * burst, a pause and kills. Counts the messages that each client loses or duplicates.
  */
 final class EventComparison {
 
@@ -25,24 +25,34 @@ final class EventComparison {
 			Setup.INBOX.withRaisedQueue(), Setup.GOBRIDGE.withRaisedQueue(), Setup.SPRING_INTEGRATION.withRaisedQueue(),
 			Setup.HIVEMQ.withRaisedQueue());
 
-	/** No client can help while it is down, so the brokers must hold the downtime. */
+	/**
+	 * The setups that are killed. No client can receive while it is down, so each broker
+	 * gets a raised queue that holds the messages of the downtime.
+	 */
 	private static final List<Setup> KILLED = Stream
 		.of(Setup.PRESET_TX_DEDUP, Setup.PRESET_DEDUP, Setup.INBOX_DEDUP, Setup.DEDUP, Setup.PRESET_TX, Setup.PRESET,
 				Setup.INBOX, Setup.GOBRIDGE, Setup.SPRING_INTEGRATION, Setup.HIVEMQ)
 		.map(Setup::withRaisedQueue)
 		.toList();
 
-	/** The peers' queues are unbounded, and hold QoS 0 messages on the heap. */
+	/**
+	 * The setups that are compared on a broker with the default queue limit. Spring
+	 * Integration and HiveMQ keep QoS 0 messages on the heap, in the unbounded queues of
+	 * {@link PeerRoutes}.
+	 */
 	static final List<Setup> DEFAULT_QUEUE = List.of(Setup.PRESET, Setup.REPLICATED, Setup.INBOX, Setup.GOBRIDGE,
 			Setup.SPRING_INTEGRATION, Setup.HIVEMQ);
 
 	/**
-	 * The load is light, and the optimizing compilers of so many JVMs would be most of
-	 * it.
+	 * The applications' JVM options. The optimizing JIT compiler is off, since in so many
+	 * JVMs it would use more processor time than the light traffic does.
 	 */
 	static final List<String> JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
 
-	/** The default of ten each would come close to PostgreSQL's 100 connections. */
+	/**
+	 * A small connection pool for each application, since all of them share one
+	 * PostgreSQL.
+	 */
 	private static final String POOL = "spring.datasource.hikari.maximum-pool-size=4";
 
 	private static final Fleet READINGS = Fleet.healthy(Ingest.ROW, 1);
@@ -98,7 +108,8 @@ final class EventComparison {
 	}
 
 	/**
-	 * The sleeps are the event: five seconds of traffic, then 45 without the database.
+	 * Stops the database after five seconds of traffic, and starts it again 45 seconds
+	 * later.
 	 */
 	private Traffic.Confirmed outage(List<Deployment> all, Fleet fleet) throws Exception {
 		Traffic traffic = traffic(all, fleet, RATE, 55);

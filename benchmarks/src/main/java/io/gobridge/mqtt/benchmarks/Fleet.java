@@ -24,15 +24,23 @@ record Fleet(Ingest ingest, int qos, int devices, int broken, Defect defect) {
 		return this.ingest.topic(kind + Math.floorMod(reading, this.devices));
 	}
 
-	/** Broken devices are spread evenly over the fleet. */
+	/**
+	 * Whether a reading comes from a broken device. Broken devices are spread evenly over
+	 * the fleet.
+	 */
 	boolean isBad(long reading) {
 		return this.broken > 0 && Math.floorMod(reading, this.devices / this.broken) == 0;
 	}
 
-	/** What is wrong with a device. The handler knows it by the site in the topic. */
+	/**
+	 * The fault of a broken device. A prefix of the site name in its topic triggers the
+	 * fault.
+	 */
 	enum Defect {
 
-		/** Its site is not in the table that the foreign key refers to. */
+		/**
+		 * The insert violates a foreign key, because the device's site is not registered.
+		 */
 		CONSTRAINT("unregistered-"),
 
 		/** The handler throws a {@link NullPointerException}. */

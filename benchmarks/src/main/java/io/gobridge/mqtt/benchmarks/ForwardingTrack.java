@@ -8,7 +8,8 @@ import java.util.concurrent.TimeoutException;
 import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 /**
- * A running bridge, fed through its Mosquitto as fast as records arrive in Kafka.
+ * Measures the throughput of a running MQTT-to-Kafka bridge, by publishing to its
+ * Mosquitto as fast as records arrive in Kafka.
  */
 final class ForwardingTrack extends RateTrack {
 
@@ -38,7 +39,7 @@ final class ForwardingTrack extends RateTrack {
 
 	@Override
 	void connect() {
-		// The bridge is running.
+		// Nothing to connect: the bridge is already running.
 	}
 
 	@Override
@@ -65,10 +66,10 @@ final class ForwardingTrack extends RateTrack {
 
 	@Override
 	void disconnect() {
-		// The bridge serves other tracks too.
+		// The bridge keeps running, since other measurements use it too.
 	}
 
-	/** A bridge's process, with the servers' parts that it has to itself. */
+	/** A bridge's process, with its own broker, publisher and Kafka topic. */
 	record Bridge(JavaProcess process, Mosquitto broker, ReadingPublisher publisher, String topic) {
 	}
 

@@ -12,9 +12,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The peer of the Kafka sample's bridge: the HiveMQ client and Kafka's producer, without
- * Spring. It has a durable session, the largest Receive Maximum and the sample's producer
- * settings, and acknowledges a message when Kafka has acknowledged its record.
+ * The MQTT-to-Kafka bridge that the Kafka sample is compared with: the HiveMQ client and
+ * Kafka's producer, without Spring. It has a durable session, the largest Receive Maximum
+ * and the sample's producer settings, and acknowledges a message when Kafka has
+ * acknowledged its record.
  */
 final class HandWrittenBridge {
 

@@ -33,14 +33,16 @@ final class HiveMqPeer {
 			.serverPort(port)
 			.addDisconnectedListener((context) -> logger.warn("Disconnected: {}", context.getCause().toString()));
 		if (takeover) {
-			// Reconnecting would take the session back from the successor.
+			// No automatic reconnect: it would take the session back from the process
+			// that replaces this one.
 			builder = builder.addDisconnectedListener((context) -> routes.stop());
 		}
 		else {
 			builder = builder.automaticReconnectWithDefaultConfig();
 		}
 		Mqtt5AsyncClient client = builder.buildAsync();
-		// Before connecting, since a resumed session delivers at once.
+		// The callback is registered before connecting, since a resumed session delivers
+		// at once.
 		client.publishes(MqttGlobalPublishFilter.ALL, (publish) -> routes.receive(publish.getTopic().toString(),
 				publish.getPayloadAsBytes(), publish::acknowledge), true);
 		client.connectWith()

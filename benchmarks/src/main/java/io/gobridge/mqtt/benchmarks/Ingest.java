@@ -26,7 +26,7 @@ enum Ingest {
 		this.prefix = prefix;
 	}
 
-	/** The id of its route. */
+	/** The id of the route that stores readings this way. */
 	String id() {
 		return name().toLowerCase(Locale.ROOT);
 	}

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A contender that only counts, fed through a Mosquitto of its own.
+ * Measures how fast a client receives from its own Mosquitto, with a handler that only
+ * counts the messages.
  */
 final class IntakeTrack extends RateTrack {
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A JVM of the Kafka benchmark, which tells its progress through its log.
+ * A child JVM of the Kafka benchmark, whose progress is read from its log file.
  */
 final class JavaProcess implements AutoCloseable {
 

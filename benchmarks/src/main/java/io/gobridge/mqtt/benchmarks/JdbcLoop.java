@@ -20,9 +20,10 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
- * The database's ceiling: a route's statements on one connection, without broker, JSON or
- * Spring. With keys, they are those of the engine's {@code KeyTable}. With shared
- * transactions, each row is still a statement of its own.
+ * Measures the highest rate that the database allows, by running a route's statements on
+ * one connection without broker, JSON or Spring. The de-duplicating variants add the
+ * statements of the engine's {@code KeyTable}. In the variants where several rows share a
+ * transaction, each row is still a statement of its own.
  */
 final class JdbcLoop extends RateTrack {
 
@@ -122,7 +123,10 @@ final class JdbcLoop extends RateTrack {
 		}
 	}
 
-	/** The engine reads the keys first, guards the calls, and inserts the keys last. */
+	/**
+	 * Runs the statements of a shared transaction in the engine's order: look up the
+	 * de-duplication keys, insert the rows inside a savepoint, and insert the keys.
+	 */
 	private void shareTransaction(PreparedStatement rows, PreparedStatement keys, Statement known, long first)
 			throws SQLException {
 		byte[][] digests = this.withKeys ? digests() : new byte[0][];
@@ -165,7 +169,10 @@ final class JdbcLoop extends RateTrack {
 		keys.executeUpdate();
 	}
 
-	/** To the index, random bytes are as good as digests. Sorted, as the engine's are. */
+	/**
+	 * Returns random bytes in place of digests, which makes no difference to the index.
+	 * They are sorted, as the engine's digests are.
+	 */
 	private byte[][] digests() {
 		byte[][] digests = new byte[this.size][DIGEST_SIZE];
 		for (byte[] digest : digests) {

@@ -37,7 +37,10 @@ final class KafkaComparison {
 
 	private final List<String> jvmArguments = new ArrayList<>(List.of("-Xms512m", "-Xmx512m"));
 
-	/** Closed after each comparison, the last one first. */
+	/**
+	 * The processes and clients to close after each comparison, in reverse order of
+	 * creation.
+	 */
 	private final Deque<AutoCloseable> running = new ArrayDeque<>();
 
 	private final Testbed testbed;

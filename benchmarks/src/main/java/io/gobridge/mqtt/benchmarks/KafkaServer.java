@@ -21,7 +21,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  */
 final class KafkaServer implements AutoCloseable {
 
-	/** As many as the sample creates. */
+	/** As many partitions as the Kafka sample creates. */
 	private static final int PARTITIONS = 6;
 
 	private final String address = "127.0.0.1:" + JavaProcess.freePort();

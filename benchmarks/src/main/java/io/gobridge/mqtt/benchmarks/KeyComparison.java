@@ -13,7 +13,10 @@ final class KeyComparison {
 
 	private static final String TITLE = "Batches with de-duplication";
 
-	/** Fixed, since the cost of a checkpoint is spread over the rows that follow it. */
+	/**
+	 * The messages per run. The number is fixed, since each run begins with a PostgreSQL
+	 * checkpoint, whose cost is spread over the run's rows.
+	 */
 	private static final int MESSAGES = 100_000;
 
 	private final Testbed testbed;
@@ -56,7 +59,8 @@ final class KeyComparison {
 		String url = deployment.table().url();
 		boolean sorted = deployment.setup().name().equals(Setup.SORTED.name());
 		StoredKeys counted = new StoredKeys(url, sorted, KeyedTraffic.COUNTING, this.storedKeys);
-		// Digests are random whatever the values are.
+		// Hashed keys are random whatever their values are, so both kinds of traffic can
+		// share one large table. Sorted keys need a table for each kind.
 		StoredKeys random = sorted ? new StoredKeys(url, true, KeyedTraffic.RANDOM, this.storedKeys) : counted;
 		List<KeyTrack> tracks = new ArrayList<>();
 		for (KeyedTraffic traffic : KeyedTraffic.values()) {

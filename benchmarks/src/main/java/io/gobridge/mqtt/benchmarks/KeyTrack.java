@@ -8,8 +8,9 @@ import java.util.concurrent.TimeoutException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * A batch route that de-duplicates, on one table of keys. Each run begins just after a
- * checkpoint, when the first change of any page is logged whole.
+ * Measures a de-duplicating batch route on one table of keys. Each run begins just after
+ * a PostgreSQL checkpoint, when the first change to a page writes the whole page to the
+ * write-ahead log.
  */
 final class KeyTrack extends RateTrack {
 
@@ -72,7 +73,10 @@ final class KeyTrack extends RateTrack {
 		return Objects.requireNonNull(this.sql.queryForObject("select pg_current_wal_lsn() - '0/0'", Long.class));
 	}
 
-	/** Of the last run, for key and reading together. */
+	/**
+	 * The bytes of write-ahead log per message in the last run, for key and reading
+	 * together.
+	 */
 	double walPerRow() {
 		return this.walPerRow;
 	}
@@ -83,7 +87,7 @@ final class KeyTrack extends RateTrack {
 
 	@Override
 	void disconnect() {
-		// The deployment serves other tracks too.
+		// The deployment keeps running, since other measurements use it too.
 	}
 
 }

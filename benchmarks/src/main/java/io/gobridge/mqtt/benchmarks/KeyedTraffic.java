@@ -5,7 +5,8 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 
 /**
- * Numbered messages from 1,000 devices in turn, each with the value of its key.
+ * The kinds of de-duplication key that messages carry. The messages are numbered, and
+ * come from 1,000 devices in turn.
  */
 enum KeyedTraffic {
 

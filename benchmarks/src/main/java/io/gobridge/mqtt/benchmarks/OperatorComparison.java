@@ -19,22 +19,30 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.util.Assert;
 
 /**
- * Measures what it costs to operate replicas through a standby: the rows that open
- * consoles take from the leader, and the extra time of a request.
+ * Measures the cost of operators' requests to a standby replica, which forwards them to
+ * the leader: the throughput that the leader loses to open web consoles, and the extra
+ * time of a request.
  */
 final class OperatorComparison {
 
 	/**
-	 * After a standby's request, the leader looks out for the next for less than this.
+	 * After a standby's request, the leader keeps polling for further requests. After
+	 * this time it has stopped.
 	 */
 	static final long UNTIL_ASLEEP_MILLIS = 600;
 
-	/** The period of the lease's renewals, one of which wakes the leader. */
+	/**
+	 * How often the leader renews its lease. A leader that is not polling notices a
+	 * request at its next renewal.
+	 */
 	private static final long RENEWAL_MILLIS = 250;
 
 	private static final int WARMING_CALLERS = 12;
 
-	/** A console has usually been open for long, but polls too seldom to warm up soon. */
+	/**
+	 * Lengthens the warm-up of the endpoints. A real console has usually been open for
+	 * hours, but it polls too seldom to warm up the JIT compiler during a measurement.
+	 */
 	private static final int WARMING_FACTOR = 12;
 
 	private static final String RESUME = "POST /actuator/mqtt/default/routes/row/resume";
@@ -115,7 +123,8 @@ final class OperatorComparison {
 			while (System.nanoTime() < end);
 			return true;
 		};
-		// One caller mostly waits, and would leave the compilers' work to the rounds.
+		// Many callers, since a single caller mostly waits and the JIT compilation would
+		// then fall into the measured rounds.
 		ExecutorService callers = Executors.newFixedThreadPool(WARMING_CALLERS);
 		try {
 			for (Future<Boolean> warmed : callers.invokeAll(Collections.nCopies(WARMING_CALLERS, caller))) {
@@ -131,7 +140,10 @@ final class OperatorComparison {
 		}
 	}
 
-	/** The two quiet tracks differ by chance alone, which is the benchmark's spread. */
+	/**
+	 * Compares the rows per second with and without consoles. The case without consoles
+	 * is measured twice, to show the benchmark's noise.
+	 */
 	private void compareRates(Deployment deployment, Endpoints standby) throws InterruptedException {
 		RateRounds rounds = new RateRounds(this.testbed);
 		List<Target> targets = new ArrayList<>();
@@ -153,7 +165,8 @@ final class OperatorComparison {
 			double[] direct = new double[this.testbed.options().requests()];
 			double[] extra = new double[direct.length];
 			for (int pair = 0; pair < direct.length; pair++) {
-				// A request that finds the leader still awake would be faster.
+				// Waits until the leader has stopped polling for requests, since the
+				// result would otherwise be too good.
 				Thread.sleep(UNTIL_ASLEEP_MILLIS + ThreadLocalRandom.current().nextLong(RENEWAL_MILLIS));
 				direct[pair] = millis(leader, request);
 				extra[pair] = millis(standby, request) - direct[pair];

@@ -21,10 +21,10 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.transaction.TransactionException;
 
 /**
- * What a careful user would write around a plain client: a thread per route, so that a
- * blocked insert holds up neither the client nor alarms; unlimited retries, but none for
- * a row that breaks a constraint; the acknowledgement after the commit; and a drain
- * before the client disconnects.
+ * The routes of the clients that GoBridge is compared with, as a careful user would write
+ * them: a thread per route, so that a blocked insert holds up neither the client nor
+ * alarms; unlimited retries, but none for a row that breaks a constraint; the
+ * acknowledgement after the commit; and a drain before the client disconnects.
  */
 final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListener<ContextClosedEvent> {
 
@@ -38,7 +38,8 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 
 	private static final long DRAIN_SECONDS = 25;
 
-	// At QoS 1, bounded by what the broker sends without an acknowledgement
+	// The queues have no limit of their own. At QoS 1, the broker's limit of
+	// unacknowledged messages bounds them.
 	private final List<BlockingQueue<Received>> rows = new ArrayList<>();
 
 	private final List<BlockingQueue<Received>> batches = new ArrayList<>();
@@ -54,7 +55,10 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 
 	private volatile CountDownLatch resumed = new CountDownLatch(0);
 
-	/** Each route gets so many threads, and each topic keeps to one of them. */
+	/**
+	 * Starts the given number of threads for each route. A topic always uses the same
+	 * thread.
+	 */
 	PeerRoutes(Readings readings, JsonMapper json, int threads) {
 		this.readings = readings;
 		this.json = json;
@@ -68,7 +72,10 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 		}
 	}
 
-	/** Takes a message from the client's thread. */
+	/**
+	 * Handles an alarm at once, or queues a reading for its route. Runs on the client's
+	 * thread.
+	 */
 	void receive(String topic, byte[] payload, Runnable acknowledgment) {
 		if (topic.startsWith("alarms/")) {
 			this.readings.alarm(payload);
@@ -118,14 +125,17 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 		}
 	}
 
-	/** Comes before the client is stopped. */
+	/**
+	 * Drains the handlers. Spring publishes this event before it stops the MQTT client.
+	 */
 	@Override
 	public void onApplicationEvent(ContextClosedEvent event) {
 		stop();
 	}
 
 	/**
-	 * Lets running handlers finish and acknowledge, and leaves the rest to the broker.
+	 * Lets running handlers finish and acknowledge, and leaves the queued messages
+	 * unacknowledged for the broker to redeliver.
 	 */
 	void stop() {
 		try {

@@ -18,7 +18,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * The installed PostgreSQL with its default settings, on a free port of the loopback
- * address. It refuses to run as root, so there it runs as {@code nobody}.
+ * address. PostgreSQL refuses to run as root, so a benchmark that runs as root starts it
+ * as {@code nobody}.
  */
 final class PostgreSql implements AutoCloseable {
 
@@ -28,7 +29,9 @@ final class PostgreSql implements AutoCloseable {
 
 	private final int port;
 
-	/** The server detaches, so Ctrl-C would not reach it. */
+	/**
+	 * A shutdown hook that stops the server, which is detached and would survive Ctrl-C.
+	 */
 	private final Thread stopAtExit = new Thread(this::remove, "postgresql-stop");
 
 	private int databases;
@@ -63,7 +66,7 @@ final class PostgreSql implements AutoCloseable {
 	}
 
 	void start() throws IOException {
-		// The default of 100 connections is too few for the pools of all contenders.
+		// The default of 100 connections is too few for the pools of all applications.
 		run("pg_ctl", "-l", this.directory.resolve("log").toString(), "-w", "-o",
 				"-p " + this.port + " -h 127.0.0.1 -k " + this.directory + " -N 500", "start");
 	}

@@ -26,7 +26,10 @@ final class ProcessorMeter {
 		return process.info().totalCpuDuration().orElse(Duration.ZERO);
 	}
 
-	/** The microseconds for each message so far. A process that has ended adds none. */
+	/**
+	 * Returns each role's processor time so far, in microseconds per message. A process
+	 * that has ended counts as zero.
+	 */
 	Map<Role, Double> microseconds(int messages) {
 		Map<Role, Double> result = new EnumMap<>(Role.class);
 		this.processes.forEach((role, handles) -> result.put(role,
@@ -36,7 +39,7 @@ final class ProcessorMeter {
 		return result;
 	}
 
-	/** What a process is in a run. A JDBC loop counts as the application. */
+	/** The role of a process in a run. A {@link JdbcLoop} counts as the application. */
 	enum Role {
 
 		APPLICATION, POSTGRESQL, KAFKA, MOSQUITTO, PUBLISHER

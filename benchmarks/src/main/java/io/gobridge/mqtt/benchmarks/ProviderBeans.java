@@ -7,7 +7,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** The providers of {@link ReadingsApplication}, which older baselines cannot load. */
+/**
+ * The topology providers of {@link ReadingsApplication}. They have a configuration class
+ * of their own, since older builds of the engine, used as baselines, lack the provider
+ * API.
+ */
 @Configuration(proxyBeanMethods = false)
 @Import({ DeviceRoutes.class, SiteSessions.class })
 final class ProviderBeans {

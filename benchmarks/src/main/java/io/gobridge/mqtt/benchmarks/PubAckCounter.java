@@ -18,7 +18,10 @@ final class PubAckCounter extends ObservedSockets {
 
 	private final class Packets implements Observer {
 
-		/** The bits of the current packet's length that were read, or -1 behind it. */
+		/**
+		 * How many bits of the current packet's Remaining Length were read, or -1 outside
+		 * that field.
+		 */
 		private int shift = -1;
 
 		private int remaining;

@@ -14,23 +14,27 @@ import io.gobridge.mqtt.benchmarks.RateRounds.Target;
 import org.springframework.util.function.ThrowingFunction;
 
 /**
- * Measures rows and messages a second, one contender at a time in interleaved rounds, and
- * holds GoBridge against its targets.
+ * Measures rows and messages per second, one client at a time in interleaved rounds, and
+ * compares GoBridge's results with its targets.
  */
 final class RateComparison {
 
 	private static final List<Setup> SETUPS = List.of(Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE,
 			Setup.INBOX, Setup.PRESET, Setup.RECORDING, Setup.INBOX_DEDUP);
 
-	/** Their batches would be those of other setups. */
+	/**
+	 * The setups that are measured with single rows only, since their batch results would
+	 * repeat those of other setups.
+	 */
 	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.RECORDING_TX,
 			Setup.PRESET_TX_DEDUP, Setup.PROVIDED, Setup.PROVIDED_TX, Setup.REPLICATED, Setup.REPLICATED_TX);
 
 	private static final String FASTEST_PEER = "fastest peer";
 
 	/**
-	 * The default, and never reached. Mosquitto 2.0 exceeds a window once it is full, and
-	 * the HiveMQ client then disconnects.
+	 * The Receive Maximum that clients announce by default when rows are measured. The
+	 * publisher never runs that far ahead: Mosquitto 2.0 exceeds a Receive Maximum once
+	 * it is reached, and the HiveMQ client then disconnects.
 	 */
 	static final int RECEIVE_MAXIMUM = 10_000;
 

@@ -18,7 +18,9 @@ import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 import org.springframework.util.function.ThrowingConsumer;
 
 /**
- * Measures tracks one at a time in interleaved rounds, and prints their rates and ratios.
+ * Runs throughput measurements ({@link Track}) one at a time in interleaved rounds, and
+ * prints their rates and ratios. A baseline is the same setup on another build of the
+ * engine.
  */
 final class RateRounds {
 
@@ -26,7 +28,7 @@ final class RateRounds {
 
 	private final Options options;
 
-	/** The rates of all rounds, by comparison and contender. */
+	/** The rate of each round, keyed by the comparison's title and the client's name. */
 	private final Map<List<String>, double[]> rates = new HashMap<>();
 
 	RateRounds(Testbed testbed) {
@@ -35,9 +37,9 @@ final class RateRounds {
 	}
 
 	/**
-	 * Runs an action with the chosen ones of some setups, once their compilers have
-	 * finished. Each GoBridge setup is followed by its two baselines, if it has any, so
-	 * that a disturbance hits all three.
+	 * Deploys the setups that the options select, warms up their JIT compilers, and runs
+	 * the action. With {@code bench.baseline}, each GoBridge setup is followed by two
+	 * copies of its baseline, so that a disturbance of the machine hits all three.
 	 */
 	void deploy(List<Setup> setups, ThrowingConsumer<List<Deployment>> action) throws Exception {
 		EndToEndOptions chosen = this.testbed.options();
@@ -53,7 +55,8 @@ final class RateRounds {
 		this.testbed.deploy(deployed, List.of("-Xms512m", "-Xmx512m"), (all) -> {
 			this.testbed.note("Warming up the applications");
 			for (Deployment deployment : all) {
-				// One commit a row passes too few messages for the compiler.
+				// Warms up with batches or shared transactions, since one commit per row
+				// handles too few messages to trigger the JIT compiler.
 				Ingest ingest = deployment.setup().sharesTransactions() ? Ingest.ROW : Ingest.BATCH;
 				warmUp(new StoringTrack(deployment, ingest), this.options.warmup().multipliedBy(2));
 			}
@@ -122,7 +125,10 @@ final class RateRounds {
 		return Double.isNaN(median) ? "not counted" : String.format(Locale.ROOT, format, median);
 	}
 
-	/** Adds a yardstick that has, in each round, the best rate of some contenders. */
+	/**
+	 * Adds a result that has, in each round, the best rate of the given clients, for
+	 * targets to compare with.
+	 */
 	void addFastest(String title, String name, List<String> contenders) {
 		for (String contender : contenders) {
 			double[] rates = this.rates.get(List.of(title, contender));
@@ -158,10 +164,13 @@ final class RateRounds {
 
 	record Target(String comparison, String contender, String yardstick, int percent) {
 
-		/** The percentage of a ratio that is only reported. */
+		/** The {@code percent} of a ratio that is reported without a target. */
 		static final int NONE = 0;
 
-		/** Holds setups against their baselines, and each baseline against itself. */
+		/**
+		 * Returns targets that compare each setup with its baseline, and the two copies
+		 * of each baseline with each other to show the noise.
+		 */
 		static List<Target> ofBaselines(String comparison, List<Setup> setups) {
 			return setups.stream()
 				.flatMap((setup) -> Stream.of(new Target(comparison, setup.name(), setup.baseline().name(), 95),

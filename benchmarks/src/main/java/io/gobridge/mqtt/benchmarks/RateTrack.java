@@ -9,18 +9,19 @@ import java.util.concurrent.ExecutionException;
 import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 /**
- * A track of the end-to-end benchmark, whose runs are timed as a whole.
+ * A throughput measurement of one client in the end-to-end benchmark. Each run is timed
+ * as a whole.
  */
 abstract class RateTrack extends Track {
 
 	/**
-	 * How far the publisher runs ahead of the handler. Mosquitto also keeps what is
-	 * handled but not yet acknowledged, which it does not limit to the Receive Maximum.
-	 * So the brokers need the {@link Setup#RAISED_QUEUE}.
+	 * How many messages the publisher runs ahead of the handler. Mosquitto also keeps the
+	 * messages that are handled but not yet acknowledged, and does not limit them to the
+	 * Receive Maximum. So the brokers need the {@link Setup#RAISED_QUEUE}.
 	 */
 	static final int AHEAD = 800;
 
-	/** Of each run, those of the warm-up included. */
+	/** The cost of each run, including the warm-up runs. */
 	private final List<Cost> costs = new ArrayList<>();
 
 	RateTrack(String id) {
@@ -37,17 +38,20 @@ abstract class RateTrack extends Track {
 		return Double.NaN;
 	}
 
-	/** Those of the measured runs. */
+	/** Returns the costs of the measured runs, without the warm-up. */
 	final List<Cost> costs() {
 		int runs = this.costs.size();
 		return this.costs.subList(runs - result().samples().size(), runs);
 	}
 
-	/** Comes before a run; not timed. */
+	/** Prepares a run; not timed. */
 	void prepare(int messages) {
 	}
 
-	/** Passes this many messages from beginning to end. */
+	/**
+	 * Sends this many messages, and waits until they are done. This is the timed part of
+	 * a run.
+	 */
 	abstract void transfer(int messages) throws Exception;
 
 	/** Checks a run and prepares the next; not timed. */
@@ -78,10 +82,10 @@ abstract class RateTrack extends Track {
 	}
 
 	/**
-	 * What each message of a run has taken.
+	 * The average cost of a message in one run.
 	 *
-	 * @param microseconds of processor time
-	 * @param requests to the database, or NaN if they are not counted
+	 * @param microseconds the processor time, by the role of the process
+	 * @param requests the requests to the database, or NaN if they are not counted
 	 */
 	record Cost(Map<Role, Double> microseconds, double requests) {
 	}

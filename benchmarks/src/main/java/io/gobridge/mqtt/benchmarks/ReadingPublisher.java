@@ -14,9 +14,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes numbered readings and alarms, and counts the broker's confirmations of those
- * at QoS 1. It is a bare socket speaking MQTT 3.1.1, so it shares no code with a
- * contender. For one thread at a time.
+ * Publishes numbered readings and alarms, and counts the broker's PUBACKs. It is a bare
+ * socket speaking MQTT 3.1.1, so it shares no code with a measured client. Not
+ * thread-safe.
  */
 final class ReadingPublisher implements AutoCloseable {
 
@@ -34,7 +34,10 @@ final class ReadingPublisher implements AutoCloseable {
 		this(port, "p");
 	}
 
-	/** The client identifier is short, and in ASCII. */
+	/**
+	 * Connects with a client identifier, which must be short and ASCII to fit the
+	 * hand-written CONNECT packet.
+	 */
 	ReadingPublisher(int port, String clientId) throws IOException {
 		this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
 		this.socket.setTcpNoDelay(true);
@@ -58,7 +61,8 @@ final class ReadingPublisher implements AutoCloseable {
 			}
 		}
 		catch (IOException ex) {
-			// Closed. If that is early, awaitConfirmations fails.
+			// The socket is closed. If PUBACKs are still missing, awaitConfirmations
+			// fails.
 		}
 	}
 
@@ -108,8 +112,8 @@ final class ReadingPublisher implements AutoCloseable {
 
 	/**
 	 * Publishes readings 1 to {@code messages} as fast as they are handled.
-	 * @param ahead how many may be on their way
-	 * @param handled tells how many of them have been handled
+	 * @param ahead how many readings may be published but not yet handled
+	 * @param handled tells how many readings have been handled
 	 */
 	void flood(Fleet fleet, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
 		flood((id) -> reading(fleet, id), messages, ahead, handled);
@@ -145,7 +149,7 @@ final class ReadingPublisher implements AutoCloseable {
 		this.socket.close();
 	}
 
-	/** Publishes the reading with a number. */
+	/** Publishes the reading with the given id. */
 	interface Source {
 
 		void publish(long id) throws IOException;

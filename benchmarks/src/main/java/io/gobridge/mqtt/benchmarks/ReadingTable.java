@@ -3,7 +3,8 @@ package io.gobridge.mqtt.benchmarks;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The table of readings in a database of its own, as SQL sees it.
+ * Creates the table of readings in a database of its own, and counts its missing and
+ * duplicate rows.
  */
 final class ReadingTable {
 
@@ -23,7 +24,10 @@ final class ReadingTable {
 		return this.url;
 	}
 
-	/** Adds a foreign key that allows only the first so many sites. */
+	/**
+	 * Adds a foreign key that allows only the given number of sites, from {@code site-0}
+	 * upwards.
+	 */
 	void requireRegisteredSites(int sites) {
 		this.sql.execute("create table site (name text primary key)");
 		this.sql.update("insert into site select 'site-' || (n - 1) from generate_series(1, ?) as n", sites);
@@ -31,7 +35,8 @@ final class ReadingTable {
 	}
 
 	/**
-	 * Counts the sites with a reading in this range of ids that is there so many times.
+	 * Counts the sites that have, within this range of ids, a reading with at least
+	 * {@code copies} rows.
 	 */
 	int countSites(long from, long to, int copies) {
 		return this.sql
@@ -48,7 +53,8 @@ final class ReadingTable {
 	}
 
 	/**
-	 * Fails unless readings 1 to {@code readings} are there once, and empties all data.
+	 * Fails unless readings 1 to {@code readings} have exactly one row each, and then
+	 * empties the table.
 	 */
 	void verifyAndClear(long readings) throws Exception {
 		verify(readings);
@@ -56,7 +62,8 @@ final class ReadingTable {
 	}
 
 	void verify(long readings) throws Exception {
-		// The engine's transactions commit after the handler has counted.
+		// Rows can appear late: a handler counts its row before the engine commits the
+		// transaction.
 		Await.until(readings + " rows", Track.TIMEOUT, () -> count(1, readings).missing() == 0);
 		Count count = count(1, readings);
 		if (count.doubled() > 0) {

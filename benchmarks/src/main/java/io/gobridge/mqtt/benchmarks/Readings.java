@@ -20,7 +20,10 @@ final class Readings {
 	/** A plain insert into a table without a key, so that doubled rows show. */
 	static final String INSERT = "insert into reading (id, site, celsius) values (?, ?, ?)";
 
-	/** Where the peers keep what the database refuses. */
+	/**
+	 * The table in which the clients other than GoBridge keep readings that violate a
+	 * constraint.
+	 */
 	static final String DEAD_LETTER_TABLE = "create table dead_letter (id bigint not null, site text not null, celsius double precision not null, cause text not null)";
 
 	private final JdbcTemplate jdbc;
@@ -71,7 +74,9 @@ final class Readings {
 		return Objects.requireNonNull(this.jdbc.queryForObject("select count(*) from dead_letter", Long.class));
 	}
 
-	/** Alarms need no database. */
+	/**
+	 * Reports an alarm message to the benchmark's process, without using the database.
+	 */
 	void alarm(byte[] time) {
 		ReadingsApplication.report("alarm", new String(time, StandardCharsets.US_ASCII));
 	}
@@ -81,7 +86,7 @@ final class Readings {
 	 *
 	 * @param id its number
 	 * @param celsius its value
-	 * @param key what {@link KeyedTraffic} is de-duplicated by
+	 * @param key the de-duplication key, which only {@link KeyedTraffic} sends
 	 */
 	public record Reading(long id, double celsius, @Nullable String key) {
 	}

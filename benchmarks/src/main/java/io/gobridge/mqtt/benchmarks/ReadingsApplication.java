@@ -63,7 +63,10 @@ final class ReadingsApplication {
 		return (session, options) -> options.setSocketFactory(sockets);
 	}
 
-	/** Records as an exposed endpoint does that shows values, without a web server. */
+	/**
+	 * Turns on the recording of recent messages with their values, as an exposed Actuator
+	 * endpoint would, but without a web server.
+	 */
 	@Bean
 	@ConditionalOnBooleanProperty("recording")
 	SmartInitializingSingleton recording(SessionEngines engines) {
@@ -71,7 +74,7 @@ final class ReadingsApplication {
 	}
 
 	public static void main(String[] args) {
-		// Log lines must not be read as reports.
+		// Logs go to stderr, since the parent process reads stdout as reports.
 		System.setOut(System.err);
 		report("starting", "");
 		SpringApplicationBuilder application = new SpringApplicationBuilder(ReadingsApplication.class);
@@ -89,7 +92,8 @@ final class ReadingsApplication {
 			ex.printStackTrace(System.err);
 			System.exit(1);
 		}
-		// Threads that a client leaves behind must not keep the process.
+		// Exits explicitly, since threads that a client leaves behind would keep the JVM
+		// alive.
 		System.exit(0);
 	}
 
@@ -141,7 +145,7 @@ final class ReadingsApplication {
 		REPORTS.println(kind + " " + value);
 	}
 
-	/** What the benchmark asks of a client's routes. */
+	/** The operations on routes that the benchmark needs from every client. */
 	interface Routes {
 
 		/** Pauses the route that stores single rows. */

@@ -11,15 +11,17 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
 
 /**
- * Measures what replicas add: the loss when a leader is killed, the time of a takeover
- * with a large backlog, and the size of their tables. Sleeps are the traffic around an
- * event.
+ * Measures replicas: the messages lost when the leader is killed, the time of a takeover
+ * with a large backlog, and the growth of the inbox and lease tables.
  */
 final class ReplicaComparison {
 
 	private static final List<Setup> WITH_STANDBY = List.of(Setup.PRESET, Setup.REPLICATED);
 
-	/** They cannot stand by, so a supervisor starts them again at once. */
+	/**
+	 * The setups that have no standby. They are restarted at once after the kill, as by a
+	 * supervisor.
+	 */
 	private static final List<Setup> RESTARTED = List.of(Setup.GOBRIDGE, Setup.SPRING_INTEGRATION, Setup.HIVEMQ);
 
 	private static final List<String> SMALL_HEAP = List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
@@ -55,7 +57,8 @@ final class ReplicaComparison {
 					"| Client | Successor | Confirmed | Rows missing | Rows doubled | Out of order |", rows);
 		}
 		if (parts.contains(Part.TAKEOVER)) {
-			// The backlog is published faster than a default queue allows.
+			// The broker needs a raised queue limit: the backlog is published too fast
+			// for the default.
 			this.testbed.deploy(List.of(Setup.REPLICATED.withRaisedQueue()), SMALL_HEAP, (all) -> takeOver(all.get(0)));
 		}
 		if (parts.contains(Part.GROWTH)) {
@@ -70,7 +73,7 @@ final class ReplicaComparison {
 		ApplicationProcess leader = standby ? deployment.startSuccessor() : deployment.application();
 		Traffic traffic = Traffic.start(List.of(deployment), READINGS, KILL_RATE, 1, Long.MAX_VALUE);
 		try {
-			// The scenario is a kill amid steady traffic, for a set time on both sides.
+			// Steady traffic runs for a fixed time before and after the kill.
 			Thread.sleep(this.testbed.options().scaledMillis(3));
 			leader.kill();
 			if (!standby) {
@@ -108,7 +111,10 @@ final class ReplicaComparison {
 				"| Backlog | Median | Longest |", rows);
 	}
 
-	/** Replaces what the last successor has drained. */
+	/**
+	 * Pauses the route and tops the backlog up to the given size, since each new leader
+	 * drains part of it.
+	 */
 	private void fill(Deployment deployment, int backlog) throws Exception {
 		deployment.application().ask("pause");
 		long lacking = backlog - deployment.application().ask("backlog");

@@ -12,12 +12,16 @@ import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
 import org.springframework.util.function.ThrowingConsumer;
 
 /**
- * Replaces applications under traffic, and measures what that loses and how long no
- * process is connected. Contenders take turns, since starting JVMs slow each other down.
+ * Replaces applications under traffic, and measures the lost messages and how long no
+ * process is connected. The applications are replaced one after another, since starting
+ * JVMs slow each other down.
  */
 final class RolloutComparison {
 
-	/** For each member of a shared subscription. */
+	/**
+	 * Messages per second for each instance. A shared subscription gets this rate for
+	 * each member.
+	 */
 	private static final int RATE = 500;
 
 	private static final int SECONDS_AROUND = 2;
@@ -33,12 +37,17 @@ final class RolloutComparison {
 	private static final List<Setup> STARTED_FIRST = List.of(Setup.PRESET, Setup.REPLICATED,
 			SPRING_INTEGRATION.with(TAKEOVER), HIVEMQ.with(TAKEOVER));
 
-	/** Without the preset, a second process cannot start on the same store. */
+	/**
+	 * The setups whose old process stops before the new one starts. Without a preset, a
+	 * second GoBridge process cannot start on the same store.
+	 */
 	private static final List<Setup> STOPPED_FIRST = List.of(Setup.INBOX, Setup.GOBRIDGE, SPRING_INTEGRATION, HIVEMQ);
 
 	private final Testbed testbed;
 
-	/** A table is printed in one piece, at its end. */
+	/**
+	 * The rows of the current result table, collected so that it is printed in one piece.
+	 */
 	private final List<String> rows = new ArrayList<>();
 
 	RolloutComparison(Testbed testbed) {
@@ -94,7 +103,10 @@ final class RolloutComparison {
 		}
 	}
 
-	/** The sleeps are the traffic before, between and after the deployments. */
+	/**
+	 * Replaces the application, and lets traffic run for a fixed time before, between and
+	 * after the deployments.
+	 */
 	private Traffic.Confirmed replaceUnderTraffic(Deployment deployment, Rollout rollout) throws Exception {
 		Traffic traffic = Traffic.start(List.of(deployment), Fleet.healthy(Ingest.ROW, 1), RATE * rollout.members(), 1,
 				Long.MAX_VALUE);
@@ -131,11 +143,11 @@ final class RolloutComparison {
 	/**
 	 * How an application is replaced.
 	 *
-	 * @param name what the table calls it
-	 * @param step replaces it once
+	 * @param name the label in the result table
+	 * @param step replaces the application once
 	 * @param times how often in a row
-	 * @param members how many applications share the subscription; the others keep
-	 * running
+	 * @param members how many applications share the subscription; only one of them is
+	 * replaced
 	 */
 	private record Rollout(String name, ThrowingConsumer<Deployment> step, int times, int members) {
 	}

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures what changed and unchanged answers of the {@link DeviceRoutes} cost, with a
- * new application for each number of routes.
+ * Measures the cost of adding, editing and removing the routes that {@link DeviceRoutes}
+ * provides, and of polling that provider while nothing changes. Each number of routes
+ * gets a new application.
  */
 final class RouteCountComparison {
 
@@ -15,7 +16,10 @@ final class RouteCountComparison {
 
 	private static final List<String> JVM = List.of("-Xmx1g", "-XX:+ExitOnOutOfMemoryError");
 
-	/** Fits into the broker's default queue. */
+	/**
+	 * How many messages the publisher runs ahead of the handlers. They fit into the
+	 * broker's default queue.
+	 */
 	private static final int AHEAD = 800;
 
 	private final Testbed testbed;
@@ -45,7 +49,8 @@ final class RouteCountComparison {
 		List<String> cells = new ArrayList<>();
 		cells.add(change(deployment, "insert into device select n, '" + DeviceRoutes.PREFIX
 				+ "' || n || '/first' from generate_series(1, " + routes + ") as n"));
-		// Before the edits: a start would have to prove the removal of their old filters.
+		// The restart is timed before the edits. After them, a start would also have to
+		// verify that the old topic filters are unsubscribed.
 		cells.addAll(restart(deployment));
 		verify(deployment, routes, "/first");
 		this.rests.add(row(deployment, routes, rest(deployment.application())));
@@ -84,7 +89,10 @@ final class RouteCountComparison {
 				application.cpuTime().minus(used).toMillis() / 1e3);
 	}
 
-	/** Also gives each route the meters and state of one that is in use. */
+	/**
+	 * Checks that each route stores a reading. This also gives each route the meters and
+	 * state that it has in use.
+	 */
 	private void verify(Deployment deployment, int routes, String suffix) throws Exception {
 		this.testbed.note("Publishing a reading to each route");
 		long before = deployment.stored();
@@ -141,7 +149,10 @@ final class RouteCountComparison {
 	 */
 	private record Usage(long thread, long process, long time) {
 
-		/** At the beginning of a call, so that each interval has one whole answer. */
+		/**
+		 * Reads the usage when the provider is next called, so that two successive
+		 * samples span one whole poll.
+		 */
 		static Usage atNextCall(ApplicationProcess application) throws Exception {
 			return new Usage(application.ask("await-call"), application.cpuTime().toNanos(), System.nanoTime());
 		}

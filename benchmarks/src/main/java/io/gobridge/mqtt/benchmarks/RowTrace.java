@@ -24,7 +24,8 @@ final class RowTrace {
 	}
 
 	/**
-	 * Counts the readings that a member first inserted after a later one of their site.
+	 * Counts the readings that an application first inserted after a later reading of the
+	 * same site.
 	 */
 	long countOutOfOrder() {
 		return Objects.requireNonNull(this.sql.queryForObject("""

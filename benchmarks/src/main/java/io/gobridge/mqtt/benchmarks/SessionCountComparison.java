@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.benchmarks.SiteDeployment.Instance;
 
 /**
- * Measures what provided sessions cost while idle, and how long they take to change their
- * leader. Sleeps are the idle time that is measured.
+ * Measures the resources that sessions from a topology provider use while idle, and how
+ * long a standby takes to take them over.
  */
 final class SessionCountComparison {
 
@@ -85,7 +85,7 @@ final class SessionCountComparison {
 		return seconds;
 	}
 
-	/** Returns the cells of each instance. */
+	/** Measures the idle instances, and returns the result table's cells for each. */
 	private List<String> rest(SiteDeployment sites, List<Instance> instances) throws Exception {
 		Options options = this.testbed.options().common();
 		List<List<Usage>> samples = new ArrayList<>();
@@ -125,11 +125,11 @@ final class SessionCountComparison {
 	}
 
 	/**
-	 * What a process has used so far.
+	 * The resources that a process has used so far.
 	 *
 	 * @param processor nanoseconds of processor time
-	 * @param requests those to the database
-	 * @param time when it was read
+	 * @param requests the number of requests to the database
+	 * @param time when the usage was read
 	 */
 	private record Usage(long processor, long requests, long time) {
 

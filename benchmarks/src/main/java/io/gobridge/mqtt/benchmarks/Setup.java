@@ -6,10 +6,11 @@ import java.util.stream.Stream;
 /**
  * How an application of the end-to-end benchmark is configured.
  *
- * @param name what it is called in options and tables
- * @param client the MQTT library, as {@link ReadingsApplication} knows it
+ * @param name the setup's name in options and tables
+ * @param client the MQTT library, as a profile of {@link ReadingsApplication}
  * @param properties its Spring properties beyond addresses and paths
- * @param raisedQueue whether its broker has the {@link #RAISED_QUEUE}, not that of 1,000
+ * @param raisedQueue whether the broker has the {@link #RAISED_QUEUE} instead of
+ * Mosquitto's default of 1,000 messages
  */
 record Setup(String name, String client, List<String> properties, boolean raisedQueue) {
 
@@ -24,7 +25,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	static final Setup HIVEMQ = of("hivemq");
 
 	/**
-	 * Holds the backlog on its heap, unacknowledged, instead of in the broker's queue.
+	 * The HiveMQ client with a large Receive Maximum, so that a backlog waits
+	 * unacknowledged on its heap instead of in the broker's queue.
 	 */
 	static final Setup HIVEMQ_WIDE = HIVEMQ.withReceiveMaximum(WIDE_WINDOW).variant("wide");
 
@@ -67,7 +69,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup HIVEMQ_X8 = HIVEMQ.onEightThreads();
 
-	/** Two batches for each lane. */
+	/**
+	 * Lets a route take enough messages from the inbox for two batches on each of eight
+	 * threads.
+	 */
 	private static final String WINDOW_X8 = "gobridge.mqtt.inbox.route-window=" + 2 * 8 * Ingest.BATCH_SIZE;
 
 	static final Setup PRESET_X8 = PRESET.onEightThreads().with(WINDOW_X8);
@@ -93,7 +98,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 		return new Setup(client, client, List.of(), false);
 	}
 
-	/** The preset, with a batch route for {@link KeyedTraffic}. */
+	/**
+	 * The {@code resilient} preset, with a batch route that de-duplicates
+	 * {@link KeyedTraffic} by the given kind of key.
+	 */
 	private static Setup storingKeys(String kind) {
 		return GOBRIDGE.variant(kind, "gobridge.mqtt.preset=resilient",
 				"gobridge.mqtt.route.deduplication-keys=" + kind,
@@ -115,12 +123,18 @@ record Setup(String name, String client, List<String> properties, boolean raised
 		return with("count-acknowledgments=" + isGoBridge());
 	}
 
-	/** The same on the build that {@code bench.baseline} names. */
+	/**
+	 * Returns this setup for the baseline, the other build of the engine that
+	 * {@code bench.baseline} names.
+	 */
 	Setup baseline() {
 		return variant(BASELINE);
 	}
 
-	/** A second process on that build, which shows how far equal builds differ. */
+	/**
+	 * Returns a second copy of the baseline, which shows how much the results of
+	 * identical builds differ.
+	 */
 	Setup baselineAgain() {
 		return baseline().variant("again");
 	}
@@ -129,7 +143,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 		return !nameInOptions().equals(this.name);
 	}
 
-	/** A baseline is chosen together with the setup that it copies. */
+	/**
+	 * The name by which the options select this setup. A baseline is selected by the name
+	 * of the setup that it copies.
+	 */
 	String nameInOptions() {
 		return this.name.replaceFirst("-" + BASELINE + ".*", "");
 	}
@@ -147,7 +164,11 @@ record Setup(String name, String client, List<String> properties, boolean raised
 		return with((isGoBridge() ? "gobridge.mqtt.session" : "peer") + ".receive-maximum=" + receiveMaximum);
 	}
 
-	/** How many messages a route may have. A replica keeps its wide Receive Maximum. */
+	/**
+	 * Limits how many messages a route has in memory, normally through the Receive
+	 * Maximum. A replica keeps its large Receive Maximum, and gets
+	 * {@code inbox.route-window} instead.
+	 */
 	Setup withRouteWindow(int window) {
 		if (!this.properties.contains(REPLICAS)) {
 			return withReceiveMaximum(window);
@@ -155,7 +176,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 		return this.properties.contains(WINDOW_X8) ? this : with("gobridge.mqtt.inbox.route-window=" + window);
 	}
 
-	/** Adds a web server on a free port, with both endpoints. */
+	/**
+	 * Adds a web server on a free port, with the Actuator endpoints {@code mqtt} and
+	 * {@code mqttdeadletters}.
+	 */
 	Setup withEndpoints() {
 		return with(WEB, "server.address=127.0.0.1", "server.port=0",
 				"management.endpoints.web.exposure.include=mqtt,mqttdeadletters");

@@ -14,7 +14,10 @@ final class SimultaneousTraffic {
 	private SimultaneousTraffic() {
 	}
 
-	/** Returns once the broker has confirmed so many readings, numbered without a gap. */
+	/**
+	 * Publishes readings with consecutive ids, and returns once the broker has
+	 * acknowledged all of them.
+	 */
 	static void publish(int port, Fleet fleet, long firstId, long readings) throws Exception {
 		List<ReadingPublisher> publishers = new ArrayList<>();
 		try {

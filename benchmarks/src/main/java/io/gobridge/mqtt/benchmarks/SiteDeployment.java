@@ -94,7 +94,10 @@ final class SiteDeployment implements AutoCloseable {
 				() -> this.table.count(1, this.published).missing() == 0);
 	}
 
-	/** How many connections the broker has ended for a newer one of their session. */
+	/**
+	 * How often the broker has closed a connection because a new one had the same client
+	 * identifier.
+	 */
 	long directTakeovers() throws IOException {
 		return Files.readAllLines(this.directory.resolve("mosquitto.log"))
 			.stream()
@@ -102,7 +105,7 @@ final class SiteDeployment implements AutoCloseable {
 			.count();
 	}
 
-	/** Its connections to the database, including those of its pool. */
+	/** Counts an instance's database connections, including those of its pool. */
 	int connections(Instance instance) {
 		return sql()
 			.queryForList(
@@ -118,10 +121,10 @@ final class SiteDeployment implements AutoCloseable {
 	}
 
 	/**
-	 * One process.
+	 * One process of the application.
 	 *
-	 * @param name what the database calls it
-	 * @param link counts its requests
+	 * @param name its {@code application_name} in PostgreSQL
+	 * @param link counts its database requests
 	 * @param process its JVM
 	 */
 	record Instance(String name, DatabaseLink link, ApplicationProcess process) {

@@ -58,7 +58,7 @@ final class SiteSessions implements MqttTopologyProvider {
 			.count();
 	}
 
-	/** How many sessions stand by, and have no problem. */
+	/** How many sessions are in the state {@code STANDBY} and are not degraded. */
 	static long standingBy(SessionEngines engines) {
 		return engines.all()
 			.stream()

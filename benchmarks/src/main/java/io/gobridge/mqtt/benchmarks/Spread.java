@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * The median and the range of some measurements.
  *
- * @param median the middle one, or the mean of the two in the middle
+ * @param median the middle value, or the mean of the two in the middle
  * @param min the lowest
  * @param max the highest
  */

@@ -54,7 +54,11 @@ final class SpringIntegrationPeer {
 		};
 	}
 
-	/** A successor gets the same event when its SUBSCRIBE times out behind a backlog. */
+	/**
+	 * Whether the event means that another process has taken over the session. A timeout
+	 * does not: the new process gets the same event when its SUBSCRIBE times out behind a
+	 * backlog.
+	 */
 	static boolean isTakeover(MqttConnectionFailedEvent event) {
 		return !(event.getCause() instanceof MqttException failure
 				&& failure.getReasonCode() == MqttClientException.REASON_CODE_CLIENT_TIMEOUT);
@@ -67,7 +71,8 @@ final class SpringIntegrationPeer {
 		options.setServerURIs(new String[] { "tcp://127.0.0.1:" + port });
 		options.setCleanStart(false);
 		options.setSessionExpiryInterval(PeerRoutes.SESSION_EXPIRY_SECONDS);
-		// Reconnecting would take the session back from the successor.
+		// In a takeover, reconnecting would take the session back from the process that
+		// replaces this one.
 		options.setAutomaticReconnect(!takeover);
 		if (receiveMaximum > 0) {
 			options.setReceiveMaximum(receiveMaximum);
@@ -81,7 +86,8 @@ final class SpringIntegrationPeer {
 		// On a resumed session with a backlog, the adapter delivers nothing until its
 		// SUBSCRIBE has timed out: 30 s by default.
 		adapter.setCompletionTimeout(5000);
-		// Stopping always takes this long, 5 s by default.
+		// The adapter's stop always waits for this whole timeout, which is 5 s by
+		// default.
 		adapter.setDisconnectCompletionTimeout(200);
 		return adapter;
 	}

@@ -32,7 +32,10 @@ final class StoredKeys {
 	/** How full random inserts leave the pages of an index, in percent. */
 	private static final int RANDOM_FILL = 70;
 
-	/** A page that a device has filled is split in half, and one half stays so. */
+	/**
+	 * How full ascending keys leave the pages of an index, in percent. A full page is
+	 * split in half, and the lower half gets no further keys.
+	 */
 	private static final int COUNTING_FILL = 50;
 
 	private final String url;
@@ -50,8 +53,8 @@ final class StoredKeys {
 	private long nextMessage;
 
 	/**
-	 * Describes a table.
-	 * @param traffic what it is filled with
+	 * Describes a table, which {@link #load()} creates.
+	 * @param traffic the kind of keys that the table is filled with
 	 * @param size how many keys it starts with; if none, it is emptied before each run
 	 */
 	StoredKeys(String url, boolean sorted, KeyedTraffic traffic, int size) {
@@ -68,7 +71,10 @@ final class StoredKeys {
 		return this.size;
 	}
 
-	/** Copies the keys in order of arrival, and then builds the indexes. */
+	/**
+	 * Creates the table, copies the keys into it in order of arrival, and then builds the
+	 * indexes.
+	 */
 	void load() throws SQLException, IOException {
 		String table = this.schema + "." + TABLE;
 		int fill = (this.sorted && this.traffic == KeyedTraffic.COUNTING) ? COUNTING_FILL : RANDOM_FILL;
@@ -85,7 +91,7 @@ final class StoredKeys {
 			connection.commit();
 		}
 		if (this.size > 0) {
-			// Autovacuum would do it during the measurement.
+			// Vacuums now, or autovacuum would run during the measurement.
 			this.sql.execute("vacuum analyze " + table);
 		}
 	}
@@ -95,13 +101,13 @@ final class StoredKeys {
 		try (DataOutputStream rows = new DataOutputStream(new BufferedOutputStream(new PGCopyOutputStream(
 				connection.unwrap(PGConnection.class), "copy " + table + " from stdin (format binary, freeze)")))) {
 			rows.write("PGCOPY\n\377\r\n\0".getBytes(StandardCharsets.ISO_8859_1));
-			// No flags, and no header extension
+			// The rest of the binary COPY header: no flags, and no header extension.
 			rows.writeLong(0);
 			for (long message = 0; message < this.size; message++) {
 				byte[] key = key(this.traffic, message);
 				long batch = message / Ingest.BATCH_SIZE;
 				rows.writeShort(4);
-				// The key also stands in for the digest of the payload.
+				// Writes the key twice, the second time in place of the payload's digest.
 				for (int column = 0; column < 2; column++) {
 					rows.writeInt(key.length);
 					rows.write(key);
@@ -121,8 +127,9 @@ final class StoredKeys {
 	}
 
 	/**
-	 * Makes this the application's table.
-	 * @return the number of the first of so many new messages
+	 * Makes this the application's table of keys, and reserves numbers for the given
+	 * count of new messages.
+	 * @return the first reserved number
 	 */
 	long swapIn(int messages) {
 		this.sql.execute("""
@@ -136,7 +143,8 @@ final class StoredKeys {
 	}
 
 	/**
-	 * Fails unless the engine has stored a message under the key that a load gives it.
+	 * Fails unless the engine has stored a message under the same key that
+	 * {@link #load()} would compute for it.
 	 */
 	void requireKeyOf(KeyedTraffic traffic, long message) {
 		if (this.sql
@@ -152,7 +160,10 @@ final class StoredKeys {
 				alter table parked.%2$s set schema public; drop schema parked""".formatted(this.schema, TABLE));
 	}
 
-	/** With its indexes, while it is swapped out. */
+	/**
+	 * The size of the table and its indexes, per key. Works only while the table is
+	 * swapped out.
+	 */
 	double bytesPerKey() {
 		return Objects.requireNonNull(
 				this.sql.queryForObject("select pg_total_relation_size('%1$s.%2$s')::float / count(*) from %1$s.%2$s"

@@ -1,7 +1,8 @@
 package io.gobridge.mqtt.benchmarks;
 
 /**
- * One route of a running application, fed as fast as it stores.
+ * Measures the rows per second of one route of a running application, by publishing as
+ * fast as the route stores.
  */
 final class StoringTrack extends DeploymentTrack {
 

@@ -12,7 +12,7 @@ import java.util.Locale;
 import org.springframework.util.function.ThrowingConsumer;
 
 /**
- * What the parts of the end-to-end benchmark share.
+ * The options, database and output that the parts of the end-to-end benchmark share.
  *
  * @param options what to run
  * @param database the one PostgreSQL server
@@ -26,7 +26,10 @@ record Testbed(EndToEndOptions options, PostgreSql database, Path directory, Pri
 		return Files.createTempDirectory(this.directory, name + "-");
 	}
 
-	/** Runs an action with those of the setups that were chosen, if there are any. */
+	/**
+	 * Starts an application for each setup that the options select, runs the action with
+	 * them, and stops them. Does nothing if no setup is selected.
+	 */
 	void deploy(List<Setup> setups, List<String> jvmArguments, ThrowingConsumer<List<Deployment>> action)
 			throws Exception {
 		List<Deployment> deployments = new ArrayList<>();

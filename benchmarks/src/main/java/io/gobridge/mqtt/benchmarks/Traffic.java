@@ -9,16 +9,18 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Publishes the same paced readings, and ten alarms a second, to several brokers from a
- * thread of its own.
+ * Publishes the same readings at a fixed rate to several brokers, from a thread of its
+ * own. It adds ten alarm messages a second, which carry their send time for measuring
+ * latency.
  */
 final class Traffic {
 
 	private static final int ALARMS_PER_SECOND = 10;
 
 	/**
-	 * A publisher that was held up for longer does not catch up: the burst could overflow
-	 * a broker's queue through no fault of the contender.
+	 * The longest delay that the publisher makes up for. Catching up on more would be a
+	 * burst, which could overflow a broker's queue through no fault of the measured
+	 * client.
 	 */
 	private static final long MAX_LAG_NANOS = 50_000_000;
 
@@ -61,8 +63,8 @@ final class Traffic {
 	}
 
 	/**
-	 * Starts traffic that catches up after any delay, so that latency can count from the
-	 * schedule.
+	 * Starts traffic that catches up after any delay, so that latency can be measured
+	 * from each reading's scheduled time.
 	 */
 	static Traffic startOnSchedule(List<Deployment> deployments, Fleet fleet, int perSecond, long readings) {
 		return new Traffic(deployments, fleet, perSecond, 1, readings, Await.TIMEOUT.toNanos()).launch();
@@ -119,12 +121,12 @@ final class Traffic {
 	}
 
 	/**
-	 * What each broker has confirmed.
+	 * The messages that every broker has acknowledged.
 	 *
 	 * @param start when the first reading was due
-	 * @param firstId the first reading; the others follow without a gap
+	 * @param firstId the id of the first reading; the ids are consecutive
 	 * @param readings how many readings
-	 * @param alarms the times that the alarms carry
+	 * @param alarms the send times of the alarms
 	 */
 	record Confirmed(Instant start, long firstId, long readings, List<Long> alarms) {
 	}

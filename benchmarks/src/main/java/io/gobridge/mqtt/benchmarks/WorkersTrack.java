@@ -14,8 +14,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Running workers of the Kafka sample. A run puts all its records into their topic, and
- * ends when the table has as many rows.
+ * Measures the throughput of the Kafka sample's running workers. A run puts all its
+ * records into their Kafka topic, and ends when the table has as many rows.
  */
 final class WorkersTrack extends RateTrack {
 
@@ -29,7 +29,7 @@ final class WorkersTrack extends RateTrack {
 
 	private final PostgreSql database;
 
-	/** The topic has the name of the track. */
+	/** Creates a measurement whose {@code id} is also the name of the Kafka topic. */
 	WorkersTrack(String id, Producer<String, byte[]> producer, JdbcTemplate jdbc, List<JavaProcess> workers,
 			KafkaServer kafka, PostgreSql database) {
 		super(id);
@@ -60,7 +60,8 @@ final class WorkersTrack extends RateTrack {
 					payload.getBytes(StandardCharsets.US_ASCII)));
 		}
 		long end = System.nanoTime() + TIMEOUT.toNanos();
-		// The index answers the first query at once, but a batch may not have committed.
+		// max(id) is cheap, so it is polled first. The count is still needed, since a
+		// batch with lower ids may not have committed yet.
 		while (query("select coalesce(max(id), 0) from reading") < messages
 				|| query("select count(*) from reading") < messages) {
 			if (System.nanoTime() > end) {

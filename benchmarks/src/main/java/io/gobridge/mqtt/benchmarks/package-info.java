@@ -1,8 +1,8 @@
 /**
- * How fast, and how dear, one inbound message is: the same flood of PUBLISH packets
- * through this project and through its peers in one process, and micro-benchmarks of the
- * parts that every message passes. Nothing here is part of the product and nothing here
- * is deployed.
+ * Benchmarks of the speed and cost of inbound messages: the same flood of PUBLISH packets
+ * through this project and through other MQTT clients in one process, and
+ * micro-benchmarks of the parts that every message passes. Nothing here is part of the
+ * product and nothing here is deployed.
  * <p>
  * {@link io.gobridge.mqtt.benchmarks.Firehose} is the server,
  * {@link io.gobridge.mqtt.benchmarks.Contender} a client under measurement,

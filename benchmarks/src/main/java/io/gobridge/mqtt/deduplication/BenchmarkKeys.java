@@ -5,8 +5,9 @@ import java.nio.charset.StandardCharsets;
 import io.gobridge.mqtt.route.key.MessageKeys.Key;
 
 /**
- * The keys that the engine stores for values that are text, so that a benchmark can fill
- * a table without sending the messages. It is in this package to reach the format.
+ * Computes the de-duplication keys that the engine stores for text values, so that a
+ * benchmark can fill the table without sending messages. It is in this package because
+ * the key format is package-private.
  */
 public final class BenchmarkKeys {
 

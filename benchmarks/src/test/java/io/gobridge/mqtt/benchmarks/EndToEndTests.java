@@ -15,7 +15,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assumptions.assumeThatCode;
 
 /**
- * Tests for {@link EndToEnd}: its parts run and count, in miniature.
+ * Runs parts of the {@link EndToEnd} benchmark at a tiny scale, and checks their result
+ * tables.
  */
 @Tag("slow")
 class EndToEndTests {
@@ -36,7 +37,7 @@ class EndToEndTests {
 	}
 
 	@Test
-	void theDefaultWindowSetsNoKeyOfAPresetAndLeavesThePeersTheirs() {
+	void theDefaultReceiveMaximumOptionAppliesOnlyToGoBridge() {
 		EndToEndOptions options = options("rows.receive-maximum=default");
 		assertThat(options.forRates(Setup.PRESET)).isEqualTo(Setup.PRESET.withRaisedQueue());
 		assertThat(options.forRates(Setup.REPLICATED)).isEqualTo(Setup.REPLICATED.withRaisedQueue());
@@ -65,7 +66,8 @@ class EndToEndTests {
 		assertThat(tables).contains("| Single rows at 0.1 ms | `gobridge-preset-tx-x8` |",
 				"**Batches of 100 at 0.1 ms**",
 				"| Acknowledgements at 2 ms | `gobridge-replicated` | `gobridge-preset` |");
-		// The pool adds a few requests of its own.
+		// Expects slightly more than one request per row, since the connection pool adds
+		// a few.
 		assertThat(tables).containsPattern("\\| hivemq-x8( \\| [\\d.]+){5} \\| 1\\.0\\d\\d \\|");
 	}
 

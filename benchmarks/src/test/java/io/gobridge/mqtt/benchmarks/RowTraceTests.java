@@ -25,7 +25,8 @@ class RowTraceTests {
 			ReadingTable table = new ReadingTable(server);
 			RowTrace trace = new RowTrace(table);
 			JdbcTemplate sql = PostgreSql.sql(table.url());
-			// 3 is late; the second 1 is doubled, and -1 is a marker.
+			// Only 3 counts as out of order: the second 1 is a duplicate, and negative
+			// ids are ignored.
 			List.of(1, 4, 3, 1, -1).forEach((id) -> sql.update(Readings.INSERT, id, "a", 0));
 			sql.update(Readings.INSERT, 2, "b", 0);
 			PostgreSql.sql(table.url() + "&ApplicationName=other").update(Readings.INSERT, 2, "a", 0);
