@@ -61,12 +61,18 @@ final class ApiSurface {
 			.forEach((name) -> describe(ClassUtils.resolveClassName(name, loader)));
 	}
 
-	/** For a baseline: without what is inherited from libraries, whose versions vary. */
+	/**
+	 * Describes a release's API for its baseline. Members inherited from libraries are
+	 * left out, since library versions vary.
+	 */
 	static Surface promised(Set<String> types, ClassLoader loader) {
 		return new ApiSurface(types, loader, false).surface;
 	}
 
-	/** For a comparison: with all that is inherited, as an override may be dropped. */
+	/**
+	 * Describes this build's API for a comparison with a baseline. All inherited members
+	 * are included, since removing an override is no breaking change.
+	 */
 	static Surface offered(Set<String> types, ClassLoader loader) {
 		return new ApiSurface(types, loader, true).surface;
 	}
@@ -180,7 +186,7 @@ final class ApiSurface {
 		if (executable.isVarArgs()) {
 			add(subject, "varargs");
 		}
-		// Nullness is part of the signature in Kotlin.
+		// Records nullability, which is part of the signature for Kotlin callers.
 		Parameter[] parameters = executable.getParameters();
 		for (int i = 0; i < parameters.length; i++) {
 			if (parameters[i].getAnnotatedType().isAnnotationPresent(Nullable.class)) {
@@ -209,7 +215,11 @@ final class ApiSurface {
 		}
 	}
 
-	/** Only the class file tells whether a value can be used in a case or annotation. */
+	/**
+	 * Records the value of a compile-time constant, which applications can use in a
+	 * {@code case} or an annotation. Only the class file tells which fields are such
+	 * constants.
+	 */
 	private void describeConstant(String subject, Field field) {
 		Class<?> declarer = field.getDeclaringClass();
 		try (InputStream classFile = declarer.getResourceAsStream(ClassUtils.getClassFileName(declarer))) {

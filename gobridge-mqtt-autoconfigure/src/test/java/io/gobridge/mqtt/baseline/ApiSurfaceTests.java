@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Compiles two versions of a type and checks the verdict of the API guard.
+ * Compiles two versions of a type and checks whether {@link ApiSurface} reports a
+ * breaking change.
  */
 @Tag("slow")
 class ApiSurfaceTests {

@@ -23,7 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * The behaviour of members that are kept for programs written against f8974e9.
+ * Tests the deprecated members that are kept for applications written against the release
+ * f8974e9.
  */
 @SuppressWarnings("deprecation")
 class DeprecatedApiTests {

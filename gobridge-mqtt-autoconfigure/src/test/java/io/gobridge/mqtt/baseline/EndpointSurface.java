@@ -54,7 +54,8 @@ final class EndpointSurface {
 
 	static Surface of(ProbeApplication application) throws Exception {
 		EndpointSurface endpoints = new EndpointSurface(application);
-		// First, since the warning needs some seconds.
+		// Fills this session's Receive Maximum first, since the brokerQueueing warning
+		// awaited below takes some seconds to appear.
 		endpoints.awaitValue(SESSION, "narrow", "/state", "ACTIVE");
 		application.fillNarrowWindow();
 		endpoints.call("GET mqttconsole/context", "", null);
@@ -133,7 +134,10 @@ final class EndpointSurface {
 		call("POST mqttdeadletters", "", "{\"action\": \"stop\"}");
 	}
 
-	/** Only the status is described: the fields depend on how far the run has come. */
+	/**
+	 * Runs a bulk redrive or deletion of dead letters. Only the HTTP status is described,
+	 * since the response's fields depend on the progress.
+	 */
 	private void startRun(String action, String arguments) throws Exception {
 		Answer answer = send("POST mqttdeadletters", "", "{\"action\": \"" + action + "\"" + arguments + "}");
 		this.surface.add("POST mqttdeadletters " + action + " " + answer.status());
@@ -157,7 +161,10 @@ final class EndpointSurface {
 		awaitValue(LIST + "?code={code}", "ROUTE_MISSING", "/deadLetters/0/route", "removed");
 	}
 
-	/** Leaves the last of the stranded messages. */
+	/**
+	 * Lists, skips, discards and moves the messages of a removed route. One message
+	 * remains, for the caller to make a dead letter of.
+	 */
 	private void backlogs() throws Exception {
 		String route = "mqtt/inbox/routes/{id}/";
 		String id = call("GET " + route + "backlog?limit=1", "removed", null).at("/messages/0/id").asString();
@@ -190,7 +197,10 @@ final class EndpointSurface {
 		describeFields("GET mqtt/replica?view=leader", "answeredBy", "leaderName", "replicaName");
 	}
 
-	/** The session keeps no dead letters, so the request needs a confirmation. */
+	/**
+	 * Calls {@code give-up} on a route whose messages all fail. The session keeps no dead
+	 * letters, so the request needs a confirmation.
+	 */
 	private void outage() throws Exception {
 		String giveUp = "POST mqtt/replica/routes/{id}/give-up";
 		call(giveUp, "unknown", null);
@@ -210,7 +220,10 @@ final class EndpointSurface {
 		call(LIST + "/run", "", null);
 	}
 
-	/** For an answer whose other fields are described elsewhere. */
+	/**
+	 * Describes only the named fields of a response, whose other fields are described
+	 * elsewhere.
+	 */
 	private void describeFields(String operation, String... fields) throws Exception {
 		Answer answer = send(operation, "", null);
 		for (String field : fields) {
@@ -292,7 +305,10 @@ final class EndpointSurface {
 		return json.getNodeType().name().toLowerCase(Locale.ROOT);
 	}
 
-	/** Serializes a record of the same type with every part that only a fault fills. */
+	/**
+	 * Serializes a sample record of the response's type with every component set,
+	 * including those that appear only after a fault.
+	 */
 	private static JsonNode filled(Object answer) {
 		return JsonMapper.shared().valueToTree(sample(ResolvableType.forInstance(answer)));
 	}

@@ -43,10 +43,12 @@ import org.springframework.util.function.ThrowingConsumer;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An application that uses only the public API, so that it also runs on a release. One
- * session begins with an unknown history, one is exclusive and has its subscription
- * refused, one has an inbox, one is replicated, and one has a window that a single
- * message fills.
+ * An application that exercises the properties, endpoints and meters that are compared
+ * with earlier releases. It uses only the public API, so that it also runs on a release.
+ * <p>
+ * Of its sessions, one resumes a broker session with unknown subscriptions, one is
+ * exclusive and has its subscription refused, one has an inbox, one is replicated, and
+ * one has a Receive Maximum of 1.
  */
 record ProbeApplication(ApplicationContext context, ScriptedBroker broker, ScriptedBroker inboxBroker,
 		ScriptedBroker replicaBroker, ScriptedBroker narrowBroker) {
@@ -64,7 +66,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())
 				.withPropertyValues("server.port=0", "server.address=127.0.0.1", "spring.application.name=probe",
 						"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters,mqttconsole",
-						// Off by default from Boot 4.2 on, for all observations.
+						// From Spring Boot 4.2 on, observations have no long task timers
+						// by default.
 						"management.metrics.observations.include-active-long-task-timer=true",
 						"management.endpoint.health.show-details=always", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.store.path=" + store, "gobridge.mqtt.route.retry.max-retries=0",
@@ -107,7 +110,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.with(Property.CORRELATION_DATA, new byte[] { 1 })
 				.with(Property.MESSAGE_EXPIRY_INTERVAL, 3600L)
 				.userProperty("name", "value")
-				// Seconds that are read as milliseconds give the route a warning.
+				// These epoch seconds are read as milliseconds, which makes the route
+				// show a warning.
 				.userProperty("time", "1772359200")
 				.build());
 		}
@@ -122,7 +126,10 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 		deliver(this.inboxBroker, "slow/a", 1, BACKLOG);
 	}
 
-	/** A shrinking backlog has a time to catch up. */
+	/**
+	 * Lets the handler finish one message. Health shows a {@code catchUp} time only for a
+	 * backlog that shrinks.
+	 */
 	void handleOneOfTheBacklog() {
 		this.context.getBean(Beans.class).permits.release();
 	}
@@ -167,7 +174,7 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 			.build()).join();
 	}
 
-	/** So many devices fail that the route infers an outage. */
+	/** Sends failing messages on so many topics that the route assumes an outage. */
 	void failFleet() {
 		ScriptedConnection connection = this.replicaBroker.connections()
 			.stream()
@@ -202,7 +209,10 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 		this.context.getBean(Beans.class).repaired = true;
 	}
 
-	/** The timers of publishes exist only after the first one. */
+	/**
+	 * Publishes a message, since the publish timers are registered only after the first
+	 * publish.
+	 */
 	void publish() {
 		this.context.getBean("exclusiveMqttTemplate", MqttOperations.class)
 			.publish("out", "message", PublishOptions.defaults().mutate().qos(0).build())

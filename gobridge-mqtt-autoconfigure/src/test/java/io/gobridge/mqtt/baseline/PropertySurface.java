@@ -106,7 +106,10 @@ final class PropertySurface {
 		}
 	}
 
-	/** Some defaults are applied after binding, and only the metadata states them. */
+	/**
+	 * Adds the defaults that are applied after binding, which only the configuration
+	 * metadata states.
+	 */
 	private void describeDocumentedDefaults(ApplicationContext context) throws IOException {
 		for (Resource metadata : context.getResources("classpath*:META-INF/spring-configuration-metadata.json")) {
 			for (JsonNode property : JsonMapper.shared()

@@ -16,8 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Evaluates the recording rules with promtool. The expected names come from the
- * baselines.
+ * Evaluates the manual's Prometheus recording rules with promtool. The old and new meter
+ * names come from the baselines recorded for two releases.
  */
 class RecordingRulesTests {
 

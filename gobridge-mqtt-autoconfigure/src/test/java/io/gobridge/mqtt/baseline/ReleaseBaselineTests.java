@@ -20,9 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Compares this build with the baseline of each release. Additions pass. No test writes a
- * baseline: the surface of this build goes to {@code target/baseline}, to be committed
- * when it is released.
+ * Compares this build's API, properties, endpoints and meters with the baseline recorded
+ * for each release. Additions pass. No test changes a baseline: this build's description
+ * goes to {@code target/baseline}, to be committed when it is released.
  */
 class ReleaseBaselineTests {
 
@@ -38,7 +38,8 @@ class ReleaseBaselineTests {
 
 	@Test
 	void apiIsCompatible() throws IOException {
-		// The test module is built after this one, and lacks the optional dependencies.
+		// The API of gobridge-mqtt-test is compiled and checked here: Maven builds that
+		// module later, and it lacks the optional dependencies.
 		try (URLClassLoader loader = Javac.compile(Path.of("../gobridge-mqtt-test/src/main/java"), this.folder,
 				System.getProperty("java.class.path"))) {
 			Set<String> types = typesOnApiPage();
@@ -90,7 +91,10 @@ class ReleaseBaselineTests {
 		return breaks;
 	}
 
-	/** The breaks that {@code corrected.txt} excuses in this build. */
+	/**
+	 * Returns the deliberate breaking changes listed in {@code corrected.txt}, if this
+	 * build has their replacement.
+	 */
 	private static List<String> corrected(Surface now) throws IOException {
 		return Files.readAllLines(BASELINES.resolve("corrected.txt"))
 			.stream()

@@ -13,15 +13,18 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * What applications can rely on, as subjects (a member, key, meter or field) with traits.
- * The text form has one subject a line: {@code subject | trait | trait}.
+ * The public contract of one version, as subjects (a member, key, meter or field) with
+ * traits. The text form has one subject a line: {@code subject | trait | trait}.
  */
 final class Surface {
 
 	/** The trait of a type that applications can implement or extend. */
 	static final String EXTENSIBLE = "extensible";
 
-	/** Prefix of the traits that oblige such applications: adding one is a break. */
+	/**
+	 * Prefix of the traits that name a method which applications must implement. Adding
+	 * such a trait to an extensible type is a breaking change.
+	 */
 	static final String REQUIRES = "requires ";
 
 	private static final String SEPARATOR = " | ";
@@ -53,7 +56,10 @@ final class Surface {
 		return this.subjects.getOrDefault(subject, Set.of());
 	}
 
-	/** Lists what an application written against this surface loses in a later one. */
+	/**
+	 * Lists the changes in a later version that break an application written against this
+	 * version.
+	 */
 	List<String> breaksIn(Surface later) {
 		List<String> breaks = new ArrayList<>();
 		this.subjects.forEach((subject, traits) -> {
