@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
 
 /**
  * Devices that publish all at once, each over an MQTT 3.1.1 connection of its own. They
- * are bare sockets, which share no code with the engine and keep no pace.
+ * are bare sockets, which share no code with the engine and send as fast as they can.
  */
 public final class Fleet implements AutoCloseable {
 
-	/** Mosquitto takes no more unfinished QoS 2 publishes from one connection. */
+	/** The most unfinished QoS 2 publishes that Mosquitto accepts from one connection. */
 	private static final int QOS2_WINDOW = 20;
 
 	private static final int TIMEOUT_MILLIS = 120_000;
@@ -63,7 +63,8 @@ public final class Fleet implements AutoCloseable {
 	/**
 	 * Has every device publish at the same moment.
 	 * @param each the number of messages of one device
-	 * @param messages gets the numbers of the device and of its message, both from 0
+	 * @param messages creates a message from the index of the device and the index of the
+	 * message, both from 0
 	 * @return completes when the broker has confirmed all messages at QoS 1 and 2
 	 */
 	public CompletableFuture<Void> burst(int each, BiFunction<Integer, Integer, Message> messages) {
@@ -102,7 +103,10 @@ public final class Fleet implements AutoCloseable {
 		}
 	}
 
-	/** Returns whether the packet that it has read completes a publish. */
+	/**
+	 * Reads one acknowledgement, and returns whether it completes a publish. A PUBREC
+	 * does not, and is answered with PUBREL.
+	 */
 	private static boolean readConfirmation(Socket socket) throws IOException {
 		byte[] packet = new byte[4];
 		new DataInputStream(socket.getInputStream()).readFully(packet);

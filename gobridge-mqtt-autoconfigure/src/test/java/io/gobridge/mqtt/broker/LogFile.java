@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the log of another process for a failure's message: the file is gone when
- * somebody looks at the build.
+ * Reads another process's log so that a failing test can quote it. The file itself is
+ * gone by the time somebody looks at the build.
  */
 public final class LogFile {
 
@@ -19,7 +19,10 @@ public final class LogFile {
 	private LogFile() {
 	}
 
-	/** Tolerates a character that a kill has cut in half. */
+	/**
+	 * Reads the file, or returns an empty string if it is missing. Tolerates a UTF-8
+	 * character that was cut off when the process was killed.
+	 */
 	public static String read(Path file) {
 		try {
 			return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
@@ -30,7 +33,8 @@ public final class LogFile {
 	}
 
 	/**
-	 * The last lines, without stack frames, and without repeats that differ in numbers.
+	 * Returns the last lines, leaving out stack frames and lines that differ from the
+	 * previous line only in their numbers.
 	 */
 	public static String tail(String log) {
 		List<String> lines = new ArrayList<>();

@@ -4,8 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Debian's NATS server in a process of its own, with what MQTT requires of it: a name and
- * JetStream.
+ * Debian's NATS server in a process of its own, with a server name and JetStream, which
+ * its MQTT support requires.
  */
 final class NatsBroker {
 
@@ -20,7 +20,8 @@ final class NatsBroker {
 
 	static TestBroker run() {
 		return BrokerProcess.run("nats", (folder, port) -> {
-			// The port of its own protocol cannot be closed; -1 takes a free one.
+			// The listener for the NATS protocol cannot be disabled; port -1 picks a free
+			// port.
 			Path configuration = folder.write("nats.conf", """
 					server_name: test
 					host: %1$s

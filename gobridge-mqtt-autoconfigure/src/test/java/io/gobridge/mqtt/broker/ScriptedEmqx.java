@@ -22,7 +22,10 @@ public final class ScriptedEmqx implements AutoCloseable {
 
 	private final List<String> delivered = new ArrayList<>();
 
-	/** The readers of connections that it has ended. They may still hold packets. */
+	/**
+	 * The reader threads of connections that this broker has closed. Packets that they
+	 * still pass on are ignored.
+	 */
 	private final Set<Thread> ended = new HashSet<>();
 
 	private final ScriptedBroker broker = ScriptedBroker.run().respondWith(this::answer);
@@ -41,22 +44,28 @@ public final class ScriptedEmqx implements AutoCloseable {
 		return this.broker.url();
 	}
 
-	/** Sets the window. With 0 it announces none, as before version 5.6. */
+	/**
+	 * Sets the highest Receive Maximum that the CONNACK announces. With 0 it announces
+	 * none, like EMQX before 5.6.
+	 */
 	public synchronized void maxInflight(int maxInflight) {
 		this.maxInflight = maxInflight;
 	}
 
-	/** Awaits a PUBREL for these identifiers, as after a kill of the client. */
+	/**
+	 * Marks these packet identifiers as awaiting a PUBREL, as if the client was killed
+	 * during QoS 2 publishes.
+	 */
 	public synchronized void leaveOpen(IntStream identifiers) {
 		identifiers.forEach(this.awaitingRelease::add);
 	}
 
-	/** Applies until the next CONNECT. */
+	/** Sets which packets the network loses, until the next CONNECT. */
 	public synchronized void network(Network network) {
 		this.network = network;
 	}
 
-	/** The payloads that a subscriber has got. */
+	/** The payloads that a subscriber would have received. */
 	public synchronized List<String> delivered() {
 		return List.copyOf(this.delivered);
 	}

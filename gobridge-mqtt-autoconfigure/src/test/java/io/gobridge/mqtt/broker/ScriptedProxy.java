@@ -15,8 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A proxy that speaks SOCKS5 and HTTP CONNECT on one port, and takes every host for the
- * loopback. So it can resolve a name that the client cannot.
+ * A proxy that speaks SOCKS5 and HTTP CONNECT on one port, and connects to the loopback
+ * address whatever host is requested. So it can reach a host name that the client cannot
+ * resolve.
  */
 public final class ScriptedProxy implements AutoCloseable {
 

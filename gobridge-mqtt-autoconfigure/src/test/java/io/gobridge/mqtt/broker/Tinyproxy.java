@@ -14,7 +14,7 @@ public final class Tinyproxy implements AutoCloseable {
 	}
 
 	/**
-	 * Starts it, or skips the test if it is not installed.
+	 * Starts Tinyproxy, or skips the test if it is not installed.
 	 * @param lines further lines of tinyproxy.conf
 	 */
 	public static Tinyproxy run(String... lines) {

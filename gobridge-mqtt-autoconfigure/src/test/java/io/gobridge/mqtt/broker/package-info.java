@@ -1,7 +1,7 @@
 /**
- * Brokers, taps and clients that the tests of the engine run against: two real brokers, a
- * scripted one for exact packets and faults, a proxy that misbehaves on request and an
- * independent client. Everything listens on loopback, on ports of its own.
+ * The brokers, proxies and clients that the engine's tests run against: real brokers,
+ * scripted brokers for exact packets and faults, proxies that record traffic or misbehave
+ * on request, and independent clients. Everything listens on free loopback ports.
  */
 @NullMarked
 package io.gobridge.mqtt.broker;
