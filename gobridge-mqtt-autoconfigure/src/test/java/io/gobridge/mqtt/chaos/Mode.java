@@ -1,18 +1,21 @@
 package io.gobridge.mqtt.chaos;
 
-/** How the application of a run is configured. */
+/** How the application is configured in a chaos test. */
 enum Mode {
 
 	BROKER("inbox.enabled=false", "-Dchaos.inbox=false"),
 
 	INBOX("inbox.enabled=true", "-Dchaos.inbox=true"),
 
-	/** Also gets QoS 0 messages, and processes that take over from each other. */
+	/**
+	 * The {@code resilient} preset. Its runs also have QoS 0 messages, and processes that
+	 * take over from each other.
+	 */
 	PRESET("preset=resilient", "-Dchaos.preset=true");
 
 	final String property;
 
-	/** The switch that runs only this. */
+	/** The command-line option that runs only this mode. */
 	final String option;
 
 	Mode(String property, String option) {

@@ -1,6 +1,6 @@
 /**
- * An application, its broker and the line between them, all of which break at random,
- * while others count what goes in and comes out.
+ * Chaos tests: an application, its broker and the network between them fail at random,
+ * while independent clients count the messages that go in and come out.
  */
 @NullMarked
 package io.gobridge.mqtt.chaos;

@@ -15,7 +15,11 @@ import io.gobridge.mqtt.chaos.replicated.History.Request;
 import io.gobridge.mqtt.chaos.replicated.History.Row;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 
-/** Judges a history by the six rules in docs/delivery.md. */
+/**
+ * Checks the {@link History} of a chaos round against rules 1 to 6 of "How this is
+ * tested" in docs/delivery.md. A violation is accepted only with an {@link Excuse}, which
+ * is a limit that the manual states.
+ */
 final class Checker {
 
 	private final History history;
@@ -46,7 +50,10 @@ final class Checker {
 		return checker.verdict;
 	}
 
-	/** Returns the missing messages, with or without an excuse. */
+	/**
+	 * Checks that every message became a row or a dead letter. Returns all missing
+	 * messages, including the excused ones.
+	 */
 	private Set<Integer> checkMessages() {
 		Set<Integer> missing = new TreeSet<>(this.history.confirmed());
 		this.history.deadLetters().values().forEach(missing::remove);
@@ -80,7 +87,11 @@ final class Checker {
 		this.verdict.reject(1, "rows out of order", disorder);
 	}
 
-	/** If the broker has sent them in both orders, either is right. */
+	/**
+	 * Whether the broker delivered message {@code number} after message {@code than}.
+	 * Returns false if redeliveries have reversed their order, since either order of the
+	 * rows is then right.
+	 */
 	private boolean wasDeliveredLater(int number, int than) {
 		Delivery one = this.history.deliveries().get(number);
 		Delivery other = this.history.deliveries().get(than);
@@ -157,7 +168,10 @@ final class Checker {
 		this.verdict.reject(6, "confirmed pauses or resumes without effect", ineffective);
 	}
 
-	/** Each lane may finish the call that it had begun. */
+	/**
+	 * Whether the route called its handler during a pause. One call per concurrent thread
+	 * is allowed, since it may have begun before the pause.
+	 */
 	private boolean hasCalls(String route, Span time) {
 		Setup setup = this.history.setup();
 		long begun = setup.concurrency() * (setup.handler().equals("batch") ? (long) Setup.BATCH_SIZE : 1);

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Doctors a history in which a leader has handled 300 messages, one every 100 ms, while a
- * standby watched.
+ * Tests the {@link Checker} by introducing faults into a correct history, in which a
+ * leader has handled 300 messages, one every 100 ms, beside a standby.
  */
 class CheckerTests {
 
@@ -102,7 +102,10 @@ class CheckerTests {
 		this.rows.removeIf((row) -> row.number() == number);
 	}
 
-	/** Takes the commits of 10 to 13 s, and with them message 108. */
+	/**
+	 * Adds a database failover that loses the commits from second 10 to 13, including the
+	 * row of message 108.
+	 */
 	private void failOver() {
 		lease(11_000, 1, 44, "leader");
 		this.failovers.add(new Failover(true, true, 10_000, 13_000, 14_000, Set.of(), leases(1, 52, "leader"),
@@ -112,83 +115,83 @@ class CheckerTests {
 	}
 
 	@Test
-	void theHistoryAsItWasPasses() {
+	void aCorrectHistoryPasses() {
 		assertThat(check().violations()).isEmpty();
 		assertThat(check().excuses()).isEmpty();
 	}
 
 	@Test
-	void aMissingMessage() {
+	void aMissingMessageIsRejected() {
 		loseRow(7);
 		assertRejected("Rule 1, missing messages");
 	}
 
 	@Test
-	void aDoubledRow() {
+	void aDoubledRowIsRejected() {
 		this.rows.add(new Row(300, "out/0", "again", "leader", 31_000));
 		this.received.add("again");
 		assertRejected("Rule 1, doubled rows");
 	}
 
 	@Test
-	void rowsOutOfOrder() {
+	void rowsOutOfOrderAreRejected() {
 		Collections.swap(this.rows, 0, Setup.DEVICES);
 		Collections.swap(this.received, 0, Setup.DEVICES);
 		assertRejected("Rule 1, rows out of order");
 	}
 
 	@Test
-	void aPublishThatDidNotArrive() {
+	void aPublishThatDidNotArriveIsRejected() {
 		this.received.remove("t7");
 		assertRejected("Rule 2, committed publishes");
 	}
 
 	@Test
-	void publishesOutOfOrder() {
+	void publishesOutOfOrderAreRejected() {
 		Collections.swap(this.received, 0, Setup.DEVICES);
 		assertRejected("Rule 2, publishes out of order");
 	}
 
 	@Test
-	void aFutureThatSucceededForAnUnsentPublish() {
+	void aFutureThatSucceededForAnUnsentPublishIsRejected() {
 		this.published.add("unsent");
 		assertRejected("Rule 2, publishes that did not arrive although");
 	}
 
 	@Test
-	void aGoodMessageAsADeadLetter() {
+	void aGoodMessageAsADeadLetterIsRejected() {
 		loseRow(7);
 		this.deadLetters.put("good", 7);
 		assertRejected("Rule 3");
 	}
 
 	@Test
-	void aProblemThatStays() {
+	void aLastingHealthProblemIsRejected() {
 		this.unhealthy.add("standby is not healthy");
 		assertRejected("Rule 4");
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "PUBLISH_FAILED", "FAILOVER", "LEASE_WENT_BACK", "SESSION_LOST", "BROKER_DROPPED" })
-	void aLossThatDidNotHappen(String kind) {
+	void aReportedLossThatDidNotHappenIsRejected(String kind) {
 		this.losses.add(new Report(20_000, "default", kind, 1));
 		assertRejected("Rule 5, untrue losses");
 	}
 
 	@Test
-	void aDropThatIsOnlyLogged() {
+	void aFalseWarningOfABrokerDropIsRejected() {
 		this.warnings.add(Loss.BROKER_DROPPED.remedy());
 		assertRejected("Rule 5, untrue losses");
 	}
 
 	@Test
-	void aBufferThatIsBlamed() {
+	void aFalseWarningOfAFullFailoverBufferIsRejected() {
 		this.warnings.add("inbox.failover-buffer had no room for 3 acknowledged messages");
 		assertRejected("Rule 5, untrue losses");
 	}
 
 	@Test
-	void aLossThatTheSuccessorSawAndDidNotReport() {
+	void aLossThatTheSuccessorSawAndDidNotReportIsRejected() {
 		failOver();
 		lease(17_000, 2, 0, "standby");
 		assertRejected("Rule 5, losses without a report");
@@ -215,7 +218,7 @@ class CheckerTests {
 	}
 
 	@Test
-	void norDoesItExcuseAMessageOutsideTheLostSeconds() {
+	void aFailoverExcusesNoMessageOutsideTheLostSeconds() {
 		failOver();
 		lease(17_000, 2, 0, "standby");
 		this.losses.add(new Report(17_000, "default", "LEASE_WENT_BACK", 1));
@@ -252,13 +255,13 @@ class CheckerTests {
 	}
 
 	@Test
-	void aRedriveWithoutItsRow() {
+	void aConfirmedRedriveWithoutARowIsRejected() {
 		this.requests.add(new Request("redrive", "letter", BAD, new Span(25_000, 25_100), true));
 		assertRejected("Rule 6, confirmed redrives");
 	}
 
 	@Test
-	void aPauseThatTheRouteIgnored() {
+	void aPauseThatTheRouteIgnoredIsRejected() {
 		this.requests.add(new Request("pause", "default", 0, new Span(5_000, 5_100), true));
 		this.requests.add(new Request("resume", "default", 0, new Span(9_000, 9_100), true));
 		assertRejected("Rule 6, confirmed pauses or resumes");
@@ -278,7 +281,7 @@ class CheckerTests {
 	}
 
 	@Test
-	void aResumeThatLeftTheRoutePaused() {
+	void aResumeThatLeftTheRoutePausedIsRejected() {
 		this.requests.add(new Request("resume", "default", 0, new Span(9_000, 9_100), true));
 		this.requests.add(new Request("paused", "default", 0, new Span(40_000, 40_000), true));
 		assertRejected("Rule 6, confirmed pauses or resumes");

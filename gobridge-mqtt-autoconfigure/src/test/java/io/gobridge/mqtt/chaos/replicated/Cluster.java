@@ -33,7 +33,10 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** The servers and replicas of one round. Watches the leases. Thread-safe. */
+/**
+ * The broker, databases and replicas of one chaos round. It polls the lease table, which
+ * names each session's leader, and records the changes. Thread-safe.
+ */
 final class Cluster implements AutoCloseable {
 
 	private static final Duration BROKER_SLOWNESS = Duration.ofMillis(300);
@@ -49,7 +52,7 @@ final class Cluster implements AutoCloseable {
 
 	final Database inbox;
 
-	/** Also those that have ended. */
+	/** All replicas started so far, including those that have ended. */
 	final List<ReplicaProcess> replicas = new CopyOnWriteArrayList<>();
 
 	final Queue<LeaseChange> leaseChanges = new ConcurrentLinkedQueue<>();
@@ -60,7 +63,9 @@ final class Cluster implements AutoCloseable {
 
 	private final Path logs;
 
-	/** For the thread of {@link #watch}. */
+	/**
+	 * The connection that reads the leases. Only the thread of {@link #watch} uses it.
+	 */
 	private SingleConnectionDataSource connection;
 
 	Cluster(Schedule schedule, Path logs) {
@@ -104,7 +109,10 @@ final class Cluster implements AutoCloseable {
 		}
 	}
 
-	/** Starts a replica with links of its own, and does not wait for it. */
+	/**
+	 * Starts a replica, and does not wait for it. It reaches each server through its own
+	 * {@link Link}, a proxy that can inject network faults.
+	 */
 	synchronized ReplicaProcess start(String classPath) {
 		String name = "r" + this.replicas.size();
 		Link toBroker = new Link(TcpTap.noisy(this.broker.port(), this.packets), BROKER_SLOWNESS);
@@ -133,15 +141,18 @@ final class Cluster implements AutoCloseable {
 			String prefix = session.equals("default") ? "" : "sessions." + session + ".";
 			keys.add(prefix + "url=mqtt://127.0.0.1:" + toBroker.port());
 			keys.add(prefix + "client-id=" + Setup.clientId(session));
-			// Each link gives the one broker another address.
+			// Each replica reaches the broker through another proxy port, so a cluster-id
+			// must tell them that it is the same broker.
 			keys.add(prefix + "cluster-id=broker");
-			// An earlier release may not know this value.
+			// Only this build gets the broker type, since an earlier release may not know
+			// the value mosquitto.
 			if (classPath.equals(ClassPaths.BUILD)) {
 				keys.add(prefix + "session.broker-type=mosquitto");
 			}
 			if (this.setup.provided()) {
-				// A failing provider is to outlast the window. Also, the removal of an
-				// inherited filter degrades a session for two windows.
+				// A short grace window for messages without a route, so that an outage of
+				// the route provider can outlast it. Also, removing an inherited topic
+				// filter keeps a session degraded for two such windows.
 				keys.add(prefix + "router.unmatched-grace=5s");
 				continue;
 			}
@@ -161,14 +172,17 @@ final class Cluster implements AutoCloseable {
 		return this.replicas.stream().filter(ReplicaProcess::isServing).toList();
 	}
 
-	/** Returns a serving replica, in that role if one has it, or else {@code null}. */
+	/**
+	 * Returns a serving replica, preferably in the given role, or {@code null} if none is
+	 * serving.
+	 */
 	ReplicaProcess find(Role role) {
 		return serving().stream()
 			.min(Comparator.comparing((replica) -> leads(replica) != (role == Role.LEADER)))
 			.orElse(null);
 	}
 
-	/** Whether the last look at the lease of the default session found its name. */
+	/** Whether the replica held the default session's lease at the last poll. */
 	boolean leads(ReplicaProcess replica) {
 		LeaseState lease = this.leases.get("default");
 		return lease != null && replica.holder().equals(lease.holder());

@@ -28,8 +28,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
- * A database server with the replicas' links to it. The tester itself always reaches the
- * primary, without a link. Thread-safe; its faults wait for each other.
+ * A database server of a chaos round, which can restart, block writes and fail over.
+ * Replicas reach it through {@link Link} proxies that can be cut, while the test always
+ * connects directly to the primary. Thread-safe; its faults run one at a time.
  */
 final class Database implements AutoCloseable {
 
@@ -49,14 +50,17 @@ final class Database implements AutoCloseable {
 
 	private final DelegatingDataSource primary;
 
-	/** Guarded by itself, like {@link #port} and {@link #promoting}. */
+	/**
+	 * The replicas' links. This list's monitor guards the list, {@link #port} and
+	 * {@link #promoting}.
+	 */
 	private final List<Link> links = new ArrayList<>();
 
 	private int port;
 
 	private boolean promoting;
 
-	/** Starts the server, and a standby if it will fail over. */
+	/** Starts the server, and also a standby server if the round has a failover. */
 	Database(Setup setup, boolean hasRows, boolean hasInbox, boolean failsOver) {
 		this.setup = setup;
 		this.hasRows = hasRows;
@@ -68,7 +72,8 @@ final class Database implements AutoCloseable {
 		this.port = setup.isPostgreSql() ? this.postgreSql.primaryPort()
 				: URI.create(this.mariaDb.url().substring("jdbc:".length())).getPort();
 		if (hasRows) {
-			// It has no key, so it shows what was handled twice.
+			// The table reading has no unique key, so a message that is handled twice
+			// shows as two rows.
 			jdbc().execute("create table reading (position serial, number int, topic varchar(40), token varchar(40), "
 					+ "process varchar(10), called_at bigint, route varchar(10), revision int)");
 			jdbc().execute("create table route (id varchar(10) primary key, revision int)");
@@ -95,7 +100,10 @@ final class Database implements AutoCloseable {
 		}
 	}
 
-	/** With the socket timeout that the manual asks for. */
+	/**
+	 * Returns the JDBC URL through a link, with the socket timeout that the manual
+	 * recommends.
+	 */
 	String url(Link link) {
 		return this.setup.isPostgreSql()
 				? "jdbc:postgresql://127.0.0.1:" + link.port() + "/postgres?user=app&socketTimeout=30"
@@ -132,14 +140,19 @@ final class Database implements AutoCloseable {
 		}
 	}
 
-	/** The size of a replica's pool, plus the connections that it holds beside it. */
+	/**
+	 * The most connections that one replica needs: its pool, plus its connections outside
+	 * the pool if this database has the inbox.
+	 */
 	int connectionsOfReplica() {
 		return POOL_SIZE + (this.hasInbox ? Math.min(6, 1 + 2 * this.setup.sessionNames().size()) : 0);
 	}
 
 	/**
-	 * Promotes the standby, and compares it with the old primary.
-	 * @param whileLagging makes the commits that are lost
+	 * Fails over to a lagging standby, and compares it with the old primary to find the
+	 * lost rows and leases.
+	 * @param whileLagging runs while replication is stopped; commits of that time are
+	 * lost
 	 */
 	synchronized History.Failover failOver(boolean silently, Runnable whileLagging) {
 		this.postgreSql.catchUp();
@@ -151,7 +164,8 @@ final class Database implements AutoCloseable {
 			this.links.forEach((link) -> link.cut(silently));
 		}
 		long cutAt = System.currentTimeMillis();
-		// A statement may still commit after its client has gone.
+		// Waits for running statements, which may still commit after their client is cut
+		// off.
 		Awaitility.await("the end of the old primary's work")
 			.until(() -> jdbc().queryForObject("select count(*) from pg_stat_activity where state = 'active' and "
 					+ "backend_type = 'client backend' and pid <> pg_backend_pid()", Integer.class) == 0);
@@ -180,12 +194,13 @@ final class Database implements AutoCloseable {
 								row.getLong(5)));
 	}
 
-	/** By the name of the session. */
+	/** Reads the leases, keyed by session name. */
 	Map<String, LeaseState> leases(JdbcTemplate jdbc) {
 		Map<String, LeaseState> leases = new HashMap<>();
 		if (this.hasInbox) {
 			if (this.setup.guest()) {
-				// Its row is made during the faults, and a failover can take it away.
+				// The guest session counts as having a free lease while it has no row.
+				// The row is created in mid-round, and a failover can lose it.
 				leases.put(Guest.NAME, new LeaseState(0, 0, null));
 			}
 			jdbc.query("select INBOX_ID, LEASE_NUMBER, BEAT, HOLDER from GOBRIDGE_SESSION_LEASE", (row) -> {
@@ -204,7 +219,10 @@ final class Database implements AutoCloseable {
 			.orElse(Guest.NAME);
 	}
 
-	/** The numbers by the identifiers of their dead letters, or 0 for other payloads. */
+	/**
+	 * Maps the identifier of each dead letter to the message number in its payload, or to
+	 * 0 if the payload is no number.
+	 */
 	Map<String, Integer> deadLetters() {
 		Map<String, Integer> letters = new LinkedHashMap<>();
 		jdbc().query("select ID, PAYLOAD from GOBRIDGE_DEAD_LETTER order by ID", (row) -> {

@@ -17,10 +17,13 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The routes of a {@link MeterApplication} from a table, which it reads through the same
- * link as its handlers. A row has only a revision, from which filters and settings
- * follow. They never exceed the {@link Setup}'s concurrency and batch size, on which the
- * check of pauses relies. It also provides the {@link Guest}.
+ * Provides the routes of a {@link MeterApplication} from a table that is edited during a
+ * chaos round, and the {@link Guest} session. It reads the table over the same unreliable
+ * network link as the handlers.
+ * <p>
+ * A row has only a revision number, which determines the route's topic filters and
+ * settings. Concurrency and batch size never exceed those of the {@link Setup}, since the
+ * {@link Checker} relies on them to check pauses.
  */
 final class EditedRoutes implements MqttTopologyProvider {
 
@@ -62,7 +65,7 @@ final class EditedRoutes implements MqttTopologyProvider {
 			});
 		}
 		catch (DataAccessException | TransactionException ex) {
-			// The user would get an error.
+			// An edit may fail during a fault. A real user would see the error.
 		}
 	}
 
@@ -87,7 +90,10 @@ final class EditedRoutes implements MqttTopologyProvider {
 		});
 	}
 
-	/** Every second revision changes settings, and every third changes filters. */
+	/**
+	 * Defines a route from its revision. Every second revision changes the settings, and
+	 * every third the topic filters.
+	 */
 	private void define(MqttRouteDefinitionBuilder route, String session, int revision) {
 		switch (revision / 3 % 3) {
 			case 0 -> route.topic("in/" + session + "/+");

@@ -1,38 +1,52 @@
 package io.gobridge.mqtt.chaos.replicated;
 
-/** The limits that the manual states. Nothing else excuses a broken promise. */
+/**
+ * The documented limits under which a chaos round may break a delivery guarantee. Each
+ * constant names its page of the manual, and the unit in which it is counted.
+ */
 enum Excuse {
 
 	/**
-	 * replicas.md: the leader died or lost its lease before it had recovered, or had
-	 * taken over within the lost seconds. Counts messages.
+	 * A database failover lost commits, and the leader died or lost its lease before it
+	 * had stored the messages again, or had itself taken over during the lost commits
+	 * (replicas.md). Counted in messages.
 	 */
 	LEADER_LOST_IN_FAILOVER,
 
-	/** replicas.md: only a handler's commit was lost. Counts messages. */
+	/**
+	 * A database failover lost only a handler's commit, and no write that the leader
+	 * could have noticed (replicas.md). Counted in messages.
+	 */
 	ONLY_HANDLER_COMMIT_LOST,
 
 	/**
-	 * replicas.md: the application's database failed over while the inbox has its own.
-	 * Counts messages.
+	 * The application's database lost commits in a failover, while the inbox is in a
+	 * separate database (replicas.md). Counted in messages.
 	 */
 	APPLICATION_DATABASE_WENT_BACK,
 
-	/** replicas.md: no replica that saw the lost renewals took over. Counts failovers. */
+	/**
+	 * A loss went unreported, because the new leader had not seen the lease renewals that
+	 * the database lost (replicas.md). Counted in failovers, for each session.
+	 */
 	NO_WITNESS,
 
 	/**
-	 * delivery.md: a handler that outlives its replica's lease may finish beside its
-	 * successor. Counts calls.
+	 * A handler that outlives its replica's lease may still run while the new leader
+	 * calls handlers (delivery.md). Counted in calls.
 	 */
 	HANDLER_OUTLIVED_LEASE,
 
-	/** replicas.md: a failover has undone an operator's request. Counts requests. */
+	/**
+	 * A database failover has undone an operator's request (replicas.md). Counted in
+	 * requests.
+	 */
 	REQUEST_COMMIT_LOST,
 
 	/**
-	 * provided-sessions.md: the ledger lacks the guest's first connection, so it needs a
-	 * baseline. That excuses no missing message. Counts baselines.
+	 * The stored list of subscriptions lacks the first connection of the {@link Guest}
+	 * session, so an operator must supply its topic filters as a baseline
+	 * (provided-sessions.md). This excuses no missing message. Counted in baselines.
 	 */
 	FIRST_CONNECTION_UNRECORDED
 

@@ -8,12 +8,13 @@ import java.util.stream.Collectors;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The row of a round's provided session. The session is absent at first. Its revisions in
- * turn add it, change its keys and remove it.
+ * The guest: a session that a topology provider adds, changes and removes during a chaos
+ * round. Its state is a revision number in a table. At revision 0 the session is absent,
+ * and further revisions in turn add it, change its settings and remove it.
  */
 record Guest(int revision) {
 
-	/** Of the session, its route and its table. */
+	/** The name of the session, of its route and of its table. */
 	static final String NAME = "guest";
 
 	static final String EDIT = "update guest set revision = revision + 1";
@@ -27,14 +28,15 @@ record Guest(int revision) {
 		return new Guest(jdbc.queryForObject("select revision from guest", Integer.class));
 	}
 
-	/** Adds the session if it is absent, since its messages wait for its return. */
+	/** Adds the session if it is absent, so that its waiting messages can be handled. */
 	static void bringBack(JdbcTemplate jdbc) {
 		jdbc.update(EDIT + " where mod(revision, 3) = 0");
 	}
 
 	/**
-	 * Leaves out what the guest's devices sent before its first subscription. A device
-	 * counts from its first delivered message on, also while the guest is absent.
+	 * Returns the published messages that must arrive, leaving out those sent to the
+	 * guest before it first subscribed. A device's messages count from its first
+	 * delivered message on, even while the guest is absent.
 	 */
 	static Set<Integer> sinceSubscription(Setup setup, Set<Integer> confirmed, Set<Integer> delivered) {
 		Map<Integer, Integer> first = new HashMap<>();
@@ -49,7 +51,10 @@ record Guest(int revision) {
 		return this.revision % 3 != 0;
 	}
 
-	/** The key that each revision changes, in seconds. */
+	/**
+	 * The session's Keep Alive in seconds, which is the setting that each revision
+	 * changes.
+	 */
 	int keepAlive() {
 		return 20 + this.revision;
 	}

@@ -10,27 +10,30 @@ import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TcpTap;
 
 /**
- * What was visible of a round from outside. Times are milliseconds of the machine's
- * clock, which all its processes share.
+ * Everything that the test observed of a chaos round, for the {@link Checker}. A message
+ * is identified by its number, and a durable publish by a unique token in its payload.
+ * Times are milliseconds of the machine's clock, which all its processes share.
  *
  * @param confirmed the messages that the broker has confirmed to the devices
- * @param deliveries what the broker has sent to the replicas, by message
- * @param rows those of the surviving database, in the order of their inserts
- * @param deadLetters the numbers of their messages, by their identifiers
+ * @param deliveries the broker's deliveries to the replicas, by message number
+ * @param rows the application's rows in the surviving database, in the order of their
+ * inserts
+ * @param deadLetters the message number of each dead letter, by the dead letter's
+ * identifier
  * @param received the tokens that the independent subscriber got, in order
  * @param leases each change of a lease that the tester saw, in order
- * @param unhealthy what was still wrong a minute after the last fault
+ * @param unhealthy the problems that remained a minute after the last fault
  */
 record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliveries, List<Row> rows,
 		Map<String, Integer> deadLetters, List<String> received, List<Replica> replicas, List<Failover> failovers,
 		List<LeaseChange> leases, List<Request> requests, List<String> unhealthy) {
 
 	/**
-	 * The copies of one message.
+	 * The broker's deliveries of one message, including redeliveries.
 	 *
-	 * @param first the position of the first among all packets
-	 * @param last the same for the last
-	 * @param acknowledgedAt the last time, or 0
+	 * @param first the position of the first delivery among all packets
+	 * @param last the position of the last delivery
+	 * @param acknowledgedAt when the message was last acknowledged, or 0 if never
 	 */
 	record Delivery(int first, int last, long deliveredAt, long acknowledgedAt) {
 
@@ -59,35 +62,43 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	}
 
 	/**
-	 * The work of one call, which has also published its token.
+	 * A row that the application inserted, in one transaction with a durable publish of
+	 * the row's token.
 	 *
-	 * @param number that of the message, its negative for a redrive, or 0 for a request
+	 * @param number the message's number, its negative for a redriven dead letter, or 0
+	 * for a row inserted outside a handler
 	 */
 	record Row(int number, String topic, String token, String process, long calledAt) {
 	}
 
 	/**
-	 * One process.
+	 * One replica's process.
 	 *
-	 * @param holder its name in a lease
+	 * @param holder its name in the lease table
 	 * @param life from its readiness until it was killed or told to stop
 	 * @param hindered when it was frozen, or its link to a database had a fault
-	 * @param guestStarts when it added the guest, or restarted it with new keys
+	 * @param guestStarts when it added the {@link Guest} session, or restarted that
+	 * session with new settings
 	 * @param published the tokens whose {@code published()} has succeeded
-	 * @param unstored how many publishes of its requests were not stored
+	 * @param unstored how many of its durable publishes outside handlers could not be
+	 * stored
 	 * @param warnings the lines of its log that are warnings or errors
 	 */
 	record Replica(String name, String holder, Span life, List<Span> hindered, List<Long> guestStarts,
 			Set<String> published, int unstored, List<Report> losses, List<String> warnings) {
 
-		/** Such a session has no failover buffer and no memory of earlier renewals. */
+		/**
+		 * Whether this replica started or restarted the session in the given time. A
+		 * newly started session has no copies of acknowledged messages to store again
+		 * after a failover, and remembers no lease renewals.
+		 */
 		boolean started(String session, Span time) {
 			return session.equals(Guest.NAME) && this.guestStarts.stream().anyMatch(time::contains);
 		}
 
 	}
 
-	/** A rise in a counter of the endpoint's losses. */
+	/** A loss that a replica reported: the increase of one of its loss counters. */
 	record Report(long at, String session, String kind, long count) {
 	}
 
@@ -104,14 +115,14 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	}
 
 	/**
-	 * What a promotion took.
+	 * A database failover, which lost the commits from {@code lagBegan} to {@code cutAt}.
 	 *
 	 * @param ofRows whether the database has the application's rows and the outbox
 	 * @param ofInbox whether it has the inbox, the leases, the pauses and the dead
 	 * letters
 	 * @param cutAt when the replicas lost the old primary
 	 * @param before the leases on the old primary, by session
-	 * @param after the same on the new one
+	 * @param after the leases on the new primary, by session
 	 */
 	record Failover(boolean ofRows, boolean ofInbox, long lagBegan, long cutAt, long promotedAt, Set<Row> lostRows,
 			Map<String, LeaseState> before, Map<String, LeaseState> after) {
@@ -135,7 +146,7 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	 * @param action {@code pause}, {@code resume}, {@code redrive} or {@code baseline};
 	 * or {@code paused} when the tester has found the route paused at the end
 	 * @param subject the route, or the identifier of the dead letter
-	 * @param number the message of that dead letter
+	 * @param number the message number of that dead letter
 	 */
 	record Request(String action, String subject, int number, Span time, boolean confirmed) {
 	}

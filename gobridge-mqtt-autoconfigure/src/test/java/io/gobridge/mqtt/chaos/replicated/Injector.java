@@ -23,20 +23,32 @@ import org.awaitility.Awaitility;
 
 import org.springframework.dao.DataAccessException;
 
-/** Carries out the steps of a schedule, each on a thread of its own. */
+/**
+ * Injects the faults and operator requests of a chaos round's {@link Schedule}, each step
+ * on a thread of its own.
+ */
 final class Injector {
 
 	final List<History.Failover> failovers = new CopyOnWriteArrayList<>();
 
 	final Requests requests = new Requests();
 
-	/** The steps that found something to strike. */
+	/**
+	 * The steps that were carried out. A step that finds no target, such as a serving
+	 * replica, is skipped.
+	 */
 	final List<Step> injected = new CopyOnWriteArrayList<>();
 
-	/** How many publishes were in the outbox when each deployed replica was stopped. */
+	/**
+	 * How many publishes were in the outbox each time that a deployment stopped a
+	 * replica.
+	 */
 	final List<Integer> unsentAtStops = new CopyOnWriteArrayList<>();
 
-	/** The blocks of writes during which a database had too many connections. */
+	/**
+	 * A description of each time that a database had too many connections while its
+	 * writes were blocked.
+	 */
 	final List<String> crowdedBlocks = new CopyOnWriteArrayList<>();
 
 	private final Cluster cluster;
@@ -45,14 +57,17 @@ final class Injector {
 
 	private final Consumer<String> log;
 
-	/** Lets one pause at a time have a route. */
+	/**
+	 * Whether a step is pausing a route, by route id. This keeps pauses of one route from
+	 * overlapping.
+	 */
 	private final Map<String, AtomicBoolean> pausing = new ConcurrentHashMap<>();
 
 	private final AtomicInteger pauses = new AtomicInteger();
 
 	private final Queue<CompletableFuture<Void>> running = new ConcurrentLinkedQueue<>();
 
-	/** Takes the class path of the replicas that it starts. */
+	/** Creates an injector that starts replacement replicas with the given class path. */
 	Injector(Cluster cluster, String classPath, Consumer<String> log) {
 		this.cluster = cluster;
 		this.classPath = classPath;
@@ -101,7 +116,9 @@ final class Injector {
 			case EDIT -> replica.order("edit");
 			case GUEST -> {
 				replica.order("guest");
-				// A suspended guest would sit out the remaining faults.
+				// If the guest session's subscriptions were not recorded, it waits for an
+				// operator to supply them as a baseline. Without one, it would miss the
+				// remaining faults.
 				later(3, () -> this.requests.offerBaseline(this.cluster));
 			}
 			case DEPLOY -> {
@@ -190,8 +207,8 @@ final class Injector {
 		int most = database.blockWrites(Duration.ofMillis((long) (step.seconds() * 1000)));
 		Span blocked = new Span(began, System.currentTimeMillis());
 		this.cluster.replicas.forEach((replica) -> replica.wasHindered(blocked));
-		// The statements of a replica that is killed meanwhile keep waiting. One more
-		// connection watches the leases.
+		// A replica that was killed during the block still counts, since its statements
+		// keep waiting. The extra connection is the test's, which polls the leases.
 		long allowed = 1
 				+ (this.cluster.replicas.size() - ended) * (database.connectionsOfReplica() + WriteBlock.ALLOWANCE);
 		String result = step + " had " + most + " connections of " + allowed + " allowed";
@@ -247,7 +264,8 @@ final class Injector {
 			return this.requests.redrive(through, this.cluster.inbox.deadLetters());
 		}
 		catch (DataAccessException ex) {
-			// An operator could not list them either.
+			// The database is down, so an operator could not list the dead letters
+			// either.
 			return false;
 		}
 	}

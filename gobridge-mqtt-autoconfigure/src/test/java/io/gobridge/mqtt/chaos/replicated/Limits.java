@@ -12,20 +12,25 @@ import io.gobridge.mqtt.chaos.replicated.History.Row;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 
 /**
- * Decides where an {@link Excuse} applies: from the faults, the packets and what the
- * databases held, never from a report of the product.
+ * Decides whether a documented limit ({@link Excuse}) explains a missing message or a
+ * late handler call in a chaos round. It judges by the faults, the packets and the
+ * databases' contents, never by the product's own reports.
+ * <p>
+ * After a database failover that loses commits, the leader recovers: it takes the lease
+ * again with a higher number, and stores the lost messages again from memory.
  */
 record Limits(History history) {
 
 	/**
-	 * A leader that has renewed its next tenure for 3 s has stored its messages again.
+	 * A leader counts as recovered after this many renewals (3 s) of the lease that it
+	 * took after a failover.
 	 */
 	private static final int RENEWALS_OF_RECOVERY = 12;
 
-	/** A standby looks at the lease several times in this many milliseconds. */
+	/** The milliseconds within which a standby polls the lease several times. */
 	private static final long LOOKS = 1000;
 
-	/** In milliseconds. */
+	/** The duration of a lease, in milliseconds. */
 	private static final long LEASE = 3000;
 
 	/** Why a message may have no row and no dead letter, or {@code null}. */
@@ -47,7 +52,10 @@ record Limits(History history) {
 		return null;
 	}
 
-	/** The failover that took a message and its leader, or {@code null}. */
+	/**
+	 * Returns the failover that may have lost the message and whose leader was gone
+	 * before it recovered, or {@code null}.
+	 */
 	Failover fatalFailover(int number) {
 		return this.history.failovers()
 			.stream()
@@ -57,21 +65,28 @@ record Limits(History history) {
 			.orElse(null);
 	}
 
-	/** Whether the inbox may have stored the message in the lost seconds. */
+	/**
+	 * Whether the message may have been stored in the inbox by a commit that the failover
+	 * lost.
+	 */
 	boolean mayHaveTaken(Failover failover, int number) {
 		Delivery delivery = this.history.deliveries().get(number);
 		return failover.ofInbox() && delivery != null && delivery.deliveredAt() <= failover.cutAt()
 				&& delivery.acknowledgedAt() >= failover.lagBegan();
 	}
 
-	/** Whether the lease changed hands between the start of the lag and the recovery. */
+	/**
+	 * Whether the session changed its leader or was restarted, between the start of the
+	 * replication lag and the recovery.
+	 */
 	boolean losesLeader(Failover failover, String session) {
 		if (!failover.ofInbox()) {
 			return false;
 		}
 		Span exposed = new Span(failover.lagBegan(), recoveredAt(failover, session));
 		String leader = failover.after().get(session).holder();
-		// A restarted session can have its lease back before the tester has seen it free.
+		// Restarts are checked separately, since a restarted session can retake its lease
+		// before the test has seen the lease free.
 		boolean restarts = this.history.replicas()
 			.stream()
 			.anyMatch((replica) -> replica.holder().equals(leader) && replica.started(session, exposed));
@@ -88,7 +103,8 @@ record Limits(History history) {
 			.mapToLong(LeaseChange::at)
 			.findFirst()
 			.orElse(Long.MAX_VALUE);
-		// The next failover can take the recovery away.
+		// If the next failover lost the recovery's commits, the recovery from that
+		// failover counts instead.
 		return this.history.failovers()
 			.stream()
 			.filter((next) -> next.ofInbox() && next.cutAt() > failover.cutAt() && next.lagBegan() <= recovered)
@@ -97,7 +113,10 @@ record Limits(History history) {
 			.orElse(recovered);
 	}
 
-	/** Whether the next replica to take the lease had seen renewals that were lost. */
+	/**
+	 * Whether the next leader had seen lease renewals that the failover lost, and so
+	 * could know of the loss.
+	 */
 	boolean hasWitness(Failover failover, String session) {
 		LeaseState survivor = failover.after().get(session);
 		Span lastLooks = new Span(failover.cutAt() - LOOKS, failover.cutAt());
@@ -110,7 +129,8 @@ record Limits(History history) {
 					&& !change.state().holder().equals(survivor.holder()))
 			.findFirst()
 			.orElse(null);
-		// A further tenure of the leader tells its successor that it has recovered.
+		// If the old leader took the lease again before the takeover, its successor
+		// assumes that it recovered and need not report a loss.
 		return wasVisible && takeover != null
 				&& changes(session).noneMatch((change) -> change.at() >= failover.promotedAt()
 						&& change.at() < takeover.at() && change.state().number() > survivor.number())
@@ -124,8 +144,9 @@ record Limits(History history) {
 	}
 
 	/**
-	 * Why a call may have run beside those of another replica, or {@code null}: it began
-	 * around a fault of its replica, which cost that replica the lease.
+	 * Returns why a handler call may have overlapped another replica's calls, or
+	 * {@code null}. A call is excused if it began around a fault that cost its replica
+	 * the lease.
 	 */
 	Excuse ofLateCall(Row row) {
 		Replica replica = this.history.replicas()

@@ -11,10 +11,16 @@ import io.gobridge.mqtt.chaos.replicated.History.Failover;
 import io.gobridge.mqtt.chaos.replicated.History.Replica;
 import io.gobridge.mqtt.chaos.replicated.History.Report;
 
-/** The fifth rule: the losses report what is missing, and nothing else. */
+/**
+ * Checks rule 5 of docs/delivery.md for a chaos round: the replicas report missing
+ * messages as a loss, and report no loss that did not happen.
+ */
 record LossCheck(History history, Limits limits, Verdict verdict) {
 
-	/** No round fills the failover buffer. */
+	/**
+	 * Identifies a warning that the failover buffer was too small. Such a warning is
+	 * always false, since no round fills that buffer.
+	 */
 	private static final String BLAMES_BUFFER = "inbox.failover-buffer";
 
 	void check(Set<Integer> missing) {
@@ -33,8 +39,9 @@ record LossCheck(History history, Limits limits, Verdict verdict) {
 				.stream()
 				.filter((line) -> line.contains(BLAMES_BUFFER))
 				.forEach((line) -> untrue.add(replica.name() + " blames the buffer: " + line));
-			// The broker's queue has no limit. A killed replica may have had time only to
-			// log.
+			// A report of a drop by the broker is false, since its queue has no limit.
+			// The log is checked too, since a replica may be killed before its counter is
+			// read.
 			replica.warnings()
 				.stream()
 				.filter((line) -> line.contains(Runbook.BROKER_DROPPED.toString()))

@@ -45,9 +45,10 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The process of a replica. Each handler call and each request inserts a row and
- * publishes durably, in one transaction, with a token that no other has. It tells on its
- * standard output what a killed process could not be asked.
+ * The application that each replica runs in a chaos round. Each handler call and each
+ * simulated user request inserts a row and durably publishes a unique token, in one
+ * transaction. Events go to standard output as they happen, since a killed process cannot
+ * be queried afterwards.
  */
 @EnableAutoConfiguration(exclude = { TomcatReactiveWebServerAutoConfiguration.class,
 		TomcatReactiveManagementContextAutoConfiguration.class })
@@ -87,7 +88,7 @@ class MeterApplication {
 			requesting &= !order.equals("quiet");
 			LockSupport.unpark(requests);
 		}
-		// The test has ended without stopping it.
+		// Standard input is closed, so the test has ended without stopping this process.
 		Runtime.getRuntime().halt(1);
 	}
 
@@ -106,7 +107,7 @@ class MeterApplication {
 				transaction.executeWithoutResult((status) -> work.request());
 			}
 			catch (RuntimeException ex) {
-				// Its caller would get an error.
+				// A request may fail during a fault. A real caller would see the error.
 			}
 			LockSupport.parkNanos(betweenRequests.toNanos());
 		}
@@ -114,13 +115,17 @@ class MeterApplication {
 	}
 
 	/**
-	 * Tells the replica's name, its readiness, each start of the guest, and the losses.
+	 * Reports on standard output the replica's name, its readiness, each start of the
+	 * {@link Guest} session, and the loss counters.
 	 */
 	private static final class Watch implements ApplicationListener<ApplicationEvent> {
 
 		private final Set<String> told = ConcurrentHashMap.newKeySet();
 
-		/** With the session's name. Also those of a guest that has left. */
+		/**
+		 * Maps each session's loss counters to the session's name. The counters of a
+		 * removed guest session are kept.
+		 */
 		private final Map<Losses, String> losses = new IdentityHashMap<>();
 
 		private ManagedSession guest;
@@ -194,7 +199,8 @@ class MeterApplication {
 			if (this.setup.isBad(number)) {
 				throw new IllegalArgumentException("A bad reading");
 			}
-			// A redrive is not ordered with its device's other messages.
+			// A redriven dead letter has a negative number. It gets its own topic, since
+			// it is not ordered with its device's other messages.
 			store(session, revision, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number));
 		}
 
@@ -212,7 +218,8 @@ class MeterApplication {
 					"insert into reading (number, topic, token, process, called_at, route, revision) "
 							+ "values (?, ?, ?, ?, ?, ?, ?)",
 					number, topic, token, this.process, System.currentTimeMillis(), session, revision);
-			// An earlier release has no manager.
+			// Only the guest session uses MqttTopologyManager, since this class also runs
+			// on earlier releases that lack it.
 			MqttOperations template = session.equals(Guest.NAME)
 					? this.beans.getBean(MqttTopologyManager.class).template(session)
 					: this.beans.getBean(SessionEngines.class).get(session).template();

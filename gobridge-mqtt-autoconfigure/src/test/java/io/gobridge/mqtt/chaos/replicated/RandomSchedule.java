@@ -9,8 +9,9 @@ import io.gobridge.mqtt.chaos.replicated.Step.Role;
 import io.gobridge.mqtt.chaos.replicated.Step.Server;
 
 /**
- * Makes the schedule of a seed. Evenly spread faults seldom meet work in progress, so
- * they come in episodes: work builds up, a main fault strikes, and others overlap it.
+ * Generates the {@link Schedule} of a chaos round from a seed. Evenly spread faults
+ * seldom hit work in progress, so they come in episodes: work builds up, a main fault
+ * strikes, and further faults overlap it.
  */
 final class RandomSchedule {
 
@@ -29,7 +30,8 @@ final class RandomSchedule {
 	private final SplittableRandom random;
 
 	/**
-	 * A stream of its own, so that a seed has the same faults with either kind of route.
+	 * A separate generator for the choices about provided routes, so that a seed has the
+	 * same faults with annotated and with provided routes.
 	 */
 	private final SplittableRandom routes;
 
@@ -45,9 +47,9 @@ final class RandomSchedule {
 	}
 
 	/**
-	 * Every fifth seed runs on MariaDB.
-	 * @param provided whether the routes and a session are provided, or {@code null} to
-	 * let the seed choose
+	 * Returns the schedule for a seed. Every fifth seed runs on MariaDB.
+	 * @param provided whether the routes and one session come from a topology provider,
+	 * or {@code null} to let the seed choose
 	 */
 	static Schedule of(long seed, Boolean provided) {
 		return new RandomSchedule(seed).create((seed % 5 == 0) ? "mariadb" : "postgresql", provided);
@@ -66,7 +68,8 @@ final class RandomSchedule {
 		if (setup.provided()) {
 			List<Step> faults = this.steps.stream().filter((step) -> step.action().isFault()).toList();
 			faults.forEach((fault) -> addEdit(fault, Action.EDIT));
-			// Some faults are to meet a guest that keeps running.
+			// Only two faults in three get an edit of the provided session, so that the
+			// other faults hit it while it runs unchanged.
 			faults.stream()
 				.filter((fault) -> this.routes.nextInt(3) > 0)
 				.forEach((fault) -> addEdit(fault, Action.GUEST));
@@ -74,14 +77,17 @@ final class RandomSchedule {
 		return new Schedule(setup, this.steps);
 	}
 
-	/** Edits just before the fault, which then meets the change, or while it lasts. */
+	/**
+	 * Adds an edit of the routes or the provided session just before a fault or during
+	 * it, so that the fault hits the change.
+	 */
 	private void addEdit(Step fault, Action edit) {
 		double delay = this.routes.nextBoolean() ? -this.routes.nextDouble(0.3)
 				: this.routes.nextDouble(fault.seconds() + 1);
 		add(fault.at() + delay, edit, this.routes.nextBoolean() ? Role.LEADER : Role.STANDBY, null, 0);
 	}
 
-	/** Returns the time at which its main fault ends. */
+	/** Adds an episode, and returns the time at which its main fault ends. */
 	private double episode(double begin, boolean failover) {
 		double strike = begin + between(2, 5);
 		double end;
@@ -106,7 +112,8 @@ final class RandomSchedule {
 			case 0 -> add(begin, Action.PAUSE, anyRole(), null, strike - begin - between(0, 0.5));
 			case 1 -> add(begin, Action.SLOW, Role.LEADER, pick(List.of(Server.values())), untilAfter);
 			case 2, 3, 4 -> {
-				// The last publishes before the strike are in flight while others follow.
+				// Delays the leader's traffic with the broker, so that publishes are in
+				// flight at the main fault, and adds more publishes after the fault.
 				boolean silent = pick(List.of(true, false));
 				add(silent ? strike - 0.3 : begin, silent ? Action.SILENCE : Action.SLOW, Role.LEADER, Server.BROKER,
 						untilAfter + 2);
@@ -115,19 +122,23 @@ final class RandomSchedule {
 				add(strike + 1.5, Action.BURST, publisher, null, 3);
 			}
 			default -> {
-				// The ordinary traffic.
+				// No work builds up beyond the ordinary traffic.
 			}
 		}
 	}
 
-	/** Returns how long it lasts. */
+	/**
+	 * Adds a step with a random server and duration, and returns how many seconds its
+	 * effect lasts.
+	 */
 	private double addAny(double at, Action action, Role replica, double longest) {
 		Server server = pick(
 				action.needsDatabase() ? List.of(Server.DATABASE, Server.INBOX) : List.of(Server.values()));
 		double seconds = switch (action) {
 			case DEPLOY, REDRIVE -> 0;
 			case KILL, RESTART, CRASH -> between(0, 4);
-			// Long enough for leaked connections to exceed the allowance.
+			// Blocks writes long enough for a connection leak to exceed the allowed
+			// number of connections.
 			case BLOCK -> between(25, 40);
 			default -> between(1, longest);
 		};

@@ -17,7 +17,10 @@ import io.gobridge.mqtt.chaos.replicated.History.Span;
 import io.gobridge.mqtt.chaos.replicated.Step.Server;
 import org.awaitility.Awaitility;
 
-/** A running {@link MeterApplication}, its links, and what it has told. Thread-safe. */
+/**
+ * A running {@link MeterApplication}, its network links to the servers, and the events
+ * that it has reported on standard output. Thread-safe.
+ */
 final class ReplicaProcess implements AutoCloseable {
 
 	final String name;
@@ -90,7 +93,7 @@ final class ReplicaProcess implements AutoCloseable {
 			return this.machine.process().line();
 		}
 		catch (UncheckedIOException ex) {
-			// It has ended, and its output was closed.
+			// The process has ended, and its output was closed.
 			return null;
 		}
 	}
@@ -107,12 +110,15 @@ final class ReplicaProcess implements AutoCloseable {
 		return this.machine.isAlive();
 	}
 
-	/** Whether a load balancer would send it requests. */
+	/**
+	 * Whether the replica is running and ready, so that a load balancer would send it
+	 * requests.
+	 */
 	boolean isServing() {
 		return isAlive() && !wasEnded() && this.operator != null && this.readyAt != Long.MAX_VALUE;
 	}
 
-	/** Whether the tester has killed or stopped it. */
+	/** Whether the test has killed or stopped the replica. */
 	boolean wasEnded() {
 		return this.endedAt != Long.MAX_VALUE;
 	}
@@ -125,14 +131,18 @@ final class ReplicaProcess implements AutoCloseable {
 		return this.quiet;
 	}
 
-	/** Returns {@code true} to the one caller that is to start its replacement. */
+	/**
+	 * Returns {@code true} only to the first caller, which must then start this replica's
+	 * replacement.
+	 */
 	boolean claimReplacement() {
 		return this.replaced.compareAndSet(false, true);
 	}
 
 	/**
-	 * Takes {@code burst}, {@code steady} or {@code quiet}, for its requests, or
-	 * {@code edit} or {@code guest}.
+	 * Sends the application a command. {@code burst}, {@code steady} and {@code quiet}
+	 * set the rate of its simulated requests, {@code edit} edits its routes, and
+	 * {@code guest} edits the {@link Guest} session.
 	 */
 	synchronized void order(String order) {
 		if (!wasEnded()) {
@@ -157,7 +167,8 @@ final class ReplicaProcess implements AutoCloseable {
 			}
 		}
 		catch (AssertionError ex) {
-			// Only a process that has just exited takes no signal.
+			// Sending a signal may fail only because the process has just exited, so the
+			// exit is verified.
 			Awaitility.await("the exit of " + this.name).until(() -> !isAlive());
 		}
 	}

@@ -30,8 +30,9 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.springframework.util.Assert;
 
 /**
- * Runs one schedule on new servers. The replicas' logs, the times of the faults and the
- * packets of a failed round stay in {@code target/replicas}.
+ * One round of the chaos test: runs a {@link Schedule} of faults on new servers and
+ * replicas, and checks the delivery guarantees. The replicas' logs, the times of the
+ * faults and the packets of a failed round stay in {@code target/replicas}.
  */
 public final class Round {
 
@@ -54,12 +55,19 @@ public final class Round {
 		this.schedule = schedule;
 	}
 
-	/** Takes whether there is a provider, or {@code null} to let the seed choose. */
+	/**
+	 * Creates the round of a seed.
+	 * @param provided whether routes come from a topology provider, or {@code null} to
+	 * let the seed choose
+	 */
 	public static Round ofSeed(long seed, Boolean provided) {
 		return new Round("seed-" + seed, RandomSchedule.of(seed, provided));
 	}
 
-	/** Takes the line that a round has printed, or a part of its steps. */
+	/**
+	 * Creates a round from the schedule that an earlier round has printed. Steps may be
+	 * left out.
+	 */
 	public static Round ofSchedule(String line) {
 		return new Round("schedule", Schedule.parse(line));
 	}
@@ -71,7 +79,10 @@ public final class Round {
 		return this;
 	}
 
-	/** Fails with the schedule, unless all that must hold does. */
+	/**
+	 * Runs the round. If a guarantee is broken, fails with a message that has the
+	 * schedule for a replay.
+	 */
 	public void run(Totals totals) {
 		log(this.name + ": " + this.schedule);
 		List<String> violations;
@@ -89,7 +100,10 @@ public final class Round {
 		}
 	}
 
-	/** After the run: the size of the outbox when each deployed replica was stopped. */
+	/**
+	 * Returns how many publishes were in the outbox each time that a deployment stopped a
+	 * replica. Empty until the round has run.
+	 */
 	public List<Integer> unsentAtStops() {
 		return this.unsentAtStops;
 	}
@@ -150,7 +164,8 @@ public final class Round {
 			}
 			problems.addAll(outdatedRoutes(cluster));
 			if (cluster.setup.guest()) {
-				// At each look, since an edit that a fault has held up may still commit.
+				// Adds the guest session back at each poll, since a removal that a fault
+				// has delayed may still commit.
 				Guest.bringBack(cluster.application.jdbc());
 				requests.offerBaseline(cluster);
 				problems.addAll(outdatedGuests(cluster));
@@ -179,7 +194,8 @@ public final class Round {
 	}
 
 	/**
-	 * Complains unless the last call of each route went to the handler of the last edit.
+	 * Returns a problem for each route whose last message was not handled by the route's
+	 * latest revision.
 	 */
 	private static List<String> outdatedRoutes(Cluster cluster) {
 		int revision = cluster.application.revision();
@@ -204,8 +220,8 @@ public final class Round {
 	}
 
 	/**
-	 * Complains unless each device of the sessions has got a row since a time. It may
-	 * have a backlog.
+	 * Returns a problem unless each device of the sessions has had a row inserted since
+	 * the given time. The row may come from a backlog.
 	 */
 	private static List<String> silentDevices(Cluster cluster, List<String> sessions, long since) {
 		long expected = IntStream.range(0, Setup.DEVICES)
@@ -219,7 +235,8 @@ public final class Round {
 	}
 
 	/**
-	 * Ends the traffic, and lets the replicas finish. The checker finds what they lack.
+	 * Stops the traffic, and waits for the replicas to finish their work. Unfinished work
+	 * is left for the {@link Checker} to report.
 	 */
 	private void awaitRest(Cluster cluster, Traffic traffic) {
 		int steadyFrom = Collections.max(traffic.promised.keySet()) - Setup.DEVICES;
@@ -229,13 +246,14 @@ public final class Round {
 		List<String> earlier;
 		List<String> work = List.of();
 		do {
-			// A busy machine may need long for a backlog, so only a standstill ends the
-			// wait.
+			// A busy machine may need long for a backlog, so the wait continues as long
+			// as there is progress.
 			earlier = work;
 			work = await(RECOVERY.dividedBy(3), () -> remainingWork(cluster, traffic, steadyFrom));
 		}
 		while (!work.isEmpty() && !work.equals(earlier));
-		// The subscriber gets it behind all that the replicas have published.
+		// An end marker, which the subscriber receives after everything that the replicas
+		// have published.
 		try (TestClient client = TestClient.connect(cluster.broker.port())) {
 			client.publish("out/end", 1, "end");
 		}
@@ -270,7 +288,10 @@ public final class Round {
 		Assert.state(remaining.isEmpty(), remaining::toString);
 	}
 
-	/** Returns the problems that remain. */
+	/**
+	 * Waits until there are no problems or the time is up, and returns the remaining
+	 * problems.
+	 */
 	private static List<String> await(Duration patience, Supplier<List<String>> problems) {
 		AtomicReference<List<String>> last = new AtomicReference<>(List.of("a replica does not answer"));
 		try {
@@ -285,7 +306,7 @@ public final class Round {
 				});
 		}
 		catch (ConditionTimeoutException ex) {
-			// They remain.
+			// The remaining problems are returned below.
 		}
 		return last.get();
 	}

@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 
 import org.springframework.util.Assert;
 
-/** All that a round is made of. As text it is one line: the setup, then the steps. */
+/**
+ * The setup and the timed faults of a chaos round. Its text form is one line: the setup,
+ * then the steps.
+ */
 record Schedule(Setup setup, List<Step> steps) {
 
 	Schedule {

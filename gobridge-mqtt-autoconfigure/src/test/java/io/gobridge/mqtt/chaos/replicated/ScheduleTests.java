@@ -13,7 +13,7 @@ class ScheduleTests {
 			+ "deduplicate=true concurrency=1";
 
 	@Test
-	void aSeedHasOneScheduleWhichItsLineGivesBack() {
+	void aSeedsScheduleIsRepeatableAndSurvivesPrintingAndParsing() {
 		for (long seed = 0; seed < 200; seed++) {
 			Schedule schedule = RandomSchedule.of(seed);
 			assertThat(schedule.toString()).doesNotContain("\n");

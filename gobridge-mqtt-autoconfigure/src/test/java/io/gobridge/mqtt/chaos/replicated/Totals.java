@@ -6,7 +6,10 @@ import java.util.Map;
 
 import io.gobridge.mqtt.chaos.replicated.Step.Action;
 
-/** The counts of the rounds of a run. */
+/**
+ * Sums the counts of faults, messages and excused violations over the rounds of a chaos
+ * test.
+ */
 public final class Totals {
 
 	private final Map<String, Long> counts = new LinkedHashMap<>();
