@@ -15,8 +15,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A command-line client of the endpoints: no cookies and no CSRF token, but the header
- * that the page "Security" exempts.
+ * Calls the Actuator endpoints as curl would, without cookies or a CSRF token. It sends
+ * {@code X-Requested-By}, which the configuration on the page "Security" exempts from
+ * CSRF protection.
  *
  * @param credentials {@code user:password}, or {@code null} for none
  */
@@ -47,7 +48,8 @@ record Actuator(int port, String credentials) {
 			request.header("Authorization",
 					"Basic " + Base64.getEncoder().encodeToString(this.credentials.getBytes(StandardCharsets.UTF_8)));
 		}
-		// A connection for each: a server closes one whose request it has not read.
+		// Each request gets a new connection, since a server closes a connection whose
+		// request it has not read.
 		return HttpClient.newBuilder()
 			.version(HttpClient.Version.HTTP_1_1)
 			.build()

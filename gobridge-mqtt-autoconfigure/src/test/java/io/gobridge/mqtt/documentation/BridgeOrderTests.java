@@ -29,7 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The manual's bridge, while the second broker is away for longer than a publish waits.
+ * Tests that the manual's bridge between two brokers keeps the order of messages while
+ * the target broker is unreachable for longer than the publish timeout.
  */
 @EnabledIfMosquitto
 @Timeout(120)
@@ -39,7 +40,7 @@ class BridgeOrderTests {
 	private static final List<String> VALUES = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
 
 	@Test
-	void keepsTheOrder(@TempDir Path classes, @TempDir Path store) throws Exception {
+	void messagesStayInOrderWhenAPublishTimesOut(@TempDir Path classes, @TempDir Path store) throws Exception {
 		try (URLClassLoader recipe = Recipe.compile(classes, Recipe.block("sessions.md", "java", "class Forwarder"));
 				MosquittoBroker cloud = MosquittoBroker.run();
 				MosquittoBroker plant = MosquittoBroker.run();
@@ -48,7 +49,8 @@ class BridgeOrderTests {
 				TcpTap tap = TcpTap.to(cloud.port())) {
 			office.subscribe("plant/line/+/count", 1);
 			AtomicBoolean timedOut = new AtomicBoolean();
-			// Instead of 30 s, and of up to two minutes between attempts to connect.
+			// Shortens the publish timeout, which is 30 s by default, and the reconnect
+			// delays.
 			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 				.withClassLoader(recipe)
 				.withBean(recipe.loadClass(Recipe.PACKAGE + ".Forwarder"))
@@ -68,13 +70,14 @@ class BridgeOrderTests {
 					tap.cutAll();
 					await().until(() -> far.state() == SessionState.RECONNECTING);
 					machine.publish("line/1/count", 1, VALUES.get(0));
-					// The others come later, so that only the first publish times out.
+					// The other values are sent later, so that only the first publish
+					// times out.
 					await().during(Duration.ofMillis(700)).until(() -> received(office).isEmpty());
 					VALUES.stream().skip(1).forEach((value) -> machine.publish("line/1/count", 1, value));
 					await().untilTrue(timedOut);
 					tap.welcome();
 					await().until(() -> received(office).containsAll(VALUES));
-					// A publish that timed out may arrive twice.
+					// Allows duplicates, since a publish that timed out may arrive twice.
 					assertThat(received(office)).map(Integer::valueOf).isSorted();
 				});
 		}

@@ -12,7 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class DashboardTests {
 
-	/** The last value of a range would show an outage long after it has ended. */
+	/**
+	 * Grafana's stat panels must use instant queries. The last value of a range query
+	 * would show an outage long after it has ended.
+	 */
 	@Test
 	void panelsWithoutATimeAxisShowThePresent() {
 		JsonNode dashboard = JsonMapper.shared().readTree(Path.of("../docs/operations/dashboard.json"));

@@ -14,11 +14,16 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Users copy the examples, and a handler hangs on a silent connection without a timeout.
+ * Checks that every JDBC URL in the manual and the samples has a socket timeout. Users
+ * copy these URLs, and without a timeout a handler hangs on a connection that stops
+ * answering.
  */
 class DatabaseUrlsTests {
 
-	/** In Java, a URL may be put together until its statement ends. */
+	/**
+	 * Matches a URL up to the end of its Java statement, since the URL may be
+	 * concatenated from parts.
+	 */
 	private static final Pattern IN_JAVA = Pattern.compile("(?s)jdbc:(postgresql|mariadb|mysql|h2:tcp):.*?;\\R");
 
 	private static final Pattern IN_TEXT = Pattern.compile("jdbc:(postgresql|mariadb|mysql|h2:tcp):[^\\s`]+");

@@ -179,9 +179,9 @@ class DeadLetterRecipeTests {
 	}
 
 	@Test
-	void onlyWhatTheFileHoldsIsDeleted() throws Exception {
+	void onlyExportedDeadLettersAreDeleted() throws Exception {
 		start();
-		// Enough to commit the response before the export breaks.
+		// Enough data that the HTTP response is committed before the export fails.
 		fail(40, COMMA + " ".repeat(1000));
 		fail(1, "last");
 		Sanitizer sanitizer = this.context.getBean(Sanitizer.class);
@@ -197,7 +197,8 @@ class DeadLetterRecipeTests {
 		assertThat(exportThenDelete()).contains("curl: (18)");
 		assertThat(stored()).isEqualTo(41);
 
-		// The last page of the export has been listed by then.
+		// Adds a dead letter after the export has read its last page. It is not in the
+		// file, so it must not be deleted.
 		sanitizer.duringExport(() -> fail(1, "late"));
 		assertThat(exportThenDelete()).isEmpty();
 		assertThat(this.actuator.get("mqttdeadletters/" + firstId("")).path("payload").asString()).isEqualTo("late");
@@ -228,7 +229,9 @@ class DeadLetterRecipeTests {
 			.withStackTraceContaining("dead-letter.retention");
 	}
 
-	/** Without retries, which would only delay the dead letters. */
+	/**
+	 * Starts the application without retries, which would only delay the dead letters.
+	 */
 	private void start(String... properties) {
 		this.context = new SpringApplicationBuilder(Application.class).properties(Recipe.properties(PAGE, "exposure"))
 			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=meters",
@@ -276,7 +279,9 @@ class DeadLetterRecipeTests {
 		return shell("mktemp", "");
 	}
 
-	/** Runs the block with the marker, and returns what it prints. */
+	/**
+	 * Runs the page's shell block that contains the marker text, and returns its output.
+	 */
 	private String shell(String marker, String id) throws IOException {
 		ProcessBuilder shell = new ProcessBuilder("bash", "-c",
 				Recipe.block(PAGE, "bash", marker).replace("localhost:8080", "127.0.0.1:" + this.actuator.port()));
@@ -325,7 +330,10 @@ class DeadLetterRecipeTests {
 		private volatile Runnable atLast = () -> {
 		};
 
-		/** Acts when the payload "last" is exported, after it has been checked. */
+		/**
+		 * Runs the action when the payload "last" is sanitized for the second time. The
+		 * export first checks that no value is masked, and then writes the values.
+		 */
 		void duringExport(Runnable action) {
 			this.atLast = () -> this.atLast = () -> {
 				this.atLast = () -> {

@@ -22,7 +22,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** The answers that the page "Request and reply" matches by a payload field. */
+/**
+ * Tests the example on the page "Request and reply" that matches a device's answers to
+ * commands by a payload field.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class DeviceAnswerRecipeTests {
@@ -70,7 +73,8 @@ class DeviceAnswerRecipeTests {
 		return RecipeService.start(
 				RecipeService.replicated(database, recipe.loadClass(Recipe.PACKAGE + ".Commands"))
 					.properties(Recipe.properties("request-reply.md", "sessions.live"))
-					// The session "live" inherits these keys.
+					// The example's session "live" inherits these properties, and must
+					// work with them.
 					.properties("gobridge.mqtt.publish.outbox.store=jdbc",
 							"gobridge.mqtt.publish.outbox.default-durable=true", "gobridge.mqtt.session.expiry=3d"),
 				this.broker, this.folder);

@@ -39,7 +39,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The manual's failure handler for copies that share a key and differ in a field. */
+/**
+ * Tests the manual's failure handler for duplicate messages that have the same
+ * de-duplication key but differ in a payload field.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -53,7 +56,7 @@ class DifferingCopiesRecipeTests {
 
 	@ParameterizedTest
 	@CsvSource({ "single,resilient", "shared,resilient", "batch,resilient", "later,resilient", "single,none" })
-	void theyCountAsDuplicatesAndAsNoLoss(String route, String preset, CapturedOutput log) throws Exception {
+	void differingCopiesCountAsDuplicatesAndNotAsLosses(String route, String preset, CapturedOutput log) throws Exception {
 		DataSource database = DatabaseKind.H2.createEmpty();
 		Uplinks uplinks = new Uplinks(new JdbcTemplate(database), new AtomicInteger());
 		uplinks.sql.execute("create table uplink (counter int)");
@@ -107,7 +110,10 @@ class DifferingCopiesRecipeTests {
 			uplinks.forEach(this::store);
 		}
 
-		/** The first copy is stored for later, and then meets the key of the second. */
+		/**
+		 * Fails once, so that the first copy is stored for a later retry. By then the
+		 * second copy has stored their de-duplication key.
+		 */
 		@MqttRoute(id = "later", topic = "later/+", deduplicateBy = "payload.counter",
 				onFailure = OnFailure.RETRY_LATER)
 		void storeLater(Uplink uplink) {

@@ -25,7 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The credentials provider of the security page that reads the environment.
+ * Tests the credentials provider on the page "Security" that reads Spring's
+ * {@code Environment}.
  */
 class EnvironmentCredentialsTests {
 
@@ -52,7 +53,7 @@ class EnvironmentCredentialsTests {
 				.run((context) -> {
 					MqttSession session = context.getBean(MqttSession.class);
 					await().until(() -> session.state() == SessionState.ACTIVE);
-					// Spring Cloud's refresh replaces the source in the same way.
+					// Spring Cloud's refresh replaces a property source in the same way.
 					context.getEnvironment().getPropertySources().replace("secrets", secrets("second"));
 					broker.changePassword("meter", "second");
 					await().until(() -> session.snapshot().reconnects() > 0 && session.state() == SessionState.ACTIVE);

@@ -48,7 +48,7 @@ class ErasingRecipeTests {
 	private Actuator actuator;
 
 	@Test
-	void theyEraseOneDeviceAndSpareItsNeighbor() throws Exception {
+	void theCommandsEraseOneDeviceAndSpareItsNeighbor() throws Exception {
 		assumeTrue(new ProcessBuilder("bash", "-c", "command -v jq").start().waitFor() == 0, "needs jq");
 		try (ConfigurableApplicationContext context = start();
 				TestClient meters = TestClient.connect(this.broker.port())) {
@@ -92,7 +92,9 @@ class ErasingRecipeTests {
 		return shell(".matching").lines().toList();
 	}
 
-	/** Runs the block with the marker, and returns what it prints. */
+	/**
+	 * Runs the page's shell block that contains the marker text, and returns its output.
+	 */
 	private String shell(String marker) throws IOException {
 		ProcessBuilder shell = new ProcessBuilder("bash", "-c",
 				Recipe.block(PAGE, "bash", marker).replace("localhost:8080", "127.0.0.1:" + this.actuator.port()));

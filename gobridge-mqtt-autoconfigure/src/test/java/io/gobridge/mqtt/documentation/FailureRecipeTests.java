@@ -53,14 +53,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Short recipes, each under the failure that its page says it survives.
+ * Tests short examples from the manual, each under the failure that its page says it
+ * survives.
  */
 @EnabledIfMosquitto
 @Timeout(120)
 @Tag("slow")
 class FailureRecipeTests {
 
-	/** The class around the idempotent insert. */
+	/**
+	 * The source of a class that wraps the manual's idempotent insert, so that the
+	 * snippet compiles.
+	 */
 	private static final String METERS = """
 			class Meters {
 				@Autowired
@@ -122,7 +126,7 @@ class FailureRecipeTests {
 				TestClient machine = TestClient.connect(plant.port());
 				TcpTap plantTap = TcpTap.to(plant.port())) {
 			this.peer.subscribe("plant/line/+/count", 1);
-			// Instead of waiting 25 s for the publish at the stop.
+			// A short drain timeout, or the stop would wait 25 s for the pending publish.
 			ApplicationContextRunner bridge = application("Forwarder").withPropertyValues(
 					"gobridge.mqtt.sessions.plant.url=" + plantTap.url(), "gobridge.mqtt.shutdown.drain-timeout=200ms");
 			bridge.run((context) -> {
@@ -194,18 +198,21 @@ class FailureRecipeTests {
 	}
 
 	@Test
-	void anIdleTimeoutFreesItOnMariaDb() throws SQLException {
+	void anIdleTimeoutFreesTheLockOfAFrozenLeaderOnMariaDb() throws SQLException {
 		assertLockIsFreed(DatabaseKind.MARIADB,
 				MariaDb.isMySql() ? "SET wait_timeout = 5" : "SET idle_transaction_timeout = 5", "SELECT 1");
 	}
 
 	@Test
-	void theOperatorsQueryFreesItWithoutATimeout() throws SQLException {
+	void theOperatorsQueryFreesTheLockOfAFrozenLeader() throws SQLException {
 		assertLockIsFreed(DatabaseKind.POSTGRESQL, "SELECT 1",
 				Recipe.block("without-inbox.md", "sql", "pg_terminate_backend"));
 	}
 
-	/** A leader that freezes in a renewal leaves such a transaction open. */
+	/**
+	 * Leaves a transaction open on the lock table, as a leader does that freezes while it
+	 * renews its lock, and checks that the row lock is freed.
+	 */
 	private static void assertLockIsFreed(DatabaseKind kind, String onConnect, String afterTheFreeze)
 			throws SQLException {
 		DataSource database = kind.createEmpty();
@@ -234,7 +241,7 @@ class FailureRecipeTests {
 		return application().withClassLoader(recipes).withBean(recipes.loadClass(Recipe.PACKAGE + "." + recipe));
 	}
 
-	/** Reconnects sooner than by default. */
+	/** Returns an application with a shortened reconnect delay. */
 	private ApplicationContextRunner application() {
 		return new ApplicationContextRunner()
 			.withConfiguration(

@@ -27,8 +27,9 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * With the key of the pages "Databases" and "Upgrading", an old instance can restart
- * after a new one has migrated. The old one lacks the starter's last script.
+ * Tests that {@code spring.flyway.ignore-migration-patterns}, as the pages "Databases"
+ * and "Upgrading" set it, lets an old instance restart after a new instance has migrated
+ * the schema. The old instance lacks the starter's last script.
  */
 @Tag("slow")
 class FlywayRecipeTests {
@@ -44,7 +45,7 @@ class FlywayRecipeTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "H2", "POSTGRESQL" })
-	void anOldInstanceRestartsOnlyWithTheKey(DatabaseKind kind) throws IOException {
+	void anOldInstanceRestartsOnlyWithIgnoreMigrationPatterns(DatabaseKind kind) throws IOException {
 		DataSource database = kind.createEmpty();
 		copyAllButTheLastScript(kind);
 		String[] example = Recipe.properties("databases.md", "spring.flyway.locations");

@@ -32,7 +32,10 @@ final class HaProxy implements AutoCloseable {
 
 	private final Process process;
 
-	/** Returns once it listens. Its configuration and log go into the folder. */
+	/**
+	 * Starts HAProxy, and returns once it listens. Its configuration and log go into the
+	 * folder.
+	 */
 	HaProxy(List<String> servers, Path folder) throws IOException {
 		Path file = Files.writeString(folder.resolve("haproxy.cfg"), CONFIGURATION.formatted(address())
 				+ servers.stream().map("  server %1$s %1$s\n"::formatted).collect(Collectors.joining()));

@@ -53,7 +53,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The interceptors of the manual, in an application on a real broker. */
+/** Tests the manual's example interceptors in an application on a real broker. */
 @EnabledIfMosquitto
 @Timeout(120)
 @Tag("slow")

@@ -39,8 +39,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
- * The changelog of the page "Databases" creates the tables before the starter needs them,
- * and the next start finds its keys and dead letters.
+ * Tests that the Liquibase changelog on the page "Databases" creates the tables before
+ * the starter needs them, and that de-duplication keys and dead letters survive a
+ * restart.
  */
 @EnabledIfMosquitto
 @Tag("slow")
@@ -89,7 +90,7 @@ class LiquibaseRecipeTests {
 	}
 
 	private ApplicationContextRunner application(DataSource database) {
-		// Liquibase would report to its makers.
+		// Keeps Liquibase from sending usage analytics.
 		return new ApplicationContextRunner().withSystemProperties("liquibase.analytics.enabled=false")
 			.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class, LiquibaseAutoConfiguration.class,
 					DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class,

@@ -25,7 +25,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** The live values of the page "Replicas". */
+/**
+ * Tests the example on the page "Replicas" in which every replica pushes live values to
+ * browsers.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class LiveValuesRecipeTests {
@@ -77,7 +80,10 @@ class LiveValuesRecipeTests {
 				.properties(Recipe.properties("replicas.md", "sessions.live")), this.broker, this.folder);
 	}
 
-	/** Returns the growing lines of an event stream, once a first value has arrived. */
+	/**
+	 * Opens the replica's server-sent event stream and waits for a first value. Returns a
+	 * list to which further lines are added as they arrive.
+	 */
 	private List<String> watch(RecipeService replica) {
 		replica.awaitActive("live");
 		List<String> lines = new CopyOnWriteArrayList<>();

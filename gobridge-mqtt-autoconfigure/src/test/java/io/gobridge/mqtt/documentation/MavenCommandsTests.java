@@ -9,15 +9,22 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The Maven commands that a new user meets work in bash, PowerShell and cmd. */
+/**
+ * Checks that the Maven commands in the README, the getting-started page and the samples
+ * work in bash, PowerShell and cmd.
+ */
 class MavenCommandsTests {
 
-	/** A command on a line of its own, or a command or an option within a sentence. */
+	/**
+	 * Matches a Maven command on a line of its own, or a command or option in inline
+	 * code.
+	 */
 	private static final Pattern COMMAND = Pattern.compile("(?m)^mvn .*|(?<=`)(mvn |-D)[^`]*");
 
 	/**
-	 * Without quotes, PowerShell splits an option at a dot, and takes a comma for a list.
-	 * The shells share only double quotes, and neither variables nor continued lines.
+	 * Matches an argument that all three shells read alike. Without quotes, PowerShell
+	 * splits an option at a dot and reads a comma as a list. Only double quotes work in
+	 * every shell; variables and line continuations do not.
 	 */
 	private static final String ARGUMENT = "(-[\\w=-]+|\\w[\\w/.:-]*|\"[\\w/.,:=-]+\")";
 

@@ -39,7 +39,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Both ways of the page "Databases" to keep the tables in a schema of their own. */
+/**
+ * Tests both ways that the page "Databases" gives to keep the starter's tables in a
+ * separate schema.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class OwnSchemaRecipeTests {
@@ -90,7 +93,10 @@ class OwnSchemaRecipeTests {
 				"gobridge_session_lease", "gobridge_outbox_lease", "gobridge_message_key");
 	}
 
-	/** Lets a replica handle a message and its copy, give one up, and publish durably. */
+	/**
+	 * Fills the tables: a replica handles a message and its duplicate, stores a dead
+	 * letter, and publishes durably.
+	 */
 	private void run(String applicationUrl, String... keys) {
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient device = TestClient.connect(broker.port())) {
 			new ApplicationContextRunner()

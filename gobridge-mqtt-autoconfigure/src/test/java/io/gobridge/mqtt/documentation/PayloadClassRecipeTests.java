@@ -29,7 +29,10 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What the page "Payloads" says about missing properties and changed classes. */
+/**
+ * Tests the statements of the page "Payloads" about missing JSON properties and changed
+ * payload classes.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class PayloadClassRecipeTests {

@@ -23,7 +23,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The polymorphic types of the page "Payloads". */
+/** Tests the example of polymorphic payload types on the page "Payloads". */
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)

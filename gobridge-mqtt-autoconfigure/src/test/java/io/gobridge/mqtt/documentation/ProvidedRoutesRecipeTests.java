@@ -29,7 +29,10 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The example of the page on routes from a table, with its declared wildcard. */
+/**
+ * Tests the manual's example of routes from a database table. A configured wildcard
+ * subscription keeps the messages that arrive before their route is added.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class ProvidedRoutesRecipeTests {

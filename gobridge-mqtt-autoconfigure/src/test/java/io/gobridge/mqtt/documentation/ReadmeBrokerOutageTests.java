@@ -43,8 +43,9 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mockStatic;
 
 /**
- * The route and the properties of the README, with a broker that returns just after an
- * attempt to connect. Its default queue holds what the devices send in ten seconds.
+ * Tests that the README's example loses no message after a long broker outage. The broker
+ * returns just after a failed attempt to connect, which is the worst moment, and its
+ * default queue holds only ten seconds of the devices' messages.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -121,7 +122,10 @@ class ReadmeBrokerOutageTests {
 		}
 	}
 
-	/** Unlike the other tests' persistent brokers, it does not save every change. */
+	/**
+	 * Starts a Mosquitto that saves its state at the default interval. The persistent
+	 * brokers of other tests save after every change.
+	 */
 	private static MosquittoBroker stockBroker() {
 		return MosquittoBroker.builder()
 			.persistent()
@@ -129,7 +133,11 @@ class ReadmeBrokerOutageTests {
 			.start();
 	}
 
-	/** Without loops to skip time on, the outage passes in real time. */
+	/**
+	 * Lets the outage pass, and returns just after the next failed attempt to connect.
+	 * The given loops have their time fast-forwarded; with none, the outage passes in
+	 * real time.
+	 */
 	private static void awaitAttemptAfter(Duration outage, MqttSession session, List<SkippingLoop> loops) {
 		AtomicLong end = new AtomicLong(System.nanoTime() + outage.toNanos());
 		await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(() -> {
@@ -150,7 +158,10 @@ class ReadmeBrokerOutageTests {
 		return session.snapshot().errors().stream().mapToLong(SessionError::times).sum();
 	}
 
-	/** Sends 100 readings a second, and returns when a later one is stored. */
+	/**
+	 * Sends 100 readings a second, and returns when an end marker sent after them is
+	 * stored.
+	 */
 	private static void resume(MosquittoBroker broker, JdbcTemplate jdbc) throws Exception {
 		ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
 		try (TestClient devices = TestClient.connect(broker.port())) {
@@ -163,7 +174,8 @@ class ReadmeBrokerOutageTests {
 							}), CompletableFuture.delayedExecutor(10L * n, TimeUnit.MILLISECONDS, pace)));
 			}
 			CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-			// Repeated, because a full queue drops it. One topic keeps its order.
+			// The end marker is repeated, since a full broker queue drops it. It has the
+			// readings' topic, so it cannot overtake them.
 			await().atMost(PATIENCE).pollInterval(STEP).until(() -> {
 				devices.publish("sensors/roof/temperature", 1, "{\"celsius\": -1}");
 				return jdbc.queryForObject("select exists (select from reading where celsius < 0)", Boolean.class);

@@ -16,7 +16,8 @@ import javax.tools.ToolProvider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Takes code from the pages as it stands, so that tests run what a reader copies.
+ * Extracts and compiles code blocks of the manual, so that tests run exactly the code
+ * that a reader copies.
  */
 final class Recipe {
 
@@ -27,7 +28,10 @@ final class Recipe {
 	private Recipe() {
 	}
 
-	/** Returns the only block on a page below {@code docs} that contains the marker. */
+	/**
+	 * Returns the only code block that contains the marker text, on a page below
+	 * {@code docs}.
+	 */
 	static String block(String page, String language, String marker) {
 		List<Snippet> blocks = Snippet.of(language)
 			.stream()
@@ -38,13 +42,17 @@ final class Recipe {
 		return blocks.get(0).text();
 	}
 
-	/** Returns the lines of such a block of properties. */
+	/**
+	 * Returns the lines of the page's only properties block that contains the marker
+	 * text.
+	 */
 	static String[] properties(String page, String marker) {
 		return block(page, "properties", marker).lines().filter((line) -> !line.isBlank()).toArray(String[]::new);
 	}
 
 	/**
-	 * Compiles sources into {@link #PACKAGE}. Those without imports get the usual ones.
+	 * Compiles sources into {@link #PACKAGE}. A source without imports gets the imports
+	 * of {@code Given.java}.
 	 */
 	static URLClassLoader compile(Path directory, String... sources) {
 		String imports = Snippet.read(GIVEN)

@@ -8,9 +8,9 @@ import org.springframework.context.EnvironmentAware;
 import org.springframework.core.env.Environment;
 
 /**
- * Hides the Spring Boot modules that only the recipes need, unless an application names
- * them in {@code recipe.modules}. Otherwise every test application would get a login and
- * an entity manager.
+ * Hides the Spring Boot modules that only tests of the manual's examples need, unless an
+ * application names them in {@code recipe.modules}. Otherwise every test application
+ * would get a login and an entity manager.
  */
 class RecipeModules implements AutoConfigurationImportFilter, EnvironmentAware {
 

@@ -16,7 +16,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A running instance of the manual's service "telemetry", with its endpoint. */
+/**
+ * A running instance of the manual's service "telemetry", with a web server for the
+ * {@code mqtt} Actuator endpoint.
+ */
 record RecipeService(ConfigurableApplicationContext context) implements AutoCloseable {
 
 	static SpringApplicationBuilder resilient(Class<?>... beans) {
@@ -37,7 +40,8 @@ record RecipeService(ConfigurableApplicationContext context) implements AutoClos
 
 	/** Starts an instance whose store directory is {@code .gobridge} in the folder. */
 	static RecipeService start(SpringApplicationBuilder application, MosquittoBroker broker, Path folder) {
-		// A graceful shutdown would wait for open event streams.
+		// The web server shuts down immediately, since a graceful shutdown would wait for
+		// open event streams.
 		return new RecipeService(application
 			.properties("spring.application.name=telemetry", "server.port=0", "server.address=127.0.0.1",
 					"server.shutdown=immediate", "management.endpoints.web.exposure.include=mqtt")

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Runs the commands of a page. */
+/** Runs shell commands from the manual in bash. */
 final class RecipeShell {
 
 	private RecipeShell() {

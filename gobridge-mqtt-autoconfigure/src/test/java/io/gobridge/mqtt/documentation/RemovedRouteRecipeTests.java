@@ -26,7 +26,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The removed route and the counters of the page "Changing routes and sessions". */
+/**
+ * Checks the log lines, endpoint output and counters that the page "Changing routes and
+ * sessions" shows for a removed route.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
@@ -54,7 +57,8 @@ class RemovedRouteRecipeTests {
 		List.of("fire", "flood", "frost").forEach((alarm) -> this.device.publish("alarms/" + alarm, 1, "on"));
 		List<String> states = printed("\"removing\"").lines().toList();
 
-		// This grace window outlasts the test, so the removal cannot end unseen.
+		// The removal of the subscription waits for unmatched-grace. One hour keeps it in
+		// progress while the test inspects it.
 		try (RecipeService service = start(
 				RecipeService.resilient(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1h"))) {
 			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(0)));

@@ -41,8 +41,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Every request of the runbooks, through one address in front of three replicas. A
- * command with one or two requests that runs three times reaches each replica with each.
+ * Runs every HTTP request of the runbooks through a round-robin load balancer in front of
+ * three replicas. Running a command of one or two requests three times sends each request
+ * to each replica.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -54,7 +55,7 @@ class RunbookCommandsTests {
 
 	private static final String EACH = "unique_by(.replicaName)";
 
-	/** Those that have not run yet. */
+	/** The runbooks' commands that have not run yet. */
 	private final List<String> commands = new ArrayList<>(Snippet.of("shell", "bash")
 		.stream()
 		.filter((snippet) -> Path.of(snippet.page()).endsWith(PAGE) && snippet.text().contains("/actuator/"))
@@ -96,8 +97,9 @@ class RunbookCommandsTests {
 	}
 
 	@Test
-	void eachGivesWhatTheLeaderGives() throws Exception {
-		// Another library has left a session at the broker.
+	void everyCommandGivesTheLeadersAnswerThroughAnyReplica() throws Exception {
+		// Leaves a session at the broker, as another library would. The leader then needs
+		// a baseline: a list of that session's topic filters.
 		TestClient.connect(this.broker.port(), "telemetry", (connect) -> connect.sessionExpiryInterval(3600)).close();
 		start(SessionState.MIGRATION_REQUIRED);
 		start(SessionState.STANDBY);
@@ -132,7 +134,10 @@ class RunbookCommandsTests {
 		}
 	}
 
-	/** It can succeed only once, and a standby is next in turn. */
+	/**
+	 * Posts the baseline. That can succeed only once, so it is timed for the load
+	 * balancer to pick a standby.
+	 */
 	private void giveABaseline() throws Exception {
 		assertThat(assertReadsTheLeader(take(".reconcile.migration"))).contains("waysOut");
 		run(take("ledger/baseline"), this.balancer.address());
@@ -159,7 +164,8 @@ class RunbookCommandsTests {
 			await().until(() -> leader(MqttDeadLetters.class).count() == 1);
 			String output = run(command, address);
 			await().until(() -> query("mqttdeadletters", "[.stored, .run.state]").equals("[0,\"COMPLETED\"]"));
-			// The answer may already show progress.
+			// Compares only action and total, since the other fields depend on the
+			// redrive's progress.
 			return JsonMapper.shared().readTree(output).asObject().retain("action", "total").toString();
 		});
 		assertThat(routes.handled).hasValue(4);
@@ -182,7 +188,8 @@ class RunbookCommandsTests {
 				this.device.publish("sensors/" + sensor + "/temperature", 1, reading);
 			}
 		}
-		// Only those that have arrived are given up; eight came earlier.
+		// Waits for all 30 messages, plus eight from earlier steps, since give-up affects
+		// only messages that have arrived.
 		await().until(() -> query("mqtt/default/routes/telemetry/recent", ".messages | length").equals("38")
 				&& !query("mqtt/default", ".degraded[].giveUp // empty").isEmpty());
 		assertThat(run(take("/give-up"), address(1))).contains("REQUESTED", "IllegalStateException");
@@ -214,7 +221,10 @@ class RunbookCommandsTests {
 		});
 	}
 
-	/** Gives the reads something that only the leader knows. */
+	/**
+	 * Causes problems that only the leader knows of, so that a standby's own answer would
+	 * differ from the leader's.
+	 */
 	private void causeTrouble() {
 		this.device.publish("invoices", 1, "1");
 		this.device.publish("meters/1", 1, "1");
@@ -229,7 +239,8 @@ class RunbookCommandsTests {
 		this.commands.removeAll(perInstance);
 		StringBuilder all = new StringBuilder();
 		for (String command : perInstance) {
-			// Compares again if the leader's problems have changed between the requests.
+			// Retries the comparison, since the leader's problems may change between the
+			// requests.
 			await().untilAsserted(() -> {
 				String output = run(command, this.balancer.address());
 				for (int i = 0; i < 3; i++) {
@@ -242,13 +253,19 @@ class RunbookCommandsTests {
 		assertThat(all).contains("STANDBY", "STUCK_HANDLER", "poison");
 	}
 
-	/** Returns the id of the message in JSON, once it is reported. */
+	/**
+	 * Publishes a message whose handler hangs. Returns the message's id as JSON, once the
+	 * endpoint reports the stuck handler.
+	 */
 	private String hang() {
 		this.device.publish("sensors/1/temperature", 1, "hang");
 		return await().until(() -> query("mqtt/default", ".degraded[].skip.message // empty"), (id) -> !id.isEmpty());
 	}
 
-	/** Compares again if the leader's state has changed meanwhile. */
+	/**
+	 * Checks that a command prints the same through each replica as at the leader.
+	 * Retries, since the leader's state may change between the requests.
+	 */
 	private String assertReadsTheLeader(String command) {
 		List<String> outputs = new ArrayList<>();
 		await().untilAsserted(() -> {
@@ -280,9 +297,13 @@ class RunbookCommandsTests {
 		return run("curl -s localhost:8080/actuator/%s | jq -c '%s'".formatted(path, filter), address(0)).strip();
 	}
 
-	/** Returns what it prints, without times and durations. */
+	/**
+	 * Runs a command against an address, and returns its output with times and durations
+	 * masked.
+	 */
 	private String run(String command, String address) throws IOException {
-		// The lines about the broker's host and the directory ask no replica.
+		// Leaves out the nc and df lines, which check the broker's host and the disk, and
+		// call no replica.
 		String script = command.replaceAll("(?m)^(nc|df) .*", "").replace("localhost:8080", address);
 		assertThat(script).as("stays on this machine").doesNotContain("example.org");
 		ProcessBuilder shell = new ProcessBuilder("bash", "-c", script);
@@ -300,7 +321,7 @@ class RunbookCommandsTests {
 					"--spring.datasource.username=app", "--management.endpoint.health.show-details=always",
 					"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.client-id=telemetry",
 					"--gobridge.mqtt.preset=replicated", "--gobridge.mqtt.jdbc.initialize-schema=always",
-					// Trouble shows at once, and stays.
+					// Makes failures show at once, and last for the rest of the test.
 					"--gobridge.mqtt.route.stuck-after=500ms", "--gobridge.mqtt.routes.telemetry.retry.max-retries=0",
 					"--gobridge.mqtt.routes.meters.retry.initial-interval=1h",
 					"--gobridge.mqtt.routes.meters.retry.max-interval=1h");
@@ -316,7 +337,10 @@ class RunbookCommandsTests {
 		return this.replicas.get(0).getBean(bean);
 	}
 
-	/** Prepares a write, runs it at an address, and returns what it prints. */
+	/**
+	 * Prepares a command that changes state, runs it against an address, and returns its
+	 * output.
+	 */
 	private interface Action {
 
 		String run(String address) throws Exception;

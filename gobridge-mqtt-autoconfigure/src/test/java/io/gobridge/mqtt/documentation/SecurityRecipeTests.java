@@ -48,7 +48,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * What the page "Security" says about Spring Security, over HTTP.
+ * Tests over HTTP the Spring Security configuration on the page "Security".
  */
 @EnabledIfMosquitto
 @Tag("slow")
@@ -106,7 +106,8 @@ class SecurityRecipeTests {
 			assertThat(operator.send("GET", letter, null).body()).contains("sesame");
 			assertThat(operator.send("GET", "mqttdeadletters?format=lines", null).body()).contains("sesame");
 
-			// The operator's own login does not reach the handler either.
+			// A redrive fails too: the operator's authentication is not passed on to the
+			// handler.
 			assertThat(operator.send("POST", letter + "/redrive", null).body())
 				.contains(AuthenticationCredentialsNotFoundException.class.getName());
 			assertThat(operator.status("POST", "mqtt/default/routes/unknown/pause")).isEqualTo(404);
@@ -136,7 +137,8 @@ class SecurityRecipeTests {
 					assertUnchanged(context);
 					assertThat(shell(command, operator)).contains("PAUSED");
 
-					// As the console does it.
+					// Fetches a CSRF token and sends it with the request, as the web
+					// console does.
 					String curl = "curl -s -b cookies -c cookies -u operator:secret localhost:8080/actuator/";
 					JsonNode csrf = JsonMapper.shared()
 						.readTree(shell(curl + "mqttconsole/context", operator))
@@ -159,7 +161,8 @@ class SecurityRecipeTests {
 				JsonNode csrf = JsonMapper.shared().readTree(shell(curl + "mqttconsole/context", first)).path("csrf");
 				String post = " -X POST -H '%s: %s'".formatted(csrf.path("header").asString(),
 						csrf.path("token").asString());
-				// Each request is a new login, and none may replace the token.
+				// With HTTP Basic, each request is a new login, which must not replace
+				// the CSRF token.
 				for (Actuator instance : List.of(second, first, second)) {
 					assertThat(shell(curl + "mqtt", instance)).contains("doors");
 					assertThat(shell(curl + PAUSE + post, instance)).contains("PAUSED");
@@ -229,7 +232,7 @@ class SecurityRecipeTests {
 			.properties("OPERATOR_PASSWORD=secret");
 	}
 
-	/** Without retries, which would only delay the dead letter. */
+	/** Returns an application without retries, which would only delay the dead letter. */
 	private SpringApplicationBuilder application() {
 		return new SpringApplicationBuilder(Application.class)
 			.properties(Recipe.properties("observability.md", "exposure"))
@@ -237,7 +240,10 @@ class SecurityRecipeTests {
 					"spring.application.name=doors", "gobridge.mqtt.route.retry.max-retries=0");
 	}
 
-	/** The dead letter comes from a handler that calls a secured method. */
+	/**
+	 * Runs a check on an application with one dead letter, whose handler has called a
+	 * secured method without authentication.
+	 */
 	private void withDeadLetter(SpringApplicationBuilder application, Check check) throws Exception {
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient peer = TestClient.connect(broker.port());
@@ -291,8 +297,8 @@ class SecurityRecipeTests {
 	}
 
 	/**
-	 * Has the id of Boot's endpoint, whose registry on the class path would replace that
-	 * of every other test.
+	 * A stub for Spring Boot's Prometheus endpoint. The real Prometheus registry on the
+	 * class path would replace the meter registry of every other test.
 	 */
 	@WebEndpoint(id = "prometheus")
 	static class Scrape {

@@ -36,8 +36,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A service with JPA, Flyway, Spring Security, inbox and de-duplication, whose code, SQL
- * and properties are copied from the pages.
+ * Tests a service with JPA, Flyway, Spring Security, inbox and de-duplication, whose
+ * code, SQL and properties are copied from the manual.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -57,7 +57,10 @@ class ServiceRecipeTests {
 			}
 			""";
 
-	/** Each writes a row, and then fails with a checked exception. */
+	/**
+	 * The source of two handlers that each write a row and then throw a checked
+	 * exception.
+	 */
 	private static final String FAILING_HANDLERS = """
 			@Component
 			class Failing {
@@ -126,7 +129,8 @@ class ServiceRecipeTests {
 
 	@Test
 	void survivesADatabaseCrashAndRollsBackOnlyWithRollbackFor() throws ClassNotFoundException {
-		// Instead of 30 s for a connection, and 3.5 s of retries.
+		// Shortens the default waits: 30 s for a database connection, and 3.5 s of
+		// retries.
 		application()
 			.withPropertyValues("spring.datasource.hikari.connection-timeout=250",
 					"gobridge.mqtt.route.retry.initial-interval=1ms")
@@ -136,7 +140,7 @@ class ServiceRecipeTests {
 				publish(0, 10);
 				awaitRows(10);
 				this.database.stop();
-				// The first ten are copies.
+				// The first ten readings are duplicates of stored ones.
 				publish(0, 30);
 				awaitState("DEGRADED");
 				this.database.startAgain();
@@ -151,7 +155,7 @@ class ServiceRecipeTests {
 
 	@Test
 	void survivesAKillWhileItCatchesUpAfterAnOutage() throws Exception {
-		// More than the broker queues.
+		// More messages than the broker's default queue of 1,000 holds.
 		int readings = 1500;
 		try (ChildProcess process = start()) {
 			awaitState("ACTIVE");
@@ -181,7 +185,9 @@ class ServiceRecipeTests {
 			.withPropertyValues(properties().toArray(String[]::new));
 	}
 
-	/** Those of the pages, then the addresses of this test. */
+	/**
+	 * Returns the manual's properties, followed by this test's addresses and credentials.
+	 */
 	private List<String> properties() {
 		List<String> properties = new ArrayList<>(List.of(Recipe.properties("getting-started.md", "preset")));
 		properties.addAll(List.of(Recipe.properties("databases.md", "spring.flyway.locations")));
@@ -210,7 +216,10 @@ class ServiceRecipeTests {
 		}
 	}
 
-	/** One more reading comes behind any copies. */
+	/**
+	 * Checks that each reading has exactly one row. A further reading is sent and awaited
+	 * first, so that any duplicates have been handled.
+	 */
 	private void assertOneRowEach(int readings) throws IOException, InterruptedException {
 		awaitRows(readings);
 		publish(readings, readings + 1);

@@ -86,13 +86,17 @@ class SessionErasingRecipeTests {
 		assertOnlyTheNeighborIsLeft();
 	}
 
-	/** Returns the rows from before the site was added. */
+	/**
+	 * Starts the application with the neighbor's data, and then adds the site to be
+	 * erased. Returns each table's row count from before that site was added.
+	 */
 	private Map<String, Long> start(String preset, DatabaseKind database) throws Exception {
 		assumeTrue(new ProcessBuilder("bash", "-c", "command -v jq && command -v mosquitto_sub").start().waitFor() == 0,
 				"needs jq and mosquitto_sub");
 		this.sites = new Sites(preset, database, this.directory.resolve(".gobridge"));
-		// A purge waits for the grace window, and the retention sets how often arrivals
-		// are recorded.
+		// Shortens two waits: a purge of the session waits for unmatched-grace, and
+		// deduplication-retention sets how often the arrival rows that connect() awaits
+		// are written.
 		this.sites.start(
 				new SpringApplicationBuilder(Application.class)
 					.properties(Recipe.properties("dead-letters.md", "exposure"))
@@ -138,7 +142,9 @@ class SessionErasingRecipeTests {
 		eventually().until(() -> this.sites.handled.contains(NEIGHBOR + ":1"));
 	}
 
-	/** Runs the block with the marker, and returns what it prints. */
+	/**
+	 * Runs the page's shell block that contains the marker text, and returns its output.
+	 */
 	private String shell(String marker) throws Exception {
 		String commands = Recipe.block(PAGE, "bash", marker)
 			.replace("-p 1883", "-p " + this.sites.broker.port())

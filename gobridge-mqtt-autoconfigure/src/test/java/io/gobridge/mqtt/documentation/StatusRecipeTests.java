@@ -22,7 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The status recipe of the page on sessions, with two instances.
+ * Tests the manual's example that publishes an online and offline status, with a leader
+ * and a standby.
  */
 @EnabledIfMosquitto
 @Tag("slow")

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The switch of a running service on the page "Migrating", and the way back. */
+/**
+ * Tests the steps on the page "Migrating" that switch a running service from another MQTT
+ * client to this starter, and back.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class SwitchRecipeTests {

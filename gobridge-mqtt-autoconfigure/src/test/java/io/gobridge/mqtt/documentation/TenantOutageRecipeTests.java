@@ -39,8 +39,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The manual's database for each tenant, one of which is down. The delay is only logged,
- * since the machine may be busy: {@code LongProbeTests} bounds it on a stepped clock.
+ * Tests the manual's example with a database per tenant, while one database is down. The
+ * other tenant's delay is only logged, since the machine may be busy:
+ * {@code LongProbeTests} checks its limit on a simulated clock.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -65,7 +66,7 @@ class TenantOutageRecipeTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void theOtherTenantContinues(boolean downAtTheStart) throws Exception {
+	void aTenantContinuesWhileAnotherTenantsDatabaseIsDown(boolean downAtTheStart) throws Exception {
 		try (URLClassLoader recipe = Recipe.compile(this.folder,
 				Recipe.block("interceptors.md", "java", "class TenantDatabases"));
 				TestClient devices = TestClient.connect(this.broker.port())) {

@@ -25,7 +25,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Runs the documented commands about traffic, and the alert on silence. */
+/**
+ * Runs the manual's commands that inspect a route's recent messages, and its Prometheus
+ * alert for a route that receives nothing.
+ */
 @Tag("slow")
 @Timeout(120)
 class TrafficRecipeTests {
@@ -37,7 +40,7 @@ class TrafficRecipeTests {
 
 	@Test
 	@EnabledIfMosquitto
-	void theCommandsAnswerTheirQuestions() throws IOException {
+	void theCommandsShowRecentMessagesTopicsAndMatches() throws IOException {
 		assumeTrue(!shell("command -v jq").isBlank(), "Needs jq");
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient device = TestClient.connect(broker.port());
@@ -62,7 +65,7 @@ class TrafficRecipeTests {
 	}
 
 	@Test
-	void theAlertFiresAfterItsTime() throws IOException {
+	void theAlertFiresAfterFifteenMinutesOfSilence() throws IOException {
 		assumeTrue(!shell("command -v promtool").isBlank(), "Needs Debian's prometheus");
 		Files.writeString(this.folder.resolve("rules.yml"), Recipe.block("observability.md", "yaml", "alert:"));
 		Files.writeString(this.folder.resolve("test.yml"), """

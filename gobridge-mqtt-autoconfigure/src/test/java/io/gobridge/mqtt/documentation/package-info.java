@@ -1,5 +1,6 @@
 /**
- * Tests of the documentation: generated pages are up to date, and recipes work.
+ * Tests of the documentation: generated pages are up to date, and the manual's examples
+ * work.
  */
 @NullMarked
 package io.gobridge.mqtt.documentation;
