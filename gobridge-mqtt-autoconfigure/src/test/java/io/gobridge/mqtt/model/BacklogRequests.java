@@ -21,8 +21,9 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who discards and moves backlogs during an {@link InboxRun}. A discard
- * excuses only the loss of the messages that were listed when they were counted.
+ * Simulates an operator who discards and moves the backlogs of routes during an
+ * {@link InboxRun}. A discard has two steps: count the messages, then confirm. Only the
+ * counted messages may be lost by it.
  */
 final class BacklogRequests {
 
@@ -38,7 +39,7 @@ final class BacklogRequests {
 
 	private final Function<MqttDelivery, InboxMessage> messages;
 
-	/** The lineages whose backlogs were moved to each handler. */
+	/** For each target of a move, the handlers whose backlogs were moved to it. */
 	private final Map<DeployedHandler, Set<DeployedHandler>> moved = new HashMap<>();
 
 	private @Nullable Offer offer;
@@ -52,7 +53,10 @@ final class BacklogRequests {
 		this.messages = messages;
 	}
 
-	/** Confirms the last count of this process, or else asks for one. */
+	/**
+	 * Confirms the discard that was last counted in this process. If there is none,
+	 * counts messages for a new discard.
+	 */
 	void discard() {
 		BacklogControl control = this.run.process().router.backlogs();
 		Offer offer = this.offer;
@@ -108,7 +112,11 @@ final class BacklogRequests {
 		});
 	}
 
-	/** A move assumes that its target is no earlier route under a new id. */
+	/**
+	 * Moves a stranded backlog, which no route reads, to another route. The engine
+	 * assumes that the target is not an earlier route under a new id, so such targets are
+	 * avoided.
+	 */
 	void move() {
 		BacklogControl control = this.run.process().router.backlogs();
 		for (Map.Entry<String, List<String>> stranded : new TreeMap<>(control.candidates((id) -> true)).entrySet()) {
@@ -129,7 +137,10 @@ final class BacklogRequests {
 		}
 	}
 
-	/** A target gets a message once, even if its own backlog had it too. */
+	/**
+	 * Counts a message that a move's target has handled as done for the move's sources
+	 * too. The target gets a message only once, even if both backlogs had it.
+	 */
 	void creditMoves(InboxMessage message) {
 		this.moved.forEach((target, sources) -> {
 			if (message.outcomes.stream().anyMatch((served) -> served.contains(target))) {

@@ -8,7 +8,10 @@ import java.util.Set;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
-/** The code behind a route, which stays the same when its id or filter changes. */
+/**
+ * The model of a route's handler in an {@link InboxRun}. It keeps its identity while
+ * deployments rename, split or merge the route, or change its topic filter.
+ */
 final class DeployedHandler {
 
 	static final String ALL_SENSORS = "s/+/+";
@@ -17,13 +20,19 @@ final class DeployedHandler {
 
 	final boolean asynchronous;
 
-	/** Itself and the handlers that were merged into it. */
+	/** This handler and the handlers that were merged into it. */
 	final Set<DeployedHandler> parts = new HashSet<>();
 
-	/** Its parts, and the handlers whose backlogs it may get after a split. */
+	/**
+	 * The handlers whose backlogs this handler may get: its {@link #parts}, and the
+	 * handlers that it was split from.
+	 */
 	final Set<DeployedHandler> lineage = new HashSet<>();
 
-	/** The handlers that did its work before a split, and have not taken it up again. */
+	/**
+	 * The handlers that this handler was split from, unless their topic filters overlap
+	 * its own again.
+	 */
 	final Set<DeployedHandler> splitFrom = new HashSet<>();
 
 	final List<String> earlierIds = new ArrayList<>();
@@ -44,12 +53,18 @@ final class DeployedHandler {
 
 	boolean awaitsCompletion;
 
-	/** Applies while its filter is {@link #ALL_SENSORS}. */
+	/**
+	 * Whether messages are ordered by site instead of by topic. Applies only while the
+	 * filter is {@link #ALL_SENSORS}.
+	 */
 	boolean ordersBySite;
 
 	@Nullable DeployedHandler mergedInto;
 
-	/** No change since this deployment could strand its backlog. */
+	/**
+	 * The number of the last deployment with a change that could have left this handler's
+	 * backlog without a route.
+	 */
 	int stableSince;
 
 	DeployedHandler(String id, String filter, boolean redelivers, boolean asynchronous) {
@@ -65,7 +80,10 @@ final class DeployedHandler {
 		return TopicFilter.of(this.filter).matches(topic);
 	}
 
-	/** Whether a message ends before the next one of its key begins. */
+	/**
+	 * Whether the handler finishes a message before it begins the next message with the
+	 * same order key.
+	 */
 	boolean keepsOrder() {
 		return !this.asynchronous || this.awaitsCompletion;
 	}
@@ -78,7 +96,10 @@ final class DeployedHandler {
 		return hasOrderKey() ? topic.split("/")[1] : topic;
 	}
 
-	/** The handler that does its work now. */
+	/**
+	 * Returns the handler that this one was finally merged into, or this handler if it
+	 * was not merged.
+	 */
 	DeployedHandler successor() {
 		return (this.mergedInto != null) ? this.mergedInto.successor() : this;
 	}

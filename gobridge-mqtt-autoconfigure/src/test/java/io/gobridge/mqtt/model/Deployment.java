@@ -12,15 +12,18 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
- * The routes of an application from version to version. It knows which handler is behind
- * each id, which the inbox does not. No id is used again, since nothing could detect
- * that.
+ * The routes of a simulated application, changed at random from version to version.
+ * Unlike the inbox, this model knows which handler is behind each route id. No id is
+ * reused for another handler, since the inbox could not detect that.
  */
 final class Deployment {
 
 	static final List<String> TOPICS = List.of("s/1/t", "s/1/h", "s/2/t", "v2/t");
 
-	/** Enough keys for an outage. The further ones match the same filters as s/2/t. */
+	/**
+	 * Enough topics for a route to assume an outage when they fail. The additional topics
+	 * match the same filters as {@code s/2/t}.
+	 */
 	static final List<String> MANY_TOPICS = List.of("s/1/t", "s/1/h", "s/2/t", "v2/t", "s/3/t", "s/4/t", "s/5/t",
 			"s/6/t", "s/7/t", "s/8/t", "s/9/t", "s/10/t");
 
@@ -29,7 +32,10 @@ final class Deployment {
 
 	final List<DeployedHandler> handlers = new ArrayList<>();
 
-	/** The lineage of the handler behind each id. */
+	/**
+	 * The {@link DeployedHandler#lineage} of the handler behind each route id, including
+	 * former ids.
+	 */
 	private final Map<String, Set<DeployedHandler>> lineages = new HashMap<>();
 
 	private final BiConsumer<InboxEvent, DeployedHandler> changes;
@@ -69,9 +75,11 @@ final class Deployment {
 			if (this.handlers.stream().anyMatch((other) -> haveExchangedFilters(handler, other))) {
 				handler.stableSince = this.number;
 			}
-			// The start refuses to name a route that has the same topics.
+			// The engine refuses to start if "formerly" names an existing route with
+			// overlapping topics.
 			handler.formerly = handler.formerly.stream().filter((id) -> !overlapsRoute(handler, id)).toList();
-			// Beside the original, a part that was split off is a handler like any other.
+			// Once a split-off handler overlaps its original again, both may get the same
+			// message, so they count as unrelated.
 			handler.splitFrom.removeIf((original) -> this.handlers.stream()
 				.anyMatch((other) -> other.parts.contains(original) && overlap(handler, other)));
 		}
@@ -144,7 +152,10 @@ final class Deployment {
 		handler.filter = filter;
 	}
 
-	/** Each has an earlier filter of the other, or of the handler it was split from. */
+	/**
+	 * Whether two handlers seem to have swapped topic filters: each now has an earlier
+	 * filter of the other, or a filter of a handler that the other was split from.
+	 */
 	private static boolean haveExchangedFilters(DeployedHandler one, DeployedHandler other) {
 		return one != other && one.earlierFilters.contains(other.filter) && other.lineage.stream()
 			.anyMatch((ancestor) -> ancestor.earlierFilters.contains(one.filter) || ancestor.filter.equals(one.filter));
@@ -188,7 +199,8 @@ final class Deployment {
 			return;
 		}
 		remove(other, InboxEvent.MERGE);
-		// No setting tells the inbox that a merged route was split off another.
+		// The model forgets earlier splits, since no setting can tell the inbox that a
+		// merged route was split off another.
 		into.splitFrom.clear();
 		other.mergedInto = into;
 		into.parts.addAll(other.parts);

@@ -18,7 +18,7 @@ final class FailingLetterStore implements DeadLetterStore {
 
 	private final Consumer<InboxEvent> events;
 
-	/** How it fails, if it does. */
+	/** Whether writes fail as full or as down, or {@code null} while they succeed. */
 	@Nullable InboxEvent fault;
 
 	FailingLetterStore(Consumer<DeadLetter> kept, Consumer<InboxEvent> events) {

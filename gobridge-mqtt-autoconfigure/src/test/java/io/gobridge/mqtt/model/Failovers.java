@@ -13,10 +13,12 @@ import io.gobridge.mqtt.replica.volume.LaggingStandby;
 import io.gobridge.mqtt.store.StoreException;
 
 /**
- * Lets the database of an {@link InboxRun} lose its last commits, those of the handlers
- * included, and takes the steps of the engine's recovery. It keeps to the limits of that:
- * the lost commits are the running leader's, and it is not killed before it has
- * recovered.
+ * Simulates database failovers in an {@link InboxRun}, which lose the last commits of the
+ * inbox and the handlers. It also performs the engine's recovery, which suspends and
+ * reopens the inbox.
+ * <p>
+ * It stays within the limits of that recovery: only commits of the running leader are
+ * lost, and the leader is not killed before it has recovered.
  */
 final class Failovers {
 
@@ -42,12 +44,15 @@ final class Failovers {
 
 	private int statementsUntilFailover = -1;
 
-	/** How many failovers no finished recovery has followed. */
+	/** The number of failovers since the last completed recovery. */
 	private int unrecovered;
 
 	private int recoveries;
 
-	/** Set from the suspension of the inbox until it is opened again. */
+	/**
+	 * Completes when the suspended inbox has closed. It is {@code null} except between
+	 * the suspension and the reopening.
+	 */
 	private CompletableFuture<Void> closed;
 
 	private boolean reopening;
@@ -62,7 +67,10 @@ final class Failovers {
 		this.routesRestart = routesRestart;
 	}
 
-	/** A process has begun to lead; {@code null} when it has ended. */
+	/**
+	 * Sets the process that has become the leader, or {@code null} when that process has
+	 * ended.
+	 */
 	void leads(InboxProcess leader) {
 		this.process = leader;
 		this.recoveries = 0;
@@ -90,7 +98,10 @@ final class Failovers {
 		this.statementsUntilFailover = this.random.nextInt(this.random.nextBoolean() ? 6 : 40);
 	}
 
-	/** Called before each statement, and between its effect and its answer. */
+	/**
+	 * Counts down to the next replication stall or failover. Called before each SQL
+	 * statement, and between the statement's effect and its response.
+	 */
 	void reachStatement() {
 		if (this.process == null) {
 			return;
@@ -113,7 +124,8 @@ final class Failovers {
 
 	private void failOver() {
 		if (!this.database.isAheadOf(this.standby)) {
-			// No leader can notice that.
+			// Postpones the failover: it would lose no write of the leader, who could
+			// therefore not notice it.
 			this.statementsUntilFailover = 0;
 			return;
 		}
@@ -134,7 +146,10 @@ final class Failovers {
 		}
 	}
 
-	/** Stops the handlers of a leader that has noticed, and returns whether it has. */
+	/**
+	 * Suspends the inbox and its handlers if the leader has noticed a failover. Returns
+	 * whether the inbox is suspended.
+	 */
 	boolean suspend() {
 		if (this.closed == null && this.process != null && this.database.wentBack()) {
 			this.violations.trace("the inbox is suspended");
@@ -145,8 +160,8 @@ final class Failovers {
 
 	/**
 	 * Takes the next step of a recovery.
-	 * @param idle whether nothing else can happen
-	 * @return whether there was one
+	 * @param idle whether the process has no other task to run
+	 * @return whether the inbox was reopened, or an attempt was made
 	 */
 	boolean advance(boolean idle) {
 		if (idle && isUnrecovered() && this.closed == null) {
@@ -176,7 +191,10 @@ final class Failovers {
 		return true;
 	}
 
-	/** The inbox has been closed for good, which may have shown a failover. */
+	/**
+	 * Completes any pending recovery at the end of a stop, since closing the inbox may
+	 * have revealed a failover.
+	 */
 	void finishStop() {
 		if (isUnrecovered()) {
 			this.events.accept(InboxEvent.RECOVERY_DURING_STOP);

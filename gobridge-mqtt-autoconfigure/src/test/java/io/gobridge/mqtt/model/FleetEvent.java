@@ -1,14 +1,23 @@
 package io.gobridge.mqtt.model;
 
-/** What is counted in a {@link FleetRun}, to show that the runs get there. */
+/**
+ * The events counted in a {@link FleetRun}, to prove that the random runs reach these
+ * cases.
+ */
 enum FleetEvent {
 
 	HANDLED, GIVEN_UP,
 
-	/** A good message has waited for nearly the interval, or longer. */
+	/**
+	 * A good message has waited for more than 90 % of the route's
+	 * {@code outage-test-interval}.
+	 */
 	WAITED_FOR_TEST,
 
-	/** A message was given up while no test could be sure to reach a good one. */
+	/**
+	 * A message became a dead letter in a state where the eight dead letters that an
+	 * outage test may make were not sure to reach a good message; see {@link WaitRules}.
+	 */
 	BEYOND_THE_BUDGET,
 
 	OUTAGE_OF_UNBLAMED_CAUSE, GIVEN_UP_IN_OUTAGE, LUCKY_CALL

@@ -6,7 +6,10 @@ import java.time.Instant;
 import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 
-/** A message of a {@link FleetRun}, and what has become of it. */
+/**
+ * A simulated device's message in a {@link FleetRun}, and its state. The {@code key}
+ * identifies the device.
+ */
 final class FleetMessage {
 
 	final int number;
@@ -15,19 +18,25 @@ final class FleetMessage {
 
 	final Kind kind;
 
-	/** From when its wait counts, and how long the handler had been busy by then. */
+	/**
+	 * The time from which this message's wait is measured. {@code busyBefore} is the
+	 * handler's total busy time at that moment.
+	 */
 	long since;
 
 	long busyBefore;
 
-	/** How many messages of its key waited ahead of it then, and how many bad ones. */
+	/**
+	 * How many messages of the same device were ahead of this one at {@link #since}.
+	 * {@code badAhead} counts the bad ones among them.
+	 */
 	int ahead;
 
 	int badAhead;
 
 	boolean failed;
 
-	/** Whether a later message of its key has had an outcome. */
+	/** Whether a later message of the same device has succeeded or failed. */
 	boolean passed;
 
 	boolean ended;
@@ -55,10 +64,13 @@ final class FleetMessage {
 
 		GOOD,
 
-		/** The handler throws an exception that is in no table. */
+		/**
+		 * The handler throws an exception from which the engine cannot tell a bad message
+		 * from an outage.
+		 */
 		BAD,
 
-		/** It throws one that is not retryable. */
+		/** The handler throws an exception that is not retryable. */
 		OWN_FAULT
 
 	}

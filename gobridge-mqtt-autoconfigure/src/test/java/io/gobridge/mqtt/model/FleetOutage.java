@@ -6,11 +6,19 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.session.SteppedClock;
 
 /**
- * A real outage with an exception that is in no table, and the dead letters it may cost.
+ * Simulates an outage whose exception the engine does not recognize as one, and checks
+ * how many dead letters it causes.
+ * <p>
+ * Once per interval, the route tests a suspected outage by making a few dead letters and
+ * trying the next message. If that call succeeds, the route blames the exception on the
+ * messages, which causes more dead letters.
  */
 final class FleetOutage {
 
-	/** Fewer than five failing keys are never an outage. */
+	/**
+	 * The dead letters allowed before the route suspects an outage, which takes five
+	 * failing devices.
+	 */
 	private static final int AT_ITS_BEGINNING = 4;
 
 	private static final int FOR_EACH_KEY_IF_BLAMED = 9;
@@ -25,13 +33,19 @@ final class FleetOutage {
 
 	private final long begun;
 
-	/** Which first attempt during the tests succeeds, from 1, or 0 for none. */
+	/**
+	 * Which message's first attempt succeeds despite the outage, or 0 for none. Counts
+	 * from 1, beginning after the first interval.
+	 */
 	private final int lucky;
 
-	/** How often its cause may have been blamed: before it, and after the lucky call. */
+	/**
+	 * How often the route may have blamed the exception on the messages: before the
+	 * outage, and after the {@link #lucky} call.
+	 */
 	private int blames;
 
-	/** The dead letters of each key. */
+	/** The number of dead letters of each device. */
 	private final int[] letters;
 
 	private int attemptsInTests;

@@ -33,8 +33,13 @@ import org.jspecify.annotations.Nullable;
 import static io.gobridge.mqtt.model.Deployment.pick;
 
 /**
- * Plays a script of {@link FleetStep steps} on one route that keeps dead letters. The
- * clock jumps from one event to the next, so every wait has its exact length.
+ * Plays a script of {@link FleetStep steps}, in which simulated devices send good and bad
+ * messages to one route that keeps dead letters. The clock jumps from one event to the
+ * next, so every wait has its exact length.
+ * <p>
+ * The route must tell runs of consecutive bad messages from an outage. {@link WaitRules}
+ * checks how long good messages wait, and {@link FleetOutage} how many dead letters an
+ * outage causes.
  */
 final class FleetRun {
 
@@ -83,7 +88,10 @@ final class FleetRun {
 
 	private @Nullable FleetOutage outage;
 
-	/** When this process last saw the cause. */
+	/**
+	 * When the handler last threw the exception of bad messages and outages in this
+	 * process.
+	 */
 	private @Nullable Long lastFailure;
 
 	private FleetRun(long seed, FleetSetup setup, InboxFiles files, Violations violations,
@@ -96,7 +104,10 @@ final class FleetRun {
 		this.waits = new WaitRules(setup, this.clock, violations, this::count);
 	}
 
-	/** Returns what was violated, and adds what happened to the counters. */
+	/**
+	 * Plays a script and returns the violations. Adds the events that occurred to the
+	 * counters.
+	 */
 	static Violations play(long seed, FleetSetup setup, List<FleetStep> script, Map<FleetEvent, Long> counters,
 			boolean tracing) {
 		Violations violations = new Violations(tracing);
@@ -153,7 +164,8 @@ final class FleetRun {
 				while (this.waits.isInCall() && this.violations.isEmpty()) {
 					pass(SECOND / 20);
 				}
-				// In one jump, since the ticks of the probes would take most of the run.
+				// Skips the hour in one jump, since simulating each timer tick of the
+				// outage probes would take most of the test's time.
 				this.clock.advance(BLAME.plusMinutes(1));
 				pass(0);
 			}
@@ -170,7 +182,10 @@ final class FleetRun {
 		}
 	}
 
-	/** The last devices may have no part in the runs, and only send heartbeats. */
+	/**
+	 * Schedules for each device a run of bad messages, usually followed by good ones. The
+	 * last devices may be left out, so that they send only good messages.
+	 */
 	private void planRuns(Random random, long period) {
 		int devices = this.setup.keys() - pick(List.of(0, 0, 1, this.setup.keys() / 4), random);
 		int longest = pick(List.of(1, 2, 2, 3, 5, 8, 8), random);
@@ -190,7 +205,10 @@ final class FleetRun {
 		}
 	}
 
-	/** That many percent of the keys send, from the last one. */
+	/**
+	 * Schedules good messages from the given percentage of the devices, taking those with
+	 * the highest numbers.
+	 */
 	private void planGood(Random random, int percent, int each, long period) {
 		for (int key = this.setup.keys() * (100 - percent) / 100; key < this.setup.keys(); key++) {
 			long first = (long) (random.nextDouble() * period);
@@ -220,8 +238,8 @@ final class FleetRun {
 	}
 
 	/**
-	 * The devices send in turn, each more than a test and the blames may cost it, so that
-	 * the route stays busy.
+	 * Simulates an outage while the devices send good messages in turn. Each device sends
+	 * more messages than may become dead letters, so that the route stays busy.
 	 */
 	private void passOutage(Random random, int lucky) {
 		drain();
@@ -245,10 +263,14 @@ final class FleetRun {
 		passUntil(() -> this.planned.isEmpty() && !this.waits.hasGoodMessages());
 	}
 
-	/** Once every device has sent a good message again, no bad one is left. */
+	/**
+	 * Has every device send a good message, and checks that all bad messages then end as
+	 * dead letters.
+	 */
 	private void drain() {
 		awaitGoodMessages();
-		// Good futures may pass the bad ones, which then have nothing behind them again.
+		// Repeats, since with asynchronous handlers a good message may overtake the bad
+		// ones, which then have no good message behind them.
 		for (int round = 0; round < 100 && (round == 0 || this.open > 0) && this.violations.isEmpty(); round++) {
 			for (int key = 0; key < this.setup.keys(); key++) {
 				publish(key, Kind.GOOD);
@@ -349,7 +371,10 @@ final class FleetRun {
 		return null;
 	}
 
-	/** A batch either names its failing message, or fails as a whole without effect. */
+	/**
+	 * Simulates a handler call. A failing batch either reports the index of its failing
+	 * message, or fails as a whole without handling any.
+	 */
 	private void call(List<FleetMessage> batch) {
 		Duration length = begin(batch);
 		if (!length.isZero()) {
@@ -385,7 +410,7 @@ final class FleetRun {
 		return result;
 	}
 
-	/** Returns how long the call takes. */
+	/** Records the start of a handler call, and returns how long the call takes. */
 	private Duration begin(List<FleetMessage> batch) {
 		for (FleetMessage message : batch) {
 			this.violations.unless(!message.ended && !message.passed, "Order: ", message,
@@ -401,7 +426,8 @@ final class FleetRun {
 	}
 
 	/**
-	 * One line makes all exceptions of a class, so that they have one cause.
+	 * Records a failure and returns its exception. Bad messages and outages use the same
+	 * line of code, since the engine tells causes apart by exception class and line.
 	 * @param known whether the route can tell which message has failed
 	 */
 	private RuntimeException fail(FleetMessage message, boolean known) {
@@ -429,7 +455,8 @@ final class FleetRun {
 		FleetMessage message = messageOf(letter.delivery());
 		trace("DEAD LETTER ", message);
 		count(FleetEvent.GIVEN_UP);
-		// A good message fails only in an outage.
+		// Only a failed message may be a dead letter, and a good message only during an
+		// outage.
 		this.violations.unless(message.failed && (message.kind != Kind.GOOD || this.outage != null), "Dead letter: ",
 				message);
 		end(message);
@@ -439,7 +466,10 @@ final class FleetRun {
 		}
 	}
 
-	/** A message that was given up may be passed before its dead letter is written. */
+	/**
+	 * Checks that a message overtakes only failed messages of its device. Those may have
+	 * been given up, with their dead letters not yet written.
+	 */
 	private void passEarlierOnes(FleetMessage message) {
 		if (this.setup.handler().keepsOrder()) {
 			for (FleetMessage earlier : this.waits.ahead(message)) {

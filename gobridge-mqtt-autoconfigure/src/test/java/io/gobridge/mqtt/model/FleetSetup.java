@@ -7,17 +7,17 @@ import java.util.Random;
 import static io.gobridge.mqtt.model.Deployment.pick;
 
 /**
- * The fleet and the route of a {@link FleetRun}.
+ * The randomly chosen devices and route settings of a {@link FleetRun}.
  *
  * @param keys how many devices there are, each with a topic
  * @param handler the kind of the handler
- * @param concurrency how many lanes the route has
- * @param window how many unsettled messages it may have
+ * @param concurrency the route's {@code concurrency}
+ * @param window how many unfinished messages the route may have in memory
  * @param maxRetries how often a failed call is repeated
  * @param firstPause the pause before the first retry, which then doubles
  * @param interval the route's {@code outage-test-interval}
- * @param call how long a call takes that succeeds
- * @param failedCall how long one takes that fails
+ * @param call how long a successful handler call takes
+ * @param failedCall how long a failing handler call takes
  */
 record FleetSetup(int keys, Handler handler, int concurrency, int window, int maxRetries, Duration firstPause,
 		Duration interval, Duration call, Duration failedCall) {
@@ -25,7 +25,8 @@ record FleetSetup(int keys, Handler handler, int concurrency, int window, int ma
 	static final Duration BATCH_TIMEOUT = Duration.ofMillis(10);
 
 	static FleetSetup of(Random random, int leastKeys) {
-		// Large fleets, long intervals and slow calls are rare, since they take long.
+		// Large fleets, long intervals and slow calls are chosen rarely, since they take
+		// long to simulate.
 		int keys = switch (random.nextInt(40)) {
 			case 0 -> 62 + random.nextInt(20);
 			case 1, 2 -> 12 + random.nextInt(12);
@@ -41,7 +42,10 @@ record FleetSetup(int keys, Handler handler, int concurrency, int window, int ma
 				pick(List.of(8, 32, 256), random), random.nextInt(4), pause, interval, call, failedCall);
 	}
 
-	/** All pauses of one message, and its waits for a batch to fill. */
+	/**
+	 * The total time that one message waits over all its attempts: the pauses between
+	 * retries, and the waits for a batch to fill.
+	 */
 	Duration retries() {
 		return this.firstPause.multipliedBy((1L << this.maxRetries) - 1)
 			.plus(batchTimeout().multipliedBy(this.maxRetries + 1));
@@ -55,10 +59,16 @@ record FleetSetup(int keys, Handler handler, int concurrency, int window, int ma
 
 		PLAIN, BATCH, MANUAL, AWAITED_FUTURE,
 
-		/** The lane does not wait for it. */
+		/**
+		 * The handler returns a future, and the route begins the next message without
+		 * waiting for it.
+		 */
 		FUTURE,
 
-		/** It acknowledges or reports its failure after the call. */
+		/**
+		 * The handler acknowledges manually, or reports its failure, after the call has
+		 * returned.
+		 */
 		LATE_MANUAL;
 
 		boolean keepsOrder() {

@@ -10,7 +10,8 @@ import static io.gobridge.mqtt.model.Deployment.pick;
  * One step of a {@link FleetRun}.
  *
  * @param action what happens
- * @param seed decides the details, so that they survive when other steps are left out
+ * @param seed the step's own random seed, so that the step stays the same when a failing
+ * script is shortened
  */
 record FleetStep(Action action, long seed) {
 
@@ -27,7 +28,10 @@ record FleetStep(Action action, long seed) {
 		return script;
 	}
 
-	/** The outage may follow runs whose cause is still blamed, or is no longer. */
+	/**
+	 * Returns a script that ends with an outage. Bad messages may come first, so that the
+	 * route may still attribute the outage's exception to bad messages.
+	 */
 	static List<FleetStep> withOutage(Random random) {
 		List<Action> actions = new ArrayList<>();
 		if (random.nextInt(3) == 0) {
@@ -40,10 +44,15 @@ record FleetStep(Action action, long seed) {
 
 	enum Action {
 
-		/** Devices send a run of bad messages, and then good ones or nothing. */
+		/**
+		 * Each device sends several bad messages in a row, and then good messages or
+		 * nothing.
+		 */
 		RUNS,
 
-		/** Several of those have piled up at the broker. */
+		/**
+		 * Two or three sets of {@link #RUNS} arrive at once, as if queued at the broker.
+		 */
 		BACKLOG_OF_RUNS,
 
 		/** Most devices send good messages. */
@@ -54,15 +63,23 @@ record FleetStep(Action action, long seed) {
 
 		PASS_TIME, AWAIT_GOOD_MESSAGES,
 
-		/** Longer than a cause stays blamed. */
+		/**
+		 * Waits for over an hour, after which the route no longer attributes the
+		 * exception to bad messages.
+		 */
 		PASS_AN_HOUR,
 
 		RESTART, PAUSE,
 
-		/** Every call fails with the cause of the bad messages, on a busy route. */
+		/**
+		 * Every call on a busy route fails, with the same exception as for bad messages.
+		 */
 		OUTAGE,
 
-		/** The same, except for one first attempt during a test. */
+		/**
+		 * An {@link #OUTAGE} in which one message succeeds at its first attempt, while
+		 * the route tests whether the outage is real.
+		 */
 		OUTAGE_WITH_LUCKY_CALL
 
 	}

@@ -13,7 +13,10 @@ import io.gobridge.mqtt.model.HandlerFaults.Failure;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 
-/** The handlers of an {@link InboxRun}. They tell the rules of each call. */
+/**
+ * Simulates the handlers of an {@link InboxRun}, and reports each call to
+ * {@link HandlingRules} and {@link IsolationRules} for checking.
+ */
 final class HandlerCalls {
 
 	private final Host host;
@@ -22,12 +25,14 @@ final class HandlerCalls {
 
 	private final HandlingRules rules;
 
-	/** Only with the preset. */
+	/** Set only in runs with the {@code resilient} preset, which isolates failures. */
 	private final @Nullable IsolationRules isolation;
 
 	private final HandlerFaults faults;
 
-	/** Each completes the future of a handler. */
+	/**
+	 * The unfinished asynchronous calls. Running an entry completes that call's future.
+	 */
 	private final List<Runnable> open = new ArrayList<>();
 
 	private int slowCalls;
@@ -77,7 +82,10 @@ final class HandlerCalls {
 		return result;
 	}
 
-	/** A batch either names its failing message, or fails as a whole without effect. */
+	/**
+	 * Simulates a batch handler. A failing batch either reports the index of its failing
+	 * message, or fails as a whole without handling any.
+	 */
 	void callBatch(DeployedHandler handler, List<InboxMessage> messages) {
 		if (!this.host.isKilled()) {
 			this.host.note(InboxEvent.BATCH_CALL);
@@ -149,7 +157,7 @@ final class HandlerCalls {
 		}
 	}
 
-	/** Completes futures, in any order. */
+	/** Completes up to {@code count} unfinished asynchronous calls, in random order. */
 	void complete(int count) {
 		for (int i = 0; i < count && !this.host.isKilled() && !this.open.isEmpty(); i++) {
 			this.open.remove(this.host.random().nextInt(this.open.size())).run();
@@ -160,7 +168,7 @@ final class HandlerCalls {
 		return !this.open.isEmpty();
 	}
 
-	/** Whether a handler is taking its time. */
+	/** Whether a simulated slow call is in progress. */
 	boolean isBusy() {
 		return this.slowCalls > 0;
 	}
@@ -169,7 +177,7 @@ final class HandlerCalls {
 		this.open.clear();
 	}
 
-	/** The run, as its handlers see it. */
+	/** The parts of an {@link InboxRun} that its handlers use. */
 	interface Host {
 
 		InboxProcess process();
@@ -179,12 +187,16 @@ final class HandlerCalls {
 		boolean isKilled();
 
 		/**
-		 * Whether a call with this message may let others run. That of a suspect may not,
-		 * since other suspects wait for it in real time.
+		 * Whether a call with this message may wait while other tasks run. It may not if
+		 * the message could be suspected of an earlier crash, since calls of other
+		 * suspected messages would wait for it in real time.
 		 */
 		boolean mayWait(InboxMessage message);
 
-		/** The process may be killed here. */
+		/**
+		 * Marks the end of a handler call, where a scheduled kill of the process may
+		 * strike.
+		 */
 		void reachEndOfCall();
 
 		void note(InboxEvent event);

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
-/** Decides which calls of an {@link InboxRun} fail, and how. */
+/** Decides which handler calls of an {@link InboxRun} fail, and how. */
 final class HandlerFaults {
 
 	private final Map<String, Failure> brokenTopics = new HashMap<>();
@@ -17,7 +17,10 @@ final class HandlerFaults {
 
 	private @Nullable Failure ofAll;
 
-	/** How many of the other calls fail. */
+	/**
+	 * The percentage of calls that fail at random, apart from broken topics and bad
+	 * messages.
+	 */
 	int percent;
 
 	void breakTopic(String topic, Failure failure) {
@@ -40,7 +43,10 @@ final class HandlerFaults {
 		this.ofAll = null;
 	}
 
-	/** Ends the failure of all topics, and that of some single ones. */
+	/**
+	 * Ends the failure that affects all topics, and repairs each broken topic with a
+	 * chance of one half.
+	 */
 	void mendSome(Random random) {
 		mendDependency();
 		this.brokenTopics.keySet().removeIf((topic) -> random.nextBoolean());
@@ -53,7 +59,10 @@ final class HandlerFaults {
 		this.percent = 0;
 	}
 
-	/** How each call with a message fails for now, if it does. */
+	/**
+	 * Returns the failure that every call with this message currently has, or
+	 * {@code null}.
+	 */
 	@Nullable Failure lastingFailure(InboxMessage message) {
 		if (this.ofAll != null) {
 			return this.ofAll;
@@ -68,7 +77,9 @@ final class HandlerFaults {
 
 	enum Failure {
 
-		/** The engine cannot tell a bad message from an outage. */
+		/**
+		 * An exception from which the engine cannot tell a bad message from an outage.
+		 */
 		UNKNOWN(() -> new IllegalStateException("failed as it should")),
 
 		NOT_RETRYABLE(NotRetryableException::new),

@@ -9,7 +9,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** What the handlers of an {@link InboxRun} may get, and what they must. */
+/**
+ * Checks the handler calls of an {@link InboxRun}: each handler gets the messages that it
+ * is owed, in order for each topic, and twice only where a fault explains it.
+ * <p>
+ * The inbox records handled messages first in its journal, and later in a checkpoint. A
+ * crash may repeat a successful call that is in neither.
+ */
 final class HandlingRules {
 
 	private final Violations violations;
@@ -18,37 +24,55 @@ final class HandlingRules {
 
 	private final Map<Work, Integer> successes = new HashMap<>();
 
-	/** How many repeats the crashes so far excuse. */
+	/** How many repeats of each call are allowed because of the faults so far. */
 	private final Map<Work, Integer> repeats = new HashMap<>();
 
-	/** The successes that the journal need not have yet. */
+	/** The successful calls that may not be in the journal yet. */
 	private final List<Work> inProgress = new ArrayList<>();
 
-	/** The successes that no checkpoint need have yet. */
+	/** The successful calls that may not be in a checkpoint yet. */
 	private final List<Work> recent = new ArrayList<>();
 
-	/** The recent successes that a crash has followed. */
+	/**
+	 * The successful calls that were {@link #recent} at a crash. Only the journal
+	 * prevents their repetition.
+	 */
 	private final List<Work> dependOnJournal = new ArrayList<>();
 
-	/** The successes that a stop without room for its checkpoint left to the journal. */
+	/**
+	 * The successful calls that only the journal records, because a stop had no disk
+	 * space for its checkpoint.
+	 */
 	private final List<Work> leftToJournal = new ArrayList<>();
 
-	/** Whether the journal may have failed since the last certain checkpoint. */
+	/**
+	 * Whether the journal may have failed since the last checkpoint that is known to be
+	 * written.
+	 */
 	private boolean journalFailed;
 
 	private final Set<Work> begun = new HashSet<>();
 
-	/** Unlike the above, also those that have lost their place. */
+	/**
+	 * All calls that have begun. Unlike {@link #begun}, it includes messages whose order
+	 * is not checked, such as redelivered ones.
+	 */
 	private final Set<Work> called = new HashSet<>();
 
 	private final Map<Line, Integer> newest = new HashMap<>();
 
-	/** Like the two above, for one process and including the stranded backlogs. */
+	/**
+	 * Like {@link #begun}, but only for the current process. Within a process, the order
+	 * is also checked for messages inherited from another route's backlog.
+	 */
 	private final Set<Work> begunInProcess = new HashSet<>();
 
 	private final Map<Line, Integer> newestInProcess = new HashMap<>();
 
-	/** The message that must be redelivered before later ones. */
+	/**
+	 * For each handler and topic, the failed message that must be redelivered before
+	 * later messages.
+	 */
 	private final Map<Line, Integer> left = new HashMap<>();
 
 	private boolean routesChanged;
@@ -65,7 +89,10 @@ final class HandlingRules {
 		this.routesChanged = false;
 	}
 
-	/** A stranded backlog may now find an heir that has begun later messages. */
+	/**
+	 * Ends the order check within this process. After a change of routes, a handler may
+	 * inherit an old backlog although it has begun later messages.
+	 */
 	void routesChange() {
 		this.routesChanged = true;
 	}
@@ -76,7 +103,8 @@ final class HandlingRules {
 				message);
 		this.violations.unless(!message.skippedFor.contains(handler), "Skipped: ", handler, " gets ", message);
 		this.called.add(new Work(handler, message));
-		// The journal is flushed before each call. A future is settled by another thread.
+		// The journal is flushed before each call, so earlier successes are now recorded.
+		// Asynchronous ones may not be, since another thread completes them.
 		this.inProgress.removeIf((work) -> !work.handler.asynchronous);
 		if (message.keepsItsPlace()) {
 			checkOrder(new Work(handler, message), new Line(handler, message.topic));
@@ -101,7 +129,10 @@ final class HandlingRules {
 		this.violations.unless(highest == work.message.number, "Order: ", work, " comes after ", highest);
 	}
 
-	/** Whether nothing could have kept a message from a handler. */
+	/**
+	 * Whether this very handler must get the message: it subscribed when the message was
+	 * acknowledged, and no later deployment could have separated it from its backlog.
+	 */
 	static boolean isEntitled(DeployedHandler handler, InboxMessage message) {
 		return message.owedTo.contains(handler) && message.deployment >= handler.stableSince;
 	}
@@ -112,13 +143,19 @@ final class HandlingRules {
 		}
 	}
 
-	/** Later messages may pass it from now on. */
+	/**
+	 * Records an operator's request to skip a message, which later messages may now
+	 * overtake.
+	 */
 	void skipRequested(InboxMessage message) {
 		message.skips++;
 		this.left.values().removeIf((number) -> number == message.number);
 	}
 
-	/** A handler must not get it, unless it has begun it or another copy may exist. */
+	/**
+	 * Records that an operator has discarded a message. The handler must no longer get
+	 * it, unless a call has already begun or the inbox may have a second copy.
+	 */
 	void discarded(DeployedHandler handler, InboxMessage message) {
 		if (message.resends == 0 && !message.leftToBroker && isEntitled(handler, message)
 				&& !this.called.contains(new Work(handler, message))) {
@@ -159,23 +196,31 @@ final class HandlingRules {
 		return this.repeats.getOrDefault(new Work(handler, message), 0);
 	}
 
-	/** How many successes no checkpoint need have yet. */
+	/** How many successful calls may not be in a checkpoint yet. */
 	int recentSuccesses() {
 		return this.recent.size();
 	}
 
-	/** No thread has anything left to do. */
+	/**
+	 * Records that all threads are idle, so every successful call must be in the journal.
+	 */
 	void idle() {
 		this.inProgress.clear();
 	}
 
-	/** A checkpoint has had its time, on a disk that worked. */
+	/**
+	 * Records that a checkpoint must have been written, after a graceful stop or enough
+	 * time on a healthy disk.
+	 */
 	void checkpointed() {
 		this.leftToJournal.clear();
 		finishAll();
 	}
 
-	/** A stop had no room for its checkpoint. That alone excuses no repeat. */
+	/**
+	 * Records a stop that had no disk space for its checkpoint. The journal must still
+	 * prevent repeats.
+	 */
 	void stoppedWithJournal() {
 		this.leftToJournal.addAll(this.dependOnJournal);
 		this.leftToJournal.addAll(this.recent);
@@ -189,21 +234,27 @@ final class HandlingRules {
 		this.journalFailed = false;
 	}
 
-	/** The journal may not have been written or replayed. */
+	/**
+	 * Records that writing or replaying the journal may have failed, which allows repeats
+	 * of the calls that depend on it.
+	 */
 	void journalFailed() {
 		this.journalFailed = true;
 		excuse(this.dependOnJournal);
 	}
 
-	/** A start could not read all that it needs to replay the journal. */
+	/**
+	 * Records that a start could not read all files needed to replay the journal, which
+	 * allows repeats.
+	 */
 	void replayFailed() {
 		journalFailed();
 		excuse(this.leftToJournal);
 	}
 
-	/** The routes continue from the progress of any earlier moment. */
+	/** Records a database failover, after which any earlier call may be repeated. */
 	void wentBack() {
-		// Once for each copy that the inbox may have.
+		// Allows one repeat for each copy of the message that the inbox may have.
 		this.called.forEach((work) -> this.repeats.merge(work, 1 + work.message.resends, Integer::sum));
 		this.begunInProcess.clear();
 		this.newestInProcess.clear();
@@ -225,8 +276,8 @@ final class HandlingRules {
 	}
 
 	/**
-	 * Whether each handler that was owed a message has had it, or has passed it on to an
-	 * heir or to a dead letter.
+	 * Whether the message was handled or became a dead letter for each handler that was
+	 * owed it, directly or through a route that inherited that handler's backlog.
 	 */
 	static boolean isAccountedFor(InboxMessage message) {
 		Set<DeployedHandler> served = new HashSet<>();

@@ -12,8 +12,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.SharedVolume;
 
 /**
- * Takes the place of the volume in an {@link InboxRun}. A killed process is a stale
- * leader: its statements still reach the database, and only the fence stops them.
+ * The database that holds the inbox in an {@link InboxRun}, instead of a disk. A tenure
+ * is the time in which one process holds the lease and leads. A killed process acts as a
+ * stale leader: its statements still reach the database, and only their check of the
+ * lease stops them.
  */
 final class InboxDatabase implements AutoCloseable {
 
@@ -21,7 +23,7 @@ final class InboxDatabase implements AutoCloseable {
 
 	private final Random random;
 
-	/** Of the running process, or of the last. */
+	/** The tenure of the running process, or of the last process. */
 	private Tenure tenure;
 
 	private Runnable stop;
@@ -37,8 +39,9 @@ final class InboxDatabase implements AutoCloseable {
 	}
 
 	/**
-	 * Begins the tenure of a process.
-	 * @param stop stops its handlers, as the engine does when the tenure is over
+	 * Takes the lease for a new process, and returns the inbox's directory.
+	 * @param stop stops the process's handlers, as the engine does when the tenure is
+	 * over
 	 */
 	Path lead(Runnable stop) {
 		this.stop = stop;
@@ -82,7 +85,10 @@ final class InboxDatabase implements AutoCloseable {
 		this.rows.statements.failAtRandom(this.random, Deployment.pick(List.of(0, 5, 20, 50), this.random));
 	}
 
-	/** Gives the thread of the volume a turn, now and then. */
+	/**
+	 * Runs the engine's background work at random: renewing the lease, storing the
+	 * inbox's journal, and deleting unneeded rows.
+	 */
 	void mayWriteBack() {
 		int choice = this.random.nextInt(40);
 		if (this.tenure.isOver()) {
@@ -99,7 +105,10 @@ final class InboxDatabase implements AutoCloseable {
 		}
 	}
 
-	/** To be called when no process runs. */
+	/**
+	 * Checks that no stale leader has changed rows, and that no orphaned files remain.
+	 * Call it only when no process runs.
+	 */
 	void check(Violations violations, Consumer<InboxEvent> events) {
 		this.rows.statements.injected.keySet().forEach((fault) -> events.accept(switch (fault) {
 			case NO_EFFECT -> InboxEvent.FAILED_COMMIT;

@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.model;
 
 /**
- * What the runs of {@link RandomInboxTests} count, to show that they test something.
- * Faults and deployments count only while acknowledged messages wait.
+ * The events that {@link RandomInboxTests} counts, to prove that its random runs reach
+ * these cases. Faults and deployments count only while the inbox has unhandled messages.
  */
 enum InboxEvent {
 
@@ -18,22 +18,23 @@ enum InboxEvent {
 
 	ACKNOWLEDGED, HANDLED, TAKEN_OVER, STRANDED, VOLUME_ENLARGED, REPEATED_AFTER_CRASH, LOST_WITH_DAMAGE_REPORT,
 
-	// These need the preset.
+	// The following events occur only in runs with the resilient preset.
 
 	QOS_0_STORED, QOS_0_DROPPED, BATCH_CALL, HANDLED_BESIDE_FAILING_KEY, RECOGNISED_OUTAGE, INFERRED_OUTAGE, GIVEN_UP,
 
 	HEALTHY_KEYS_CHECKED, HOLD_LIMIT, REGISTERED_AGAIN, RECEIVED_WHILE_STOPPING,
 
-	// These need an operator who skips.
+	// The following events occur only in runs where an operator skips messages.
 	SKIPPED, SKIPPED_IN_CALL,
 
-	// And these one who discards and moves.
+	// The following events occur only in runs where an operator discards and moves
+	// backlogs.
 	DISCARD_STORED, MOVE_STORED,
 
-	// These need a database, and count the runs that had them.
+	// The following events need an inbox in a database, and count at most once per run.
 	FAILED_COMMIT, UNANSWERED_COMMIT, LATE_COMMIT,
 
-	// And these one that loses commits.
+	// The following events need a database that loses commits in failovers.
 	FAILOVER, FAILOVER_AFTER_RECOVERY, FAILOVER_DURING_RECOVERY, RECOVERY_DURING_STOP, HANDLER_COMMIT_LOST
 
 }

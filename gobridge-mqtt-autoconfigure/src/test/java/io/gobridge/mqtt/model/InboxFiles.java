@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The directory of an inbox, which outlives its processes. It is in memory where the
- * system offers that, since the runs sync all the time.
+ * The temporary directory of an inbox, which outlives the simulated processes. It is in
+ * {@code /dev/shm} if possible, since the tests sync files constantly.
  */
 final class InboxFiles implements AutoCloseable {
 
@@ -33,7 +33,10 @@ final class InboxFiles implements AutoCloseable {
 		return this.root.resolve(Integer.toString(this.generation));
 	}
 
-	/** The next process gets the files as they are now, whatever this one still does. */
+	/**
+	 * Copies the files for the next process, so that later writes of a killed process
+	 * have no effect.
+	 */
 	void freeze() {
 		Path used = directory();
 		this.generation++;

@@ -15,7 +15,10 @@ import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
-/** A published message, and what has become of it. */
+/**
+ * A published message in an {@link InboxRun}, and the model's record of its delivery and
+ * handling.
+ */
 final class InboxMessage {
 
 	private static final Pattern MARKER = Pattern.compile("<message (\\d+)>");
@@ -30,36 +33,54 @@ final class InboxMessage {
 
 	private final int size;
 
-	/** The handlers that subscribed to its topic when it was acknowledged. */
+	/** The handlers that subscribed to the topic when this message was acknowledged. */
 	final Set<DeployedHandler> owedTo = new HashSet<>();
 
-	/** For each success and each dead letter, the handlers that it stands for. */
+	/**
+	 * One entry for each successful call or dead letter: the handlers for which it
+	 * completes this message.
+	 */
 	final Set<Set<DeployedHandler>> outcomes = new HashSet<>();
 
-	/** The handlers that had it as their own, and not from a stranded backlog. */
+	/**
+	 * The handlers that have handled this message, or whose route has given it up or
+	 * discarded it. A dead letter for a missing route does not count.
+	 */
 	final Set<DeployedHandler> servedDirectly = new HashSet<>();
 
-	/** The number of the deployment in which it was acknowledged. */
+	/** The number of the deployment in which this message was acknowledged. */
 	int deployment;
 
-	/** How often a crash caught it unacknowledged, so that it may be stored again. */
+	/**
+	 * How often this message was unacknowledged at a crash or failover. Each time, the
+	 * inbox may store it again.
+	 */
 	int resends;
 
 	boolean sent;
 
-	/** Whether it was sent while the inbox was being opened again. */
+	/**
+	 * Whether the broker sent this message while the inbox was suspended after a database
+	 * failover.
+	 */
 	boolean postponed;
 
-	/** The handlers for which an operator has skipped or discarded its only copy. */
+	/**
+	 * The handlers that must not get this message, since an operator has skipped or
+	 * discarded its only copy.
+	 */
 	final Set<DeployedHandler> skippedFor = new HashSet<>();
 
-	/** How often an operator has asked to skip or discard it. */
+	/** How often an operator has asked to skip or discard this message. */
 	int skips;
 
-	/** Whether a stop with the preset has left it unacknowledged. */
+	/**
+	 * Whether a stop with the {@code resilient} preset has left this message
+	 * unacknowledged, for the broker to redeliver.
+	 */
 	boolean leftToBroker;
 
-	/** The number of the process that it was first sent to. */
+	/** The number of the process that this message was first sent to. */
 	int firstProcess;
 
 	private @Nullable Duration expiry;
@@ -78,12 +99,18 @@ final class InboxMessage {
 		this.receivedAt = now;
 	}
 
-	/** If so, it is owed to nobody, and may end at any time. */
+	/**
+	 * Whether this message has a Message Expiry Interval. If so, no handler has to get
+	 * it, and it may vanish at any time.
+	 */
 	boolean expires() {
 		return this.expiry != null;
 	}
 
-	/** Whether it is stored once, and ahead of all later messages. */
+	/**
+	 * Whether this message's order can be checked: it was neither redelivered nor
+	 * skipped, so it is stored once and ahead of all later messages.
+	 */
 	boolean keepsItsPlace() {
 		return this.resends == 0 && !this.leftToBroker && this.skips == 0;
 	}
@@ -100,7 +127,7 @@ final class InboxMessage {
 		return numbersIn(Arrays.copyOf(delivery.payload(), MARKER_BYTES)).get(0);
 	}
 
-	/** The messages whose payloads begin in these bytes. */
+	/** Returns the numbers of the messages whose payloads begin within these bytes. */
 	static List<Integer> numbersIn(byte[] bytes) {
 		List<Integer> numbers = new ArrayList<>();
 		for (Matcher marker = MARKER.matcher(new String(bytes, StandardCharsets.ISO_8859_1)); marker.find();) {

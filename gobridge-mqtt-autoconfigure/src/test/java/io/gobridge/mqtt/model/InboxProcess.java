@@ -54,7 +54,11 @@ import io.gobridge.mqtt.session.TestEpochs;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a run: a router with an inbox, on stepped threads. */
+/**
+ * One simulated process of a model test: the real router with its inbox, on threads whose
+ * tasks the test runs one at a time. A lane is a queue in which a route handles its
+ * messages in order.
+ */
 final class InboxProcess {
 
 	static final int WINDOW = 8;
@@ -69,10 +73,13 @@ final class InboxProcess {
 
 	private final Deque<Runnable> lanes = new ArrayDeque<>();
 
-	/** Runs the lanes with the preset, where they wait for retries and probes. */
+	/**
+	 * Runs the lanes under the {@code resilient} preset, where they need real threads
+	 * because they wait for retries and for the end of outages.
+	 */
 	private final SteppedThreads threads;
 
-	/** When the waits of those threads are over, at the latest. */
+	/** The deadlines of the tasks that are waiting in {@link #threads}. */
 	private final Queue<Long> wakeUps = new PriorityQueue<>();
 
 	private final SteppedClock clock;
@@ -119,7 +126,7 @@ final class InboxProcess {
 
 	/**
 	 * Opens the inbox, declares the routes and connects.
-	 * @param acknowledged gets packet identifiers
+	 * @param acknowledged is called with the packet identifier of each PUBACK
 	 */
 	void start(Path directory, Deployment deployment, HandlerCalls calls, Function<MqttDelivery, InboxMessage> messages,
 			IntConsumer acknowledged) {
@@ -128,7 +135,7 @@ final class InboxProcess {
 				deployment.handlers.stream().map((handler) -> handler.filter).toList(), acknowledged);
 	}
 
-	/** The same with one route, which has had no other id. */
+	/** Opens the inbox and connects, with a single route that has no former ids. */
 	void start(Path directory, MqttRouteDefinition route, String filter, IntConsumer acknowledged) {
 		start(directory, new RouteConfiguration() {
 		}, List.of(route), List.of(filter), acknowledged);
@@ -186,7 +193,7 @@ final class InboxProcess {
 		return this.threads.newFuture();
 	}
 
-	/** Lets the other threads run, from a handler. */
+	/** Blocks the calling handler for a simulated time, while other tasks run. */
 	void sleep(Duration duration) {
 		await(() -> false, duration);
 	}
@@ -199,14 +206,20 @@ final class InboxProcess {
 		return holds;
 	}
 
-	/** When the next timer is due or the next wait is over, if before a given time. */
+	/**
+	 * Returns the time of the next timer or wait deadline, or the given time if that is
+	 * earlier.
+	 */
 	long nextEventBefore(long time) {
 		List<Duration> timers = this.loop.delays();
 		long next = timers.isEmpty() ? time : Math.min(time, this.clock.nanoTime() + timers.get(0).toNanos());
 		return this.wakeUps.isEmpty() ? next : Math.min(next, this.wakeUps.element());
 	}
 
-	/** Whether a lane or the scheduler of probes waits for the clock. */
+	/**
+	 * Whether a lane, or the scheduler that probes for the end of an outage, is waiting
+	 * on the simulated clock.
+	 */
 	boolean hasWaitingThreads() {
 		return this.threads.hasTasks();
 	}
@@ -242,7 +255,10 @@ final class InboxProcess {
 		}
 	}
 
-	/** Runs one task of any thread, and returns whether there was one. */
+	/**
+	 * Runs one task of a randomly chosen thread, and returns false if no thread has a
+	 * task.
+	 */
 	boolean runTask(Random random) {
 		int first = random.nextInt(3);
 		for (int thread = first; thread < first + 3; thread++) {
@@ -339,7 +355,10 @@ final class InboxProcess {
 
 	}
 
-	/** A start waits for unreadable bytes in no time. */
+	/**
+	 * A simulated clock that shortens real-time waits to zero, so that a start does not
+	 * sleep before it retries an unreadable file.
+	 */
 	private record SleeplessClock(SteppedClock clock, InboxProcess process) implements SessionClock {
 
 		@Override

@@ -11,8 +11,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an inbox promises, across all processes: what was acknowledged reaches each route
- * that wanted it, in order, and twice only after a crash or from the broker.
+ * Checks the inbox's guarantees across all simulated processes: an acknowledged message
+ * reaches each route that wanted it, in order, and twice only after a crash or a
+ * redelivery by the broker.
+ * <p>
+ * A {@link Copy} is one message as the broker delivers it, and a {@link Life} is one
+ * process. The journal is the inbox's record of handled messages.
  */
 final class InboxRules {
 
@@ -22,23 +26,32 @@ final class InboxRules {
 
 	private final Map<Copy, History> histories = new LinkedHashMap<>();
 
-	/** The newest copy that has begun, by route and topic. */
+	/** The highest message number whose handling has begun, by route and topic. */
 	private final Map<List<String>, Integer> newest = new HashMap<>();
 
-	/** What a crash now may repeat, since the journal need not have it yet. */
+	/**
+	 * The successful calls that a crash may repeat, since they may not be in the journal
+	 * yet.
+	 */
 	private final Set<Work> recent = new HashSet<>();
 
-	/** The recent work that a lane records when it has its turn. */
+	/**
+	 * The {@link #recent} calls that reach the journal only when their route's handler
+	 * thread next runs.
+	 */
 	private final Set<Work> awaitsLane = new HashSet<>();
 
-	/** What must not come again. */
+	/** The successful calls, which must not be repeated. */
 	private final Set<Work> finished = new HashSet<>();
 
 	private final Set<Work> begun = new HashSet<>();
 
 	private final Set<Work> succeeded = new HashSet<>();
 
-	/** What must come again before the rest of its topic. */
+	/**
+	 * The calls whose message was left in the inbox, and must be redelivered before later
+	 * messages of its topic.
+	 */
 	private final Set<Work> left = new HashSet<>();
 
 	InboxRules(Surroundings world) {
@@ -57,16 +70,21 @@ final class InboxRules {
 		history.routes.retainAll(routes);
 		if (history.life != null) {
 			history.resent = true;
-			// Only the process that stored a QoS 2 message recognizes it.
+			// A redelivery is stored again, unless it has QoS 2 and reaches the process
+			// that stored the original.
 			history.storedAgain |= copy.qos == 1 || history.life != life;
 		}
-		// A route that is leaving gets messages beside a successor with the same id.
+		// A route that is being removed still gets messages, as does a new route with the
+		// same id, so that id may see a message twice.
 		history.storedAgain |= life.routes.stream()
 			.anyMatch((route) -> !route.registered && !route.isGone() && route.matches(copy.topic));
 		history.life = life;
 	}
 
-	/** The broker may forget a message that is not an orphan. */
+	/**
+	 * Records the acknowledgement of a message that a known topic filter matches. The
+	 * broker may now forget it, so the inbox must not lose it.
+	 */
 	void acknowledged(Copy copy) {
 		this.histories.get(copy).owed = true;
 	}
@@ -80,7 +98,8 @@ final class InboxRules {
 					&& other.copy.number < copy.number;
 			this.violations.unless(!behind || history.storedAgain, route, " passes ", other.copy, " with ", copy);
 		}
-		// A resend also goes to routes that are newer than the first attempt.
+		// A redelivery also reaches routes that were added after the first delivery. Its
+		// order is not checked for those routes.
 		if (this.begun.add(work) && (!history.resent || history.routes.contains(route.id))) {
 			int newest = this.newest.merge(List.of(route.id, copy.topic), copy.number, Math::max);
 			this.violations.unless(newest == copy.number, route, " has begun with copy ", newest, " before ", copy);
@@ -102,13 +121,19 @@ final class InboxRules {
 		this.recent.add(work);
 	}
 
-	/** It becomes a dead letter because its filter is removed. */
+	/**
+	 * Checks that no route wanted a message that became a dead letter because its topic
+	 * filter was removed.
+	 */
 	void givenUp(Copy copy) {
 		History history = this.histories.get(copy);
 		this.violations.unless(history.routes.isEmpty(), "Dead letter, and stored for ", history.routes, ": ", copy);
 	}
 
-	/** A future has completed while its route has messages queued. */
+	/**
+	 * Records that an asynchronous call completed while its route had queued messages, so
+	 * the route's handler thread will write it to the journal.
+	 */
 	void awaitsLane(ModelRoute route, Copy copy) {
 		this.awaitsLane.add(new Work(route.id, copy));
 	}
@@ -117,7 +142,10 @@ final class InboxRules {
 		this.awaitsLane.clear();
 	}
 
-	/** The thread of the inbox has nothing left to do. */
+	/**
+	 * Records that the inbox's thread is idle, so all successful calls except
+	 * {@link #awaitsLane} are in the journal.
+	 */
 	void caughtUp() {
 		this.recent.retainAll(this.awaitsLane);
 	}
@@ -128,7 +156,10 @@ final class InboxRules {
 		this.recent.clear();
 	}
 
-	/** The inbox is empty. */
+	/**
+	 * Checks, once the inbox is empty, that every acknowledged message has reached its
+	 * routes or is a dead letter.
+	 */
 	void atRest() {
 		this.histories.forEach((copy, history) -> {
 			if (history.owed && !this.world.letters.keeps(copy)) {
@@ -146,10 +177,10 @@ final class InboxRules {
 
 	private static final class History {
 
-		/** The routes that wanted it each time it came. */
+		/** The routes that wanted the message at each of its deliveries. */
 		private final Set<String> routes;
 
-		/** The process that it came to last. */
+		/** The process that received the message last. */
 		private @Nullable Life life;
 
 		private boolean resent;

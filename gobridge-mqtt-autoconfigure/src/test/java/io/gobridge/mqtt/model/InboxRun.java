@@ -36,27 +36,44 @@ import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Plays one script of {@link InboxStep steps}, ends the faults, and lets the inbox drain.
- * A killed process runs until its step ends, but nothing that it does has an effect.
+ * Plays one script of {@link InboxStep steps} on a real router and inbox, with a
+ * simulated broker, disk, clock and handlers. It then ends the faults, lets the inbox
+ * drain, and checks that no message is lost. A killed process runs until its step ends,
+ * but nothing that it does has an effect.
+ * <p>
+ * A key is what a route orders messages by, normally the topic. A backlog is stranded if
+ * no route may take it, for example because its route was removed.
  */
 final class InboxRun implements HandlerCalls.Host {
 
 	private static final Duration TICK = Duration.ofMillis(500);
 
-	/** A tick has this many parts while a thread waits, since probes count in those. */
+	/**
+	 * While a thread waits, a tick is split into this many steps, to match the resolution
+	 * of the scheduler that probes during outages.
+	 */
 	private static final int PARTS_OF_TICK = 5;
 
-	/** Longer than an inferred outage goes unquestioned. */
+	/**
+	 * Six minutes in ticks: more than the five after which a route tests whether a
+	 * suspected outage is real.
+	 */
 	private static final int SIX_MINUTES = 720;
 
 	private static final int ENDLESS = 200_000;
 
-	/** Longer than the wait for bad sectors, and than the longest backoff. */
+	/**
+	 * Enough ticks to outlast the inbox's wait for unreadable sectors, and the longest
+	 * backoff.
+	 */
 	private static final int LONG_TICKS = 70;
 
 	private static final int DRAIN_TICKS = 4 * LONG_TICKS;
 
-	/** A failed checkpoint and a closed journal are each made good by the next tick. */
+	/**
+	 * The ticks on a healthy disk after which the inbox must have recorded its progress.
+	 * Repeating a failed checkpoint and reopening the journal each take one tick.
+	 */
 	private static final int TICKS_TO_RECOVER = 3;
 
 	private final Violations violations;
@@ -73,7 +90,10 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private final InboxVolume volume;
 
-	/** Has the inbox if it is there, and the volume then stays empty. */
+	/**
+	 * The database that holds the inbox, or {@code null} if the inbox is on
+	 * {@link #volume}.
+	 */
 	private final @Nullable InboxDatabase database;
 
 	private final @Nullable Failovers failovers;
@@ -82,7 +102,10 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private final List<InboxMessage> messages = new ArrayList<>();
 
-	/** The queue of the broker, and what it has sent, by packet identifier. */
+	/**
+	 * The messages that the broker has yet to send. Once sent, they wait in
+	 * {@link #inFlight} for their acknowledgement, by packet identifier.
+	 */
 	private final Deque<InboxMessage> queued = new ArrayDeque<>();
 
 	private final TreeMap<Integer, InboxMessage> inFlight = new TreeMap<>();
@@ -115,7 +138,10 @@ final class InboxRun implements HandlerCalls.Host {
 
 	private boolean killed;
 
-	/** Moments are disk operations, or the ends of handler calls. */
+	/**
+	 * How many disk operations or ends of handler calls remain until the scheduled kill,
+	 * or -1 if none is scheduled.
+	 */
 	private int momentsUntilKill = -1;
 
 	private InboxEvent nextKill = InboxEvent.KILL_IN_HANDLER;
@@ -143,7 +169,8 @@ final class InboxRun implements HandlerCalls.Host {
 		if (failsOver) {
 			this.database.renews = seed % 2 == 0;
 		}
-		// Other runs seldom reach the maximum size before the end of their volume.
+		// Every 20th run has large payloads and a large volume, since other runs usually
+		// fill the volume before the inbox reaches its maximum size.
 		boolean bulky = seed % 20 == 0;
 		if (bulky) {
 			this.volume.enlarge();
@@ -152,8 +179,8 @@ final class InboxRun implements HandlerCalls.Host {
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
 		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
-		// A skip ends retries early, and its call runs beside later ones. So does a
-		// recovery.
+		// Violations of isolation are ignored in runs with skips or failovers. Both end
+		// retries early, and let an old call run beside later calls.
 		this.isolation = new IsolationRules((skips || failsOver) ? new Violations(false) : violations, this::count,
 				this.clock, this.setup.maxRetries(), () -> this.volume.faults.failedReads() > 0);
 		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
@@ -161,13 +188,19 @@ final class InboxRun implements HandlerCalls.Host {
 		violations.trace(this.setup);
 	}
 
-	/** Returns what was violated, and adds what happened to the counters. */
+	/**
+	 * Plays a script with the inbox on disk, and returns the violations. Adds the events
+	 * that occurred to the counters.
+	 */
 	static Violations play(long seed, boolean preset, List<InboxStep> script, Map<InboxEvent, Long> counters,
 			boolean tracing) {
 		return play(null, seed, preset, script, counters, tracing);
 	}
 
-	/** The same, with the inbox in a database unless that is {@code null}. */
+	/**
+	 * Plays a script with the inbox in the given kind of database, or on disk if
+	 * {@code kind} is {@code null}.
+	 */
 	static Violations play(@Nullable DatabaseKind kind, long seed, boolean preset, List<InboxStep> script,
 			Map<InboxEvent, Long> counters, boolean tracing) {
 		Violations violations = new Violations(tracing);
@@ -189,7 +222,7 @@ final class InboxRun implements HandlerCalls.Host {
 			}
 		}
 		catch (TestAbortedException ex) {
-			// The database is not installed.
+			// The database is not installed, which skips the test and is no violation.
 			throw ex;
 		}
 		catch (IOException | RuntimeException | AssertionError ex) {
@@ -211,7 +244,10 @@ final class InboxRun implements HandlerCalls.Host {
 		observe(this::drain);
 	}
 
-	/** Counts each kind of fault that a step meets once, if there is a backlog. */
+	/**
+	 * Runs a step. If the inbox had unhandled messages, counts once each kind of fault
+	 * that occurred.
+	 */
 	private void observe(Runnable step) {
 		boolean backlog = this.messages.stream()
 			.anyMatch((message) -> !message.owedTo.isEmpty() && message.outcomes.isEmpty());
@@ -320,8 +356,8 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	/**
-	 * Picks from a route's listing, often a message in a call. The run continues
-	 * meanwhile.
+	 * Simulates an operator who lists a route's backlog and skips one message, often one
+	 * that is in a handler. The request completes asynchronously.
 	 */
 	private void skip() {
 		if (this.deployment.handlers.isEmpty()) {
@@ -364,7 +400,10 @@ final class InboxRun implements HandlerCalls.Host {
 		});
 	}
 
-	/** Sometimes more of them than the window has room for. */
+	/**
+	 * Makes the handlers fail on one random topic, or sometimes on more topics than a
+	 * route can have messages in memory.
+	 */
 	private void breakTopics(Failure failure) {
 		for (int i = (this.random.nextInt(4) == 0) ? 16 : 1; i > 0; i--) {
 			String topic = Deployment.pick(Deployment.MANY_TOPICS, this.random);
@@ -373,7 +412,10 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 	}
 
-	/** The broker sends nothing in between, so the route is owed all of its topics. */
+	/**
+	 * Unregisters a random route and registers it again. The broker sends nothing in
+	 * between, so the route must still get every message on its topics.
+	 */
 	private void registerAgain() {
 		if (this.deployment.handlers.isEmpty()) {
 			return;
@@ -384,7 +426,8 @@ final class InboxRun implements HandlerCalls.Host {
 		this.isolation.routeChanges(handler, true);
 		this.rules.routesChange();
 		CompletableFuture<?> removed = this.process.unregister(handler);
-		// Its last window is retried in place.
+		// The removal takes time, since the route first retries the messages that it has
+		// in memory.
 		passUntil(DRAIN_TICKS, removed::isDone);
 		if (!removed.isDone() && !this.killed) {
 			this.violations.unless(
@@ -402,7 +445,10 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 	}
 
-	/** With nothing broken but some keys, the others are served. */
+	/**
+	 * Ends the disk faults and random failures, and checks that failing keys do not hold
+	 * back the messages of healthy keys.
+	 */
 	private void awaitHealthyKeys() {
 		int percent = this.faults.percent;
 		this.faults.percent = 0;
@@ -411,7 +457,8 @@ final class InboxRun implements HandlerCalls.Host {
 			this.faults.mendDependency();
 		}
 		publishSometimes();
-		// Probes take turns among the keys, so there is time as long as some are served.
+		// During an outage the route tries its keys in turn, so the wait continues as
+		// long as there is progress.
 		List<String> before;
 		List<String> waiting = waitingOnHealthyKeys();
 		do {
@@ -428,7 +475,10 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 	}
 
-	/** What is left to the inbox stays in the window, so such routes are not asked. */
+	/**
+	 * Lists the unhandled messages that no failure explains. Routes that redeliver are
+	 * left out, since their failed messages keep occupying the route's limited slots.
+	 */
 	private List<String> waitingOnHealthyKeys() {
 		return this.deployment.handlers.stream()
 			.filter((handler) -> !handler.paused && !handler.redelivers)
@@ -440,7 +490,10 @@ final class InboxRun implements HandlerCalls.Host {
 			.toList();
 	}
 
-	/** After a failover, a message can fail again although its dead letter was stored. */
+	/**
+	 * Whether the message may wait behind an earlier message that fails again. A failover
+	 * can repeat a message whose dead letter was already stored.
+	 */
 	private boolean mayFollowRepeatedFailure(DeployedHandler handler, InboxMessage message) {
 		return this.failovers != null && this.messages.subList(0, message.number)
 			.stream()
@@ -453,7 +506,10 @@ final class InboxRun implements HandlerCalls.Host {
 		return !mayBeGone && HandlingRules.isEntitled(handler, message) && !message.servedDirectly.contains(handler);
 	}
 
-	/** Bad ranges may stay, unless the whole volume was unreadable. */
+	/**
+	 * Repairs the dead-letter store and the volume. Unreadable byte ranges stay, unless
+	 * {@code badRanges} is set or the whole volume was unreadable.
+	 */
 	private void heal(boolean badRanges) {
 		this.letters.fault = null;
 		this.volume.recover();
@@ -482,7 +538,10 @@ final class InboxRun implements HandlerCalls.Host {
 		runTasks(this.random.nextBoolean() ? Integer.MAX_VALUE : this.random.nextInt(6));
 	}
 
-	/** Messages that no route wants are left to the model of lives. */
+	/**
+	 * Delivers queued messages up to the Receive Maximum. Messages that match no route
+	 * are left out, since {@link RandomLivesTests} covers them.
+	 */
 	private void send() {
 		while (this.connected && this.inFlight.size() < InboxProcess.WINDOW && !this.queued.isEmpty()) {
 			InboxMessage message = this.queued.remove();
@@ -611,7 +670,8 @@ final class InboxRun implements HandlerCalls.Host {
 	private void wentBack() {
 		this.rules.wentBack();
 		this.calls.processEnded();
-		// A frame may have been stored although its answer was lost.
+		// Unacknowledged messages may be stored twice, since their write may have
+		// committed although its response was lost.
 		this.inFlight.values().stream().filter((message) -> !message.postponed).forEach((message) -> message.resends++);
 	}
 
@@ -622,7 +682,10 @@ final class InboxRun implements HandlerCalls.Host {
 		reachMoment(InboxEvent.KILL_AT_DISK_OPERATION);
 	}
 
-	/** A handler waits, and the tenure is over. */
+	/**
+	 * Called when a waiting handler finds that the process no longer holds its lease.
+	 * Stops the router, unless a recovery from a failover follows.
+	 */
 	private void tenureEnded(Router router) {
 		if (this.failovers == null || this.killed || !this.failovers.suspend()) {
 			router.stop();
@@ -668,7 +731,7 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 	}
 
-	/** Returns whether the process is dead. */
+	/** Counts down to the scheduled kill, and returns whether the process is dead. */
 	private boolean reachMoment(InboxEvent moment) {
 		if (!this.killed && moment == this.nextKill && this.momentsUntilKill >= 0 && this.momentsUntilKill-- == 0) {
 			kill(this.connected ? moment : InboxEvent.KILL_DURING_START_OR_STOP);
@@ -683,7 +746,8 @@ final class InboxRun implements HandlerCalls.Host {
 			this.eventsOfStep.add(moment);
 			if (this.database != null) {
 				this.database.takeLease();
-				// The journal is stored behind the calls.
+				// In a database, the journal of handled messages is written with a delay,
+				// so a kill may repeat recent calls.
 				this.rules.journalFailed();
 			}
 			crashed();
@@ -715,7 +779,7 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 	}
 
-	/** Returns whether a process runs. */
+	/** Starts a process unless one is running, and returns whether one runs now. */
 	private boolean start() {
 		if (this.process != null) {
 			return true;
@@ -788,7 +852,8 @@ final class InboxRun implements HandlerCalls.Host {
 			return;
 		}
 		if (this.volume.failedOperations() > failedOperations) {
-			// Nothing can be recorded, so this is a crash as far as the next start knows.
+			// A stop on a failed volume can record nothing, so it looks like a crash to
+			// the next start.
 			this.eventsOfStep.add(InboxEvent.STOP_ON_FAILED_VOLUME);
 			crashed();
 		}
@@ -805,7 +870,10 @@ final class InboxRun implements HandlerCalls.Host {
 		}
 	}
 
-	/** Takes the steps of {@code shutdown.keep-receiving}, with traffic between them. */
+	/**
+	 * Stops as {@code shutdown.keep-receiving} does, first the handlers and then the
+	 * receiving, with traffic between the steps.
+	 */
 	private void windDownWhileReceiving() {
 		Router router = this.process.router;
 		int acknowledged = this.acknowledged;
@@ -818,7 +886,8 @@ final class InboxRun implements HandlerCalls.Host {
 		router.closeIntake();
 		pass(10, router::isIntakeIdle);
 		noteIf(this.acknowledged > acknowledged, InboxEvent.RECEIVED_WHILE_STOPPING);
-		// The QoS 0 messages behind them are stored, since nobody would send those again.
+		// Unacknowledged messages lose their order: later QoS 0 messages are still
+		// stored, since the broker would not redeliver those.
 		this.inFlight.values().forEach((message) -> message.leftToBroker = true);
 	}
 
@@ -841,7 +910,8 @@ final class InboxRun implements HandlerCalls.Host {
 		this.faults.end();
 		Optional.ofNullable(this.failovers).ifPresent(Failovers::end);
 		heal(false);
-		// Bad ranges stay, unless they leave nothing of a file that the inbox needs.
+		// First drains with the unreadable byte ranges still in place. That start may
+		// fail if they cover a whole file that the inbox needs.
 		if (start()) {
 			this.deployment.handlers.forEach((handler) -> this.process.setPaused(handler, false));
 			passUntil(LONG_TICKS, this::isDrained);
@@ -875,7 +945,8 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	/**
-	 * The redeliveries of a message that has expired are forgotten only after minutes.
+	 * Whether the session still reports a problem. Repeated redeliveries are ignored if
+	 * any message expires, since that report then clears only after minutes.
 	 */
 	private boolean hasProblems() {
 		boolean expiry = this.messages.stream().anyMatch(InboxMessage::expires);
@@ -909,12 +980,18 @@ final class InboxRun implements HandlerCalls.Host {
 		return blocked.contains("sorted") || blocked.contains("repaired");
 	}
 
-	/** A takeover and a repair each copy a segment, and ask for room if it lacks. */
+	/**
+	 * Whether the inbox lacks the space to copy a segment file, which it does to repair
+	 * the file or to hand a backlog to another route.
+	 */
 	private boolean needsLargerVolume() {
 		return isRewriteBlocked() && !this.volume.hasRoomForSegment();
 	}
 
-	/** Only what is stranded or kept as damaged may still take the room for more. */
+	/**
+	 * Whether all messages are handled, apart from stranded backlogs. The broker may
+	 * still have messages only if stranded backlogs or damaged files block the inbox.
+	 */
 	private boolean isDrained() {
 		InboxSnapshot inbox = this.process.router.inbox();
 		boolean read = inbox.unrouted() == 0 && inbox.routes().size() == stranded().size();

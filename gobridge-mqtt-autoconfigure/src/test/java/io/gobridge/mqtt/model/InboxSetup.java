@@ -8,10 +8,11 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 /**
  * The settings that all processes of an {@link InboxRun} share.
  *
- * @param preset whether QoS 0 is stored, failures are isolated, and a stop keeps
- * receiving
+ * @param preset whether the settings of the {@code resilient} preset apply: QoS 0 is
+ * stored, failures are isolated, and a stop keeps receiving
  * @param maxRetries how often a failed call is repeated
- * @param tinyHeap whether a few keys reach the bound on the bookkeeping of held messages
+ * @param tinyHeap whether the memory for tracking messages that wait behind a failure is
+ * so small that a few topics exhaust it
  */
 record InboxSetup(boolean preset, int maxRetries, boolean tinyHeap) {
 
@@ -26,7 +27,8 @@ record InboxSetup(boolean preset, int maxRetries, boolean tinyHeap) {
 
 	InboundMemory newMemory() {
 		InboundMemory whole = new InboundMemory();
-		// A session's share of the heap shrinks with the number of sessions.
+		// Simulates a tiny heap by claiming many sessions, since they divide the heap
+		// among them.
 		return this.tinyHeap ? new InboundMemory((int) (whole.bufferLimit() / TINY_BUFFER_BYTES)) : whole;
 	}
 

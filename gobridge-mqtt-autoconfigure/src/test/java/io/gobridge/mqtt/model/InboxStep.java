@@ -8,18 +8,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One step of an {@link InboxRun}. It can be taken in any state, so that a script can be
- * shrunk.
+ * One step of an {@link InboxRun}. Any step is valid in any state, so that a failing
+ * script can be shortened by leaving steps out.
  *
  * @param action what happens
- * @param seed decides the details
+ * @param seed the seed for the step's random choices
  */
 record InboxStep(Action action, int seed) {
 
 	static List<InboxStep> script(Random random, int length, boolean preset) {
-		// Faults of the disk leave little time for those of handlers.
+		// Half of the runs with the preset have no disk faults, which would leave little
+		// time for handler failures.
 		boolean healthyDisk = preset && random.nextBoolean();
-		// Each run lacks some faults, or they would hide each other.
+		// Each run leaves out some kinds of fault at random, since faults can mask each
+		// other.
 		List<Action> weighted = Stream.of(Action.values())
 			.filter((action) -> action.weight > 0)
 			.filter((action) -> preset || action.ordinal() < Action.BREAK_DEVICE.ordinal())
@@ -32,7 +34,7 @@ record InboxStep(Action action, int seed) {
 			.toList();
 	}
 
-	/** The same script with an operator who skips messages now and then. */
+	/** Adds steps to a script in which an operator skips a message. */
 	static List<InboxStep> withSkips(List<InboxStep> script) {
 		return script.stream()
 			.flatMap((step) -> (step.seed % 3 != 0) ? Stream.of(step)
@@ -40,7 +42,10 @@ record InboxStep(Action action, int seed) {
 			.toList();
 	}
 
-	/** The same script with an operator who also discards and moves backlogs. */
+	/**
+	 * Adds steps to a script in which an operator discards or moves a backlog, or skips a
+	 * message.
+	 */
 	static List<InboxStep> withOrders(List<InboxStep> script) {
 		List<Action> requests = List.of(Action.DISCARD, Action.DISCARD, Action.MOVE, Action.MOVE, Action.SKIP);
 		return script.stream().flatMap((step) -> {
@@ -50,7 +55,7 @@ record InboxStep(Action action, int seed) {
 		}).toList();
 	}
 
-	/** The same script with the faults of a database in the place of those of a disk. */
+	/** Replaces the disk faults of a script with failing SQL statements and kills. */
 	static List<InboxStep> onDatabase(List<InboxStep> script) {
 		return script.stream()
 			.map((step) -> Action.OF_DISK.contains(step.action)
@@ -59,7 +64,9 @@ record InboxStep(Action action, int seed) {
 			.toList();
 	}
 
-	/** The same script with a database that loses its last commits now and then. */
+	/**
+	 * Converts a script for a database, and adds failovers that lose the last commits.
+	 */
 	static List<InboxStep> withFailovers(List<InboxStep> script) {
 		return onDatabase(script).stream().flatMap((step) -> switch (Math.floorMod(step.seed >> 8, 12)) {
 			case 0 -> Stream.of(new InboxStep(Action.STALL_STANDBY, step.seed), step);
@@ -75,12 +82,13 @@ record InboxStep(Action action, int seed) {
 
 		KILL(2), KILL_LATER(4), FILL_VOLUME(2), BREAK_RANGE(3), BREAK_READS(1), BREAK_VOLUME(2), BREAK_LETTERS(2),
 
-		// These need the preset.
+		// The following actions occur only in runs with the resilient preset.
 
 		BREAK_DEVICE(4), BREAK_TENANT(4), BREAK_DEPENDENCY(3), MEND_HANDLERS(3), AWAIT_HEALTHY_KEYS(4), PASS_MINUTES(1),
 		REGISTER_AGAIN(2),
 
-		// Only where they are inserted.
+		// script() never picks the following actions. Methods such as withSkips() insert
+		// them.
 		SKIP(0), DISCARD(0), MOVE(0), FAIL_STATEMENTS(0), STALL_STANDBY(0), FAIL_OVER(0);
 
 		private static final Set<Action> OF_DISK = EnumSet.range(FILL_VOLUME, BREAK_VOLUME);

@@ -18,20 +18,29 @@ import io.gobridge.mqtt.store.DiskFaults.Operation;
 import io.gobridge.mqtt.store.PowerLossDisk;
 import org.jspecify.annotations.Nullable;
 
-/** The faulty volume of an {@link InboxRun}. A killed process cannot touch it. */
+/**
+ * The disk of an {@link InboxRun}, which can fill up, fail as a whole, or have unreadable
+ * byte ranges. All operations of a killed process fail.
+ */
 final class InboxVolume {
 
-	/** The last is larger than the inbox. */
+	/** The volume sizes to pick from. Only the last exceeds the inbox's maximum size. */
 	private static final List<Integer> KILOBYTES = List.of(512, 512, 640, 4096);
 
 	final DiskFaults faults;
 
 	final Path directory;
 
-	/** The messages that have shared a file with a bad range. */
+	/**
+	 * The numbers of the messages that may be lost, because their file has had an
+	 * unreadable range.
+	 */
 	final Set<Integer> endangered = new HashSet<>();
 
-	/** The files with bad ranges, and their lengths when they were last searched. */
+	/**
+	 * The files with unreadable ranges, and their lengths when they were last scanned for
+	 * messages.
+	 */
 	private final Map<Path, Long> brokenFiles = new HashMap<>();
 
 	private final Path root;
@@ -40,17 +49,23 @@ final class InboxVolume {
 
 	private final BooleanSupplier killed;
 
-	/** The volume fails as a whole while this is 0. */
+	/**
+	 * The operations left until the whole volume fails: 0 while it is failing, and -1 if
+	 * no failure is scheduled.
+	 */
 	private int operationsUntilFailure = -1;
 
-	/** The only kind that counts down, if any. */
+	/**
+	 * The only kind of operation that counts down to the failure, or {@code null} for all
+	 * kinds.
+	 */
 	private @Nullable Operation failingOperation;
 
 	private long failedOperations;
 
 	/**
-	 * Creates a volume.
-	 * @param killed asked before each operation
+	 * Creates a volume of a random size.
+	 * @param killed tells, before each operation, whether the process has been killed
 	 */
 	InboxVolume(Path root, Random random, Violations violations, BooleanSupplier killed) throws IOException {
 		PowerLossDisk disk = new PowerLossDisk(Files.createDirectories(root));
@@ -90,7 +105,10 @@ final class InboxVolume {
 		return this.operationsUntilFailure == 0;
 	}
 
-	/** The volume fails as a whole, at any operation or between a write and its sync. */
+	/**
+	 * Schedules a failure of the whole volume, at any operation or between a write and
+	 * its sync.
+	 */
 	void failSoon(Random random) {
 		if (this.operationsUntilFailure != 0) {
 			boolean atSync = random.nextBoolean();
@@ -99,17 +117,19 @@ final class InboxVolume {
 		}
 	}
 
-	/** How many operations met a volume that had failed as a whole. */
+	/** How many operations failed because the whole volume had failed. */
 	long failedOperations() {
 		return this.failedOperations;
 	}
 
-	/** Grows whenever a write may have failed. */
+	/** Returns a count that grows whenever a write may have failed. */
 	long failedWrites() {
 		return this.failedOperations + this.faults.refusedWrites();
 	}
 
-	/** Makes some bytes of a segment or a journal unreadable. */
+	/**
+	 * Makes a random range of one of the inbox's message files or journals unreadable.
+	 */
 	void breakRange(Random random) {
 		List<Path> files = files().stream()
 			.filter((file) -> file.toString().endsWith(".inbox") || file.toString().contains("journal-"))
@@ -125,7 +145,10 @@ final class InboxVolume {
 		}
 	}
 
-	/** A bad range ends with its file, or with {@link #heal}. */
+	/**
+	 * Adds the messages in broken files to {@link #endangered}. Must run before such a
+	 * file is renamed, deleted or healed.
+	 */
 	private void noteEndangered() {
 		for (Map.Entry<Path, Long> broken : this.brokenFiles.entrySet()) {
 			long length = broken.getKey().toFile().length();
@@ -141,13 +164,16 @@ final class InboxVolume {
 		}
 	}
 
-	/** Ends the failure of the whole volume, and gives back the room that others took. */
+	/**
+	 * Ends the failure of the whole volume, and frees the space that was taken to
+	 * simulate a full disk.
+	 */
 	void recover() {
 		this.operationsUntilFailure = -1;
 		this.faults.makeRoom();
 	}
 
-	/** Ends all faults. The size stays. */
+	/** Ends all faults. The volume keeps its size limit. */
 	void heal() {
 		recover();
 		noteEndangered();
@@ -160,7 +186,8 @@ final class InboxVolume {
 	}
 
 	boolean hasRoomForSegment() {
-		// A copy has longer keys, and takes whole blocks.
+		// Leaves a margin, since the rewritten copy of an inbox file has longer route
+		// keys and occupies whole blocks.
 		long free = this.faults.free() - 8192;
 		return files().stream()
 			.filter((file) -> file.toString().endsWith(".inbox"))
@@ -172,7 +199,10 @@ final class InboxVolume {
 		this.faults.limitTo(4 << 20);
 	}
 
-	/** Does what the report of damage asks for. */
+	/**
+	 * Deletes the {@code .damaged} files, as the inbox's damage report asks an operator
+	 * to do.
+	 */
 	void removeDamagedCopies() {
 		files().stream()
 			.filter((file) -> file.toString().endsWith(".damaged"))

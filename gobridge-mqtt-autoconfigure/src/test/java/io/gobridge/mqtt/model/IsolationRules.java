@@ -13,15 +13,19 @@ import io.gobridge.mqtt.model.HandlerFaults.Failure;
 import io.gobridge.mqtt.session.SteppedClock;
 
 /**
- * What {@code isolate-failures} promises: order per key, a bound on running handlers, and
- * dead letters only for failures of the message itself. Where the engine has a choice,
- * these rules allow each outcome.
+ * Checks the guarantees of {@code isolate-failures}: order per key (normally the topic),
+ * a bound on running handlers, and dead letters only for failures of the message itself.
+ * Where the engine has a choice, these rules allow each outcome.
+ * <p>
+ * A route infers an outage when most of its keys fail. It later tests that by giving up a
+ * few messages of one key. If the key's next message succeeds, the key is cured, and the
+ * route blames the exception on the messages.
  */
 final class IsolationRules {
 
 	private static final int KEYS_OF_AN_OUTAGE = 5;
 
-	/** After this, an outage that was only inferred may be tested. */
+	/** How long an inferred outage lasts before the route may test it. */
 	private static final Duration DOUBT_AFTER = Duration.ofMinutes(5);
 
 	private final Violations violations;
@@ -32,16 +36,23 @@ final class IsolationRules {
 
 	private final int maxRetries;
 
-	/** Whether a held message may have been lost with its file. */
+	/**
+	 * Whether a waiting message may have been lost because its inbox file was unreadable.
+	 */
 	private final BooleanSupplier damaged;
 
-	/** What the current process has seen. */
+	/** The state of each route in the current process. */
 	private final Map<DeployedHandler, RouteState> routes = new HashMap<>();
 
-	/** What has failed often enough to become a dead letter, in any process. */
+	/**
+	 * The messages that have failed often enough to become dead letters, in any process.
+	 */
 	private final Set<Work> exhausted = new HashSet<>();
 
-	/** What a later message of its key has passed, so that it counts as given up. */
+	/**
+	 * The failed messages that a later message of their key has overtaken, and that
+	 * therefore count as given up.
+	 */
 	private final Set<Work> passed = new HashSet<>();
 
 	private final Map<List<Object>, Integer> newestSuccess = new HashMap<>();
@@ -60,7 +71,10 @@ final class IsolationRules {
 		handlers.forEach((handler) -> this.routes.put(handler, new RouteState(this.clock.nanoTime())));
 	}
 
-	/** A route that is removed or registered again knows of no outage. */
+	/**
+	 * Records that a route is removed or registered again, which makes it forget any
+	 * outage.
+	 */
 	void routeChanges(DeployedHandler handler, boolean removed) {
 		RouteState route = this.routes.get(handler);
 		route.failedInARow.clear();
@@ -73,8 +87,8 @@ final class IsolationRules {
 
 	void enters(DeployedHandler handler, List<InboxMessage> messages) {
 		RouteState route = this.routes.get(handler);
-		// A removed route holds nothing, so its failed futures are retried beside the
-		// lanes.
+		// A removed route no longer holds keys back, so retries of its failed futures may
+		// exceed its concurrency.
 		boolean unbounded = route.removed && !handler.keepsOrder();
 		this.violations.unless(++route.running <= handler.concurrency || unbounded, "Concurrency: ", handler, " runs ",
 				route.running, " calls");
@@ -106,7 +120,8 @@ final class IsolationRules {
 		if (route.keys.values().stream().anyMatch((other) -> !other.failures.isEmpty())) {
 			this.events.accept(InboxEvent.HANDLED_BESIDE_FAILING_KEY);
 		}
-		// A failed future may be looked at after a later success.
+		// Only for handlers that keep the order: otherwise the engine may see a failed
+		// future after a later success.
 		if (handler.keepsOrder()) {
 			key.hasGivenUp = false;
 		}
@@ -127,7 +142,10 @@ final class IsolationRules {
 		}
 	}
 
-	/** The message is known to be the one that has failed. */
+	/**
+	 * Records a failure that the engine can attribute to this message, unlike the failure
+	 * of a whole batch.
+	 */
 	void fails(DeployedHandler handler, InboxMessage message, Failure failure) {
 		RouteState route = this.routes.get(handler);
 		KeyState key = key(handler, message);
@@ -157,7 +175,10 @@ final class IsolationRules {
 		}
 	}
 
-	/** Each success counts as one of another key, which is the most that it can be. */
+	/**
+	 * Whether the route must have inferred an outage. To be safe, each success is assumed
+	 * to come from a different key, which is the strongest evidence against an outage.
+	 */
 	private boolean isInInferredOutage(DeployedHandler handler, InboxMessage message) {
 		RouteState route = this.routes.get(handler);
 		boolean waits = !handler.redelivers && handler.keepsOrder();
@@ -183,7 +204,10 @@ final class IsolationRules {
 		}
 	}
 
-	/** A dead letter says that one of these handlers has failed with a message. */
+	/**
+	 * Checks that a dead letter's message has used up its retries with one of the given
+	 * handlers.
+	 */
 	void givenUp(Set<DeployedHandler> lineage, InboxMessage message) {
 		this.events.accept(InboxEvent.GIVEN_UP);
 		this.violations.unless(
@@ -215,20 +239,30 @@ final class IsolationRules {
 
 		private int successes;
 
-		/** The successes before the first failure of each message. */
+		/**
+		 * For each message, the route's number of successes when the message first
+		 * failed.
+		 */
 		private final Map<InboxMessage, Integer> successesBefore = new HashMap<>();
 
-		/** The last success that left no failing message, or the start of the process. */
+		/**
+		 * The time of the last success that left no failing message, or of the process's
+		 * start.
+		 */
 		private long lastWithoutFailures;
 
-		/** Whether a backlog has failed again after giving up had cured its key. */
+		/**
+		 * Whether the route may test without waiting, because a cured key has failed
+		 * again.
+		 */
 		private boolean testsEarly;
 
 		private boolean mayHaveTested;
 
 		/**
-		 * Whether a key was cured after that. {@link FleetOutage} checks what tests and
-		 * blame may cost.
+		 * Whether the route may blame the messages, because a key was cured after a
+		 * possible test. {@link FleetOutage} checks how many dead letters tests and blame
+		 * may cause.
 		 */
 		private boolean mayBlame;
 
@@ -253,8 +287,9 @@ final class IsolationRules {
 		private boolean hasGivenUp;
 
 		/**
-		 * Whether a message has succeeded behind one that was given up. To the route, all
-		 * messages of a run are one backlog, since they have the same time of arrival.
+		 * Whether a message of this key has succeeded after an earlier one was given up.
+		 * It is never reset: the simulated messages share one arrival time, so the route
+		 * treats them as one backlog.
 		 */
 		private boolean cured;
 

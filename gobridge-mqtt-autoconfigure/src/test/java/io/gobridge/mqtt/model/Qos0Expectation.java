@@ -7,20 +7,23 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Which QoS 0 messages an {@link InboxRun} expects. Nothing acknowledges them, so they
- * are owed once the inbox has had its time, except for as many as were counted as
- * dropped.
+ * Tracks which QoS 0 messages must be handled in an {@link InboxRun}. They have no
+ * acknowledgement, so they count as confirmed once the inbox has had time to store them.
+ * Only as many may be missing as the process has counted as dropped.
  */
 final class Qos0Expectation {
 
 	private final List<InboxMessage> unconfirmed = new ArrayList<>();
 
-	/** Messages that were confirmed together share a number of drops. */
+	/**
+	 * How many losses are still allowed. Messages that were confirmed together share one
+	 * counter.
+	 */
 	private final Map<InboxMessage, AtomicLong> drops = new HashMap<>();
 
 	private long counted;
 
-	/** Forgets what a killed process may not have stored. */
+	/** Forgets the unconfirmed messages, which a killed process may not have stored. */
 	void processStarts() {
 		this.unconfirmed.clear();
 		this.counted = 0;
@@ -31,9 +34,9 @@ final class Qos0Expectation {
 	}
 
 	/**
-	 * Each message so far is either stored or dropped.
-	 * @param dropped how many this process has counted
-	 * @return the messages that this was not known of
+	 * Records that every message sent so far is either stored or counted as dropped.
+	 * @param dropped the total of dropped messages that this process has counted
+	 * @return the newly confirmed messages
 	 */
 	List<InboxMessage> confirm(long dropped) {
 		List<InboxMessage> confirmed = List.copyOf(this.unconfirmed);
@@ -50,7 +53,10 @@ final class Qos0Expectation {
 		return this.drops.containsKey(message);
 	}
 
-	/** Uses up one counted drop, if there is one for the message. */
+	/**
+	 * Whether a counted drop can explain the loss of this message. Each drop explains
+	 * only one loss.
+	 */
 	boolean explainsLossOf(InboxMessage message) {
 		return mayBeDropped(message) && message.outcomes.isEmpty() && this.drops.get(message).getAndDecrement() > 0;
 	}

@@ -24,9 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 /**
- * Random fleets on a route that keeps dead letters. Its handler throws one exception for
- * bad messages and in outages, so only their pattern tells them apart.
- * {@code -Dmodel.runs} and {@code -Dmodel.seed} choose the runs.
+ * Tests with random devices that a route tells bad messages from outages. The handler
+ * throws the same exception for both, so the route has only the pattern of failures to go
+ * by. {@code -Dmodel.runs} and {@code -Dmodel.seed} choose the runs.
  */
 @Tag("slow")
 class RandomFleetTests {
@@ -80,7 +80,7 @@ class RandomFleetTests {
 	}
 
 	@Test
-	void aSeedDecidesItsRun() {
+	void aSeedAlwaysProducesAnIdenticalTrace() {
 		for (long seed = 1; seed <= 3; seed++) {
 			Scenario scenario = Scenario.withRuns(seed);
 			assertThat(scenario.trace(scenario.script)).isEqualTo(scenario.trace(scenario.script));

@@ -29,9 +29,9 @@ import static org.assertj.core.api.Assertions.fail;
 /**
  * Random faults and deployments under a router with an inbox: kills, full and failing
  * disks, failing handlers and dead-letter stores, and routes that are renamed, split,
- * merged, changed and removed. The runs with the preset add QoS 0, batches, retries, and
- * failures of single keys and of all. {@code -Dmodel.runs} and {@code -Dmodel.seed}
- * choose the runs.
+ * merged, changed and removed. The runs with the {@code resilient} preset add QoS 0,
+ * batches, retries, and failures of single topics and of all topics. {@code -Dmodel.runs}
+ * and {@code -Dmodel.seed} choose the runs.
  */
 @Tag("slow")
 class RandomInboxTests {
@@ -83,20 +83,20 @@ class RandomInboxTests {
 	}
 
 	@Test
-	void norDoesItWithThePreset() {
+	void withThePresetADiscardOrMoveLosesAndRepeatsNoOtherMessage() {
 		search(true, InboxStep::withOrders, SKIP_RUNS, EnumSet.of(InboxEvent.DISCARD_STORED));
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "H2, 15", "POSTGRESQL, 6", "MARIADB, 6" })
-	void norDoesADatabaseWithFailingCommitsAndStaleLeaders(DatabaseKind kind, int runs) {
+	void failingCommitsAndStaleLeadersLoseNoMessage(DatabaseKind kind, int runs) {
 		Set<InboxEvent> faults = EnumSet.range(InboxEvent.FAILED_COMMIT, InboxEvent.LATE_COMMIT);
 		search(kind, true, InboxStep::onDatabase, runs, faults);
 		search(kind, false, (script) -> InboxStep.onDatabase(InboxStep.withOrders(script)), runs, Set.of());
 	}
 
 	@Test
-	void norDoesADatabaseThatLosesItsLastCommits() {
+	void noMessageIsLostWhenH2LosesItsLastCommits() {
 		search(DatabaseKind.H2, true, InboxStep::withFailovers, 40,
 				EnumSet.range(InboxEvent.FAILOVER, InboxEvent.HANDLER_COMMIT_LOST));
 	}
@@ -117,7 +117,7 @@ class RandomInboxTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
-	void norDoesAServerThatLosesThem(DatabaseKind kind) {
+	void noMessageIsLostWhenADatabaseServerLosesItsLastCommits(DatabaseKind kind) {
 		search(kind, true, InboxStep::withFailovers, 4, Set.of(InboxEvent.FAILOVER));
 	}
 
@@ -184,7 +184,10 @@ class RandomInboxTests {
 		}
 	}
 
-	/** The volume is too full for the last checkpoint, and the journal is unreadable. */
+	/**
+	 * With this seed, the disk is too full for the stop's checkpoint of handled messages,
+	 * and the journal that also records them is unreadable. So messages are repeated.
+	 */
 	@Test
 	void aStopWithoutRoomForItsCheckpointDependsOnTheJournal() {
 		long seed = 5471;

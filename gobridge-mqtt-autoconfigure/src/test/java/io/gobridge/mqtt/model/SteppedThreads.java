@@ -18,12 +18,15 @@ import io.gobridge.mqtt.session.SteppedClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks that may wait for a {@link SteppedClock}. Each has a thread, but only one of
- * them or the test runs at a time, so the seed decides their order.
+ * Runs tasks that may wait for a {@link SteppedClock}. Each task has a thread, but only
+ * one task or the test itself runs at a time, so their order is repeatable.
  */
 public final class SteppedThreads implements Executor {
 
-	/** Only a task that blocks on something else than this class takes so long. */
+	/**
+	 * The real-time limit for a task to end or wait. Only a task that blocks outside
+	 * {@link #await} exceeds it.
+	 */
 	private static final int PATIENCE_SECONDS = 60;
 
 	private static final int MAX_STEPS_TO_END = 10_000;
@@ -91,7 +94,10 @@ public final class SteppedThreads implements Executor {
 		}
 	}
 
-	/** Lets the others run until a condition holds or a time has passed. */
+	/**
+	 * Suspends the calling task until the condition holds or the simulated timeout has
+	 * passed. Returns whether the condition holds.
+	 */
 	public boolean await(BooleanSupplier condition, Duration timeout) {
 		Task task = this.running;
 		if (task == null || task.thread != Thread.currentThread()) {
@@ -105,7 +111,10 @@ public final class SteppedThreads implements Executor {
 		return condition.getAsBoolean();
 	}
 
-	/** Ends all waits at once, and so all tasks of a router that has stopped. */
+	/**
+	 * Makes all waits return at once, and runs the remaining tasks to their end. Call it
+	 * after the router has stopped.
+	 */
 	public void end() {
 		this.ending = true;
 		for (int steps = 0; runOne(); steps++) {
@@ -115,7 +124,10 @@ public final class SteppedThreads implements Executor {
 		}
 	}
 
-	/** A future that tasks can wait for. */
+	/**
+	 * Returns a future whose timed {@code get} waits on the simulated clock, so that
+	 * other tasks can run.
+	 */
 	<T> CompletableFuture<T> newFuture() {
 		return new SteppedFuture<>();
 	}

@@ -10,18 +10,32 @@ import io.gobridge.mqtt.model.FleetMessage.Kind;
 import io.gobridge.mqtt.session.SteppedClock;
 
 /**
- * No good message waits longer than the interval behind runs of up to eight bad ones,
- * apart from calls, retries and the next probe.
+ * Checks that no good message waits longer than {@code outage-test-interval} behind a run
+ * of up to eight consecutive bad messages of its key (its device). Time for handler
+ * calls, retries and the next probe is allowed on top.
+ * <p>
+ * When most keys fail, the route suspects an outage and only probes with occasional
+ * calls. Once per interval it runs a test: it gives up at most eight messages, its
+ * budget, to see whether the next message succeeds.
  */
 final class WaitRules {
 
-	/** The longest run, and how many messages a test may give up. */
+	/**
+	 * The longest run of bad messages, and also the most messages that a test may give
+	 * up.
+	 */
 	static final int RUN = 8;
 
-	/** The longest delay between probes, and two ticks of their scheduler. */
+	/**
+	 * The longest wait for the next probe: the maximum delay between probes, plus two
+	 * ticks of their scheduler.
+	 */
 	private static final Duration NEXT_PROBE = Duration.ofMillis(5200);
 
-	/** After a longer call that fails, failing keys rest for as long. */
+	/**
+	 * If a failing call takes longer than this, the route pauses its failing keys for as
+	 * long as the call took.
+	 */
 	private static final Duration SLOW_CALL = Duration.ofSeconds(1);
 
 	private final FleetSetup setup;
@@ -32,24 +46,35 @@ final class WaitRules {
 
 	private final Consumer<FleetEvent> events;
 
-	/** For each key, the messages that have arrived and not ended. */
+	/**
+	 * For each key, the messages that have arrived and are neither handled nor given up.
+	 */
 	private final List<List<FleetMessage>> waiting;
 
-	/** For each key, the bad messages that have arrived since its last good one. */
+	/**
+	 * For each key, the number of bad messages that have arrived since its last good
+	 * message.
+	 */
 	private final int[] runs;
 
 	private int longestRun;
 
 	private int calls;
 
-	/** For how long any call has run, until the number of calls last changed. */
+	/**
+	 * The total nanoseconds in which at least one handler call was running, up to
+	 * {@link #callsChanged}.
+	 */
 	private long busy;
 
 	private long callsChanged;
 
 	private boolean suspended;
 
-	/** What the running test has spent on runs with nothing behind them. */
+	/**
+	 * How many messages the current test has given up on keys that have no good message
+	 * waiting.
+	 */
 	private int spent;
 
 	private long testBegan;
@@ -66,8 +91,9 @@ final class WaitRules {
 	}
 
 	/**
-	 * Whether another bad message would make a run longer than the promise covers. Runs
-	 * join where the good messages between them may overtake.
+	 * Whether another bad message would make the key's run longer than {@link #RUN}. If
+	 * the handler keeps no order, all waiting bad messages count as one run, since the
+	 * good messages between them may overtake.
 	 */
 	boolean hasFullRun(int key) {
 		return run(key) == RUN;
@@ -117,7 +143,7 @@ final class WaitRules {
 		return this.busy + ((this.calls > 0) ? this.clock.nanoTime() - this.callsChanged : 0);
 	}
 
-	/** The earlier messages of its key that have not ended. */
+	/** Returns the earlier messages of the same key that are still waiting. */
 	List<FleetMessage> ahead(FleetMessage message) {
 		List<FleetMessage> ofKey = this.waiting.get(message.key);
 		return ofKey.subList(0, Math.max(0, ofKey.indexOf(message)));
@@ -151,10 +177,11 @@ final class WaitRules {
 	}
 
 	/**
+	 * Whether a correct test could use up its budget before it reaches a good message.
 	 * The route sees only how many messages wait on each key. A test begins with the
-	 * longest queues, and leaves the last message of each. So it may spend its budget on
-	 * runs with nothing behind them, unless a shorter queue could not be mistaken for
-	 * them. Such a queue may also have grown since the test began.
+	 * longest queues and spares the last message of each, so it may waste its budget on
+	 * queues without a good message. Such a queue may also have grown since the test
+	 * began.
 	 */
 	private boolean isBeyondTheBudget() {
 		int longest = longestCurable();
@@ -170,7 +197,10 @@ final class WaitRules {
 		return needed > 0 && this.spent + wasted + needed > RUN;
 	}
 
-	/** Counts a message only if a test was due, and was right to choose its key. */
+	/**
+	 * Counts a dead letter against the test's budget, but only if a test was due and was
+	 * right to choose the message's key.
+	 */
 	private void spend(FleetMessage message) {
 		int size = this.waiting.get(message.key).size();
 		boolean due = this.spent > 0
@@ -200,7 +230,10 @@ final class WaitRules {
 		return -1;
 	}
 
-	/** Nothing is promised while the route is stopped, paused, or in a real outage. */
+	/**
+	 * Suspends the checks while the route is stopped, paused, or in a real outage, when
+	 * waits have no limit.
+	 */
 	void suspend() {
 		checkAll();
 		this.suspended = true;
@@ -241,8 +274,9 @@ final class WaitRules {
 	}
 
 	/**
-	 * The next probe, the retries of the run that a test gives up and of the bad messages
-	 * ahead, and the time in which the handler was busy.
+	 * Returns the nanoseconds that a message may wait beyond the interval. They cover the
+	 * next probe, the retries of the tested run and of the bad messages ahead, and the
+	 * time in which the handler was busy.
 	 */
 	private long allowance(FleetMessage message) {
 		Duration fixed = NEXT_PROBE.plus(this.setup.retries().multipliedBy(this.longestRun + message.badAhead))

@@ -1,6 +1,6 @@
 /**
- * Random interleavings of a session, its broker and its handlers, beside a model of what
- * may become of each message.
+ * Model-based tests, which run random interleavings of a session, its broker and its
+ * handlers, and check each message's outcome against a model.
  */
 @NullMarked
 package io.gobridge.mqtt.model;
