@@ -14,7 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * Runs only in the profile {@code without-broker}.
+ * Checks that {@code @MqttTest} works without the embedded broker on the class path. Runs
+ * only in the Maven profile {@code without-broker}.
  */
 @MqttTest(properties = "spring.application.name=outside")
 @ContextConfiguration(classes = PublishedTests.Application.class)

@@ -47,7 +47,8 @@ record ExternalDatabaseWarning(BeanFactory beans) implements SmartInitializingSi
 				&& sessions.stream().anyMatch((session) -> session.stores().deadLetters() == DeadLetterStorage.JDBC)) {
 			stores.add("dead letters");
 		}
-		// An outbox is always in the application's database.
+		// The outbox is always in the application's own database, even if the other
+		// stores have a separate one.
 		if (sessions.stream().anyMatch((session) -> session.outbox().store() == OutboxStorage.JDBC)
 				&& (database.isSeparate() ? isExternal(this.beans.getBean(DataSource.class)) : external)) {
 			stores.add("outbox");
@@ -65,7 +66,8 @@ record ExternalDatabaseWarning(BeanFactory beans) implements SmartInitializingSi
 			return !String.valueOf(connection.getMetaData().getURL()).contains(":h2:mem:");
 		}
 		catch (SQLException | RuntimeException ex) {
-			// A database in memory is never down.
+			// An unreachable database must be external, since an in-memory database is
+			// never down.
 			return true;
 		}
 	}

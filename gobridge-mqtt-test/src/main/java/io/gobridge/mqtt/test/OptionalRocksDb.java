@@ -18,9 +18,10 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Lets HiveMQ start without RocksDB's jar. The broker stores with Xodus, but the class
- * with HiveMQ's settings has two constants of a RocksDB type, so it is defined without
- * them. A stand-in for that type, or one of RocksDB's smaller jars, could hide the
- * RocksDB of an application that has its own, for Kafka Streams for example.
+ * with HiveMQ's settings has two constants of a RocksDB type, so that class is defined
+ * here from bytecode without them. A stub for that type, or one of RocksDB's smaller
+ * jars, could hide the RocksDB of an application that has its own, for Kafka Streams for
+ * example.
  */
 final class OptionalRocksDb {
 
@@ -30,11 +31,11 @@ final class OptionalRocksDb {
 	}
 
 	/**
-	 * Must be called before HiveMQ's settings are first used. Does nothing if RocksDB is
-	 * present.
+	 * Defines HiveMQ's settings class without its RocksDB constants, unless RocksDB is
+	 * present. Must be called before that class is first used.
 	 */
 	static void prepare() {
-		// Only a class of the same package can define the settings.
+		// Lookup.defineClass needs a class from the same package as the settings class.
 		Class<?> neighbor = ConfigurationService.class;
 		if (ClassUtils.isPresent("org.rocksdb.CompressionType", neighbor.getClassLoader())) {
 			return;
@@ -45,7 +46,8 @@ final class OptionalRocksDb {
 			MethodHandles.privateLookupIn(neighbor, MethodHandles.lookup()).defineClass(writer.toByteArray());
 		}
 		catch (LinkageError ex) {
-			// After a restart by DevTools, HiveMQ's class loader still has them.
+			// After a restart by DevTools, HiveMQ's class loader still has the settings
+			// class.
 			LoggerFactory.getLogger(OptionalRocksDb.class).debug("HiveMQ's settings are already defined", ex);
 		}
 		catch (IOException | IllegalAccessException ex) {
@@ -73,7 +75,8 @@ final class OptionalRocksDb {
 
 				@Override
 				public void visitFieldInsn(int opcode, String owner, String field, String type) {
-					// Each constant is read from RocksDB and assigned at once: both go.
+					// Drops both the read of a RocksDB constant and the assignment that
+					// follows it, which keeps the stack balanced.
 					if (!type.startsWith(ROCKSDB)) {
 						super.visitFieldInsn(opcode, owner, field, type);
 					}

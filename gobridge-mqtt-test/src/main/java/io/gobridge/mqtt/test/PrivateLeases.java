@@ -10,10 +10,11 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Gives the replicated sessions of one application context leases and inboxes of their
- * own. Both are named by the client identifier, but each context has its own broker, and
- * so its own session. Contexts that share a database would otherwise stand by for each
- * other, and handle each other's messages.
+ * Gives the replicated sessions of each test context their own lease (the database row
+ * that elects the leader) and their own inbox. Both are normally keyed by the client
+ * identifier, but each context has its own broker and so its own session. Contexts that
+ * share a database would otherwise wait for each other as standbys, and handle each
+ * other's messages.
  */
 final class PrivateLeases implements BeanPostProcessor {
 
@@ -30,7 +31,10 @@ final class PrivateLeases implements BeanPostProcessor {
 						: ReflectionUtils.invokeMethod(method, stores, arguments));
 	}
 
-	/** The key of a provided session has to end with its name. */
+	/**
+	 * Makes a lease's key unique to this context. The key of a session from a topology
+	 * provider must end with the session's name, so it cannot just get a suffix.
+	 */
 	private String privateKey(String key) {
 		String session = new ReplicaIdentity(key, "").providedSession();
 		return (session != null) ? ReplicaIdentity.ofProvided(this.suffix, session).clientId() : key + this.suffix;

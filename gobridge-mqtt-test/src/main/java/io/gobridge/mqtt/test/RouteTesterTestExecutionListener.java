@@ -4,8 +4,8 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestExecutionListener;
 
 /**
- * Keeps test methods that share a context from seeing each other's messages as
- * duplicates.
+ * Clears the de-duplication keys after each test method, so that methods that share a
+ * context do not see each other's messages as duplicates.
  */
 final class RouteTesterTestExecutionListener implements TestExecutionListener {
 

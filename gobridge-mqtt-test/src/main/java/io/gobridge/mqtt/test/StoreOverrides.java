@@ -35,7 +35,10 @@ final class StoreOverrides implements BeanFactoryPostProcessor {
 
 	private final Path folder;
 
-	/** Takes its place behind the test's leading sources, which can still get values. */
+	/**
+	 * Inserts an empty property source for the overrides. It goes after the test's own
+	 * highest-priority sources, which may still get values and must win.
+	 */
 	StoreOverrides(ConfigurableEnvironment environment, TestOwnedProperties test, Path folder) {
 		this.environment = environment;
 		this.test = test;
@@ -50,7 +53,10 @@ final class StoreOverrides implements BeanFactoryPostProcessor {
 		sources.addBefore(first.getName(), new MapPropertySource(NAME, Map.of()));
 	}
 
-	/** Runs when the files of {@code @PropertySource} are known too. */
+	/**
+	 * Fills in the overrides. This runs as a post-processor so that
+	 * {@code @PropertySource} files are already loaded.
+	 */
 	@Override
 	public void postProcessBeanFactory(ConfigurableListableBeanFactory beanFactory) {
 		MutablePropertySources sources = this.environment.getPropertySources();
@@ -74,7 +80,10 @@ final class StoreOverrides implements BeanFactoryPostProcessor {
 		sources.replace(NAME, new MapPropertySource(NAME, overrides));
 	}
 
-	/** The text of a key with its placeholders, or its list with commas. */
+	/**
+	 * Returns a property's value with placeholders unresolved and a list joined by
+	 * commas, or {@code null} if it is not set.
+	 */
 	private static @Nullable String value(Binder binder, String key) {
 		ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
 		String text = binder.bind(name, Bindable.of(String.class)).orElse(null);

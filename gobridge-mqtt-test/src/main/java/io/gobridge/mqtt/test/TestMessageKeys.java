@@ -22,9 +22,9 @@ import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.method.MethodTarget;
 
 /**
- * Keeps the keys of routes that de-duplicate in memory, so that a test needs neither the
- * table nor a database. If the context has a transaction manager, handlers run in its
- * transactions as in production.
+ * Keeps de-duplication keys in memory, so that a test needs neither their table nor a
+ * database. If the context has a transaction manager, handlers run in its transactions as
+ * in production.
  */
 final class TestMessageKeys implements MessageKeys.Factory {
 
@@ -48,7 +48,8 @@ final class TestMessageKeys implements MessageKeys.Factory {
 		HandlerTransaction transaction = hasManager() ? HandlerTransaction.of(this.beans, method) : null;
 		return new MessageKeys() {
 
-			// A key includes its route and topic, so only one lane uses it at a time.
+			// Needs no lock: a key includes its route and topic, so only one handler
+			// thread uses it at a time.
 			@Override
 			public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
 				Map<ByteBuffer, Set<ByteBuffer>> written = new HashMap<>();

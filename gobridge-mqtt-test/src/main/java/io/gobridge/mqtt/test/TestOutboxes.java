@@ -27,8 +27,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tells the tester when the outboxes are drained, and makes the temporary substitute for
- * a JDBC outbox follow the application's transactions without using its tables.
+ * Tells {@link MqttRouteTester} when the outboxes have sent all durable publishes. Where
+ * a temporary outbox replaces a JDBC outbox, this class makes it store a publish only
+ * when the application's transaction commits.
  */
 final class TestOutboxes implements OutboxDecorator {
 
@@ -41,7 +42,10 @@ final class TestOutboxes implements OutboxDecorator {
 
 	private final Binder configured;
 
-	/** Must be created before {@link RouteTesterProperties} replaces the stores. */
+	/**
+	 * Captures the application's outbox settings, so it must run before
+	 * {@link RouteTesterProperties} overrides them.
+	 */
 	TestOutboxes(ConfigurableApplicationContext context) {
 		this.context = context;
 		this.configured = new Binder(
@@ -66,7 +70,8 @@ final class TestOutboxes implements OutboxDecorator {
 	}
 
 	/**
-	 * Ignores the caller's own writes, which may wait for the transaction of the test.
+	 * Whether all outboxes are empty and no write is pending. The calling thread's own
+	 * writes are ignored, since they may wait for the test's transaction to commit.
 	 */
 	boolean isDrained() {
 		return this.writes.values().stream().allMatch(Thread.currentThread()::equals) && this.outboxes.stream()

@@ -25,13 +25,16 @@ import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.util.ResourceUtils;
 
 /**
- * Tells the properties of a test and its resources from those that the real application
- * has too. In doubt, as with system properties and environment variables, a property is
- * the application's.
+ * Distinguishes the properties that a test or its resources set from those that the real
+ * application has too. In doubt, as with system properties and environment variables, a
+ * property is the application's.
  */
 final class TestOwnedProperties {
 
-	/** By name. {@code TestPropertyValues} calls its source "test". */
+	/**
+	 * The names of the property sources that belong to the test.
+	 * {@code TestPropertyValues} names its source "test".
+	 */
 	private final Set<String> sources = new HashSet<>(
 			Set.of(TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME, "Dynamic Test Properties", "test",
 					CommandLinePropertySource.COMMAND_LINE_PROPERTY_SOURCE_NAME));
@@ -44,8 +47,8 @@ final class TestOwnedProperties {
 		if (classes != null) {
 			this.roots.addAll(resourceRoots(classes));
 		}
-		// The files of @TestPropertySource record no origin, but give their sources a
-		// name.
+		// Properties from @TestPropertySource files have no origin, so they are
+		// recognized by their source's name, which is the resource's description.
 		configuration.getPropertySourceDescriptors()
 			.stream()
 			.flatMap((descriptor) -> descriptor.locations().stream())
@@ -55,8 +58,8 @@ final class TestOwnedProperties {
 	}
 
 	/**
-	 * Where Maven, Gradle and IntelliJ IDEA put the resources that belong to some
-	 * classes.
+	 * Returns the directories where Maven, Gradle and IntelliJ IDEA put the resources
+	 * that belong to a directory of classes.
 	 */
 	static List<Path> resourceRoots(Path classes) {
 		return List.of(classes, classes.resolve("../../../resources/" + classes.getFileName()).normalize(),
@@ -88,7 +91,10 @@ final class TestOwnedProperties {
 		return path != null && this.roots.stream().anyMatch(path::startsWith);
 	}
 
-	/** The file or its jar, or {@code null} if it is neither. */
+	/**
+	 * Returns the path of a resource's file or of the jar that contains it, or
+	 * {@code null} if it has neither.
+	 */
 	private static @Nullable Path pathOf(Resource resource) {
 		try {
 			return ResourceUtils.getFile(ResourceUtils.extractJarFileURL(resource.getURL()))

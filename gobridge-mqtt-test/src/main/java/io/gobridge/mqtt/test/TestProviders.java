@@ -11,7 +11,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 
-/** Asks the application's providers of routes while the test waits. */
+/**
+ * Polls the application's topology providers on demand and waits for the result, so that
+ * a test sees their current routes.
+ */
 final class TestProviders implements ApplicationListener<ContextRefreshedEvent> {
 
 	private static final long TIMEOUT_SECONDS = 30;
@@ -22,7 +25,10 @@ final class TestProviders implements ApplicationListener<ContextRefreshedEvent> 
 		this.poll = poll;
 	}
 
-	/** The call of the start must be over before a test stubs the provider's mocks. */
+	/**
+	 * Waits for a poll at startup, so that no provider is still running when a test stubs
+	 * its mocks.
+	 */
 	@Override
 	public void onApplicationEvent(ContextRefreshedEvent event) {
 		ask();
@@ -33,8 +39,8 @@ final class TestProviders implements ApplicationListener<ContextRefreshedEvent> 
 	}
 
 	/**
-	 * Waits for a new answer, also inside a test's transaction.
-	 * @return why there is none, or {@code null}
+	 * Polls the providers and waits for the result, even inside a test's transaction.
+	 * @return the failure or timeout, or {@code null} on success or without providers
 	 */
 	@Nullable Throwable ask() {
 		if (!exist()) {

@@ -19,7 +19,9 @@ import org.springframework.test.context.ContextConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The test support in an application that sets the preset. */
+/**
+ * Tests {@code @MqttTest} and {@code @EmbeddedMqttBroker} with {@code preset=resilient}.
+ */
 class PresetTests {
 
 	private static final String PRESET = "gobridge.mqtt.preset=resilient";

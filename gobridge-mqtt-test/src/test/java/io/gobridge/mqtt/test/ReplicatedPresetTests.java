@@ -38,7 +38,9 @@ import org.springframework.test.context.TestContextManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The test support in an application whose replicas share a session. */
+/**
+ * Tests the route tester and {@code @EmbeddedMqttBroker} with {@code preset=replicated}.
+ */
 class ReplicatedPresetTests {
 
 	private static final String PRESET = "gobridge.mqtt.preset=replicated";
@@ -58,7 +60,10 @@ class ReplicatedPresetTests {
 		assertThat(tester.send("meters/broken", "1").deadLetters()).hasSize(1);
 	}
 
-	/** As a test does it, through the broker of that context. */
+	/**
+	 * Sends a reading through the context's embedded broker, and checks that the handler
+	 * stores it and publishes.
+	 */
 	private static void assertHandlesAndPublishes(ApplicationContext context, int reading) {
 		MqttTestBroker broker = context.getBean(MqttTestBroker.class);
 		broker.awaitSubscriber("meters/good");
@@ -119,14 +124,16 @@ class ReplicatedPresetTests {
 			TestContext first = new TestContextManager(First.class).getTestContext();
 			TestContext second = new TestContextManager(Second.class).getTestContext();
 			try {
-				// Neither is paused, as with classes that run in parallel.
+				// Both contexts run at the same time, as they do for test classes that
+				// run in parallel.
 				ConfigurableApplicationContext one = (ConfigurableApplicationContext) first.getApplicationContext();
 				assertHandlesAndPublishes(one, 1);
 				ApplicationContext other = second.getApplicationContext();
 				assertHandlesAndPublishes(other, 2);
 				assertHandlesAndPublishes(one, 3);
 
-				// What the cache does with a context between its test classes.
+				// Pauses and restarts a context, as Spring's context cache does between
+				// test classes.
 				one.pause();
 				assertHandlesAndPublishes(other, 4);
 				one.restart();

@@ -22,7 +22,10 @@ import org.springframework.test.context.ContextConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A test of the slice answers the requests of its application. */
+/**
+ * Tests that an {@code @MqttTest} can reply to the MQTT requests that its application
+ * sends.
+ */
 @MqttTest(properties = "gobridge.mqtt.preset=resilient")
 @ContextConfiguration(classes = RequestReplyTests.Doors.class)
 @Timeout(120)
@@ -56,7 +59,7 @@ class RequestReplyTests {
 	}
 
 	@Test
-	void theReplyPassesASendWhoseHandlerWaitsForIt() {
+	void aReplyReachesAWaitingHandlerWhileAnotherSendIsBlocked() {
 		assertAnswersHandler("2");
 	}
 
@@ -73,7 +76,7 @@ class RequestReplyTests {
 	}
 
 	@Test
-	void theReplyReachesAHandlerThatItsSendHasGivenUp() {
+	void aReplyReachesAWaitingHandlerAfterItsSendHasTimedOut() {
 		assertThat(this.mqtt.send(TestMessage.to("bell").payload("4"), Duration.ofMillis(200)).outcome())
 			.isEqualTo(Outcome.UNSETTLED);
 

@@ -25,7 +25,10 @@ import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The tester with de-duplication, outages and an inbox, and without a database. */
+/**
+ * Tests {@link MqttRouteTester} with de-duplication, outages and an inbox, and without a
+ * database.
+ */
 @MqttTest(properties = { "gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.routes.readings.content-encoding=gzip" })
 @ContextConfiguration(classes = RouteSettingsTests.Meters.class)
 class RouteSettingsTests {
@@ -66,7 +69,7 @@ class RouteSettingsTests {
 	}
 
 	@Test
-	void anOutageIsWaitedOutWhereTheInboxMakesThatTheDefault() {
+	void withAnInboxAnOutageIsWaitedOutUnlessTheRouteDropsFailures() {
 		this.meters.outages.set(4);
 		assertThat(this.tester.send("readings", "{\"id\":1}").outcome()).isEqualTo(Outcome.HANDLED);
 		this.meters.outages.set(4);

@@ -38,7 +38,8 @@ import org.springframework.test.context.TestPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A test with an embedded broker keeps away from what the real application has stored.
+ * Tests that {@code @EmbeddedMqttBroker} keeps a test away from the real application's
+ * stored messages.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -88,7 +89,7 @@ class TemporaryStoreTests {
 	}
 
 	@Test
-	void anInboxInADatabaseCausesAWarningUnlessThatIsInMemory(CapturedOutput output) {
+	void anInboxCausesAWarningOnlyInAnExternalDatabase(CapturedOutput output) {
 		load(InMemory.class);
 		assertThat(output).doesNotContain(WARNING);
 		load(External.class);
@@ -113,7 +114,10 @@ class TemporaryStoreTests {
 		}
 	}
 
-	/** Lazy, so that no broker starts. */
+	/**
+	 * The base of the test classes whose properties are checked. Its beans are lazy, so
+	 * that no broker starts.
+	 */
 	@SpringBootTest(classes = Keys.class, properties = APPLICATION)
 	@TestPropertySource(properties = "spring.main.lazy-initialization=true")
 	@EmbeddedMqttBroker

@@ -23,7 +23,10 @@ import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The tester with a JDBC outbox, on a database without the outbox table. */
+/**
+ * Tests {@link MqttRouteTester} with a JDBC outbox, on a database without the outbox
+ * table.
+ */
 @MqttTest
 @ContextConfiguration(classes = { TransactionalOutboxTests.Database.class, TransactionalOutboxTests.Orders.class })
 @TestPropertySource("classpath:jdbc-outbox.properties")

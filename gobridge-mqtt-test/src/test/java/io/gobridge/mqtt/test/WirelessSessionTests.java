@@ -19,7 +19,8 @@ import static org.mockito.BDDMockito.willAnswer;
 import static org.mockito.Mockito.mock;
 
 /**
- * Tests for {@link WirelessSession}, with a reader that runs when the test says so.
+ * Tests for {@link WirelessSession}. The tasks of its reader thread are queued, and run
+ * only when the test calls {@code read()}.
  */
 class WirelessSessionTests {
 

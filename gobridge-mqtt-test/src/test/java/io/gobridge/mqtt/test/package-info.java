@@ -1,5 +1,5 @@
 /**
- * Tests of the embedded broker.
+ * Tests of the embedded broker and the route tester.
  */
 @NullMarked
 package io.gobridge.mqtt.test;

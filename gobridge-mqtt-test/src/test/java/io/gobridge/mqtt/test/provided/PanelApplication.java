@@ -4,7 +4,10 @@ import java.util.Map;
 
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** An application whose routes all come from a provider that scanning finds. */
+/**
+ * An application whose routes all come from a topology provider that component scanning
+ * finds.
+ */
 @SpringBootApplication
 class PanelApplication {
 

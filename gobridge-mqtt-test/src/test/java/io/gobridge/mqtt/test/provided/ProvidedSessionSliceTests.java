@@ -17,7 +17,10 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link MqttTest @MqttTest} in an application with provided sessions only. */
+/**
+ * Tests for {@link MqttTest @MqttTest} in an application whose sessions all come from a
+ * topology provider.
+ */
 @MqttTest(properties = "gobridge.mqtt.preset=replicated")
 @Import(ProvidedSessionSliceTests.Sites.class)
 @MockitoBean(types = PanelApplication.Panels.class)

@@ -17,7 +17,9 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link MqttTest @MqttTest} with an interceptor that scanning finds. */
+/**
+ * Tests for {@link MqttTest @MqttTest} with an interceptor that component scanning finds.
+ */
 @MqttTest(properties = "spring.config.import=classpath:production.properties")
 @Timeout(120)
 class InterceptorSliceTests {

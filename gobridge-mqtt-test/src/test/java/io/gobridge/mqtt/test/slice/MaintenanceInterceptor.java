@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Component;
 
-/** Skips what is sent during maintenance, and names the gardener of other messages. */
+/**
+ * Skips messages with the user property {@code maintenance}, and gives handlers the user
+ * property {@code gardener} in a thread-local.
+ */
 @Component
 class MaintenanceInterceptor implements MqttHandlerInterceptor {
 
