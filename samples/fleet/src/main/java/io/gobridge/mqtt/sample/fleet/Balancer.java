@@ -57,7 +57,8 @@ class Balancer {
 		RestClient.RequestBodySpec forwarded = this.client.method(method)
 			.uri(url)
 			.headers((headers) -> headers.addAll(endToEnd(request.getHeaders())))
-			// By this a replica tells the console's writes from those of another site.
+			// A replica needs the original host to tell the web console's requests from
+			// cross-site requests.
 			.header("X-Forwarded-Host", request.getUrl().getAuthority());
 		byte[] body = request.getBody();
 		return ((body != null) ? forwarded.body(body) : forwarded)
@@ -66,7 +67,10 @@ class Balancer {
 				.body(answer.getBody().readAllBytes()));
 	}
 
-	/** The replica was killed while it had the request. */
+	/**
+	 * Answers 502 if the replica does not respond, as when it is killed during the
+	 * request.
+	 */
 	@ExceptionHandler(ResourceAccessException.class)
 	ResponseEntity<Void> unanswered() {
 		return ResponseEntity.status(HttpStatus.BAD_GATEWAY).build();

@@ -6,7 +6,10 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.stereotype.Component;
 
-/** Ends a replica whose plant was killed, so that no process is left behind. */
+/**
+ * Ends a replica when the process that launched it (the "plant") is killed, so that no
+ * process is left behind.
+ */
 @Component
 @ConditionalOnProperty("fleet.plant-pid")
 class PlantWatch {

@@ -28,7 +28,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Does what Kubernetes would: runs each replica as a process, and replaces one that has
- * ended. What they log appears in this process's log.
+ * ended. The replicas' output appears in this process's log.
  */
 @Component
 @Profile("plant")
@@ -38,7 +38,10 @@ class ReplicaProcesses implements SmartLifecycle {
 
 	private final SortedMap<String, Process> processes = new ConcurrentSkipListMap<>();
 
-	/** Not on the command line, where other users could read a password. */
+	/**
+	 * The replicas' connection settings. They are environment variables, since other
+	 * users could read a password on the command line.
+	 */
 	private final Map<String, String> environment;
 
 	private final int count;
@@ -61,7 +64,7 @@ class ReplicaProcesses implements SmartLifecycle {
 		return Collections.unmodifiableSortedMap(this.processes);
 	}
 
-	/** As {@code kill -9} does: the replica gets no chance to stop in order. */
+	/** Kills a replica as {@code kill -9} does, without a graceful shutdown. */
 	void kill(String name) {
 		Process process = Objects.requireNonNull(this.processes.get(name), name);
 		process.destroyForcibly().onExit().join();
@@ -101,7 +104,8 @@ class ReplicaProcesses implements SmartLifecycle {
 						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
 		command.addAll(classPath.contains(File.pathSeparator)
 				? List.of("-cp", classPath, FleetApplication.class.getName()) : List.of("-jar", classPath));
-		// As an argument, the port wins over the SERVER_PORT that a replica inherits.
+		// The port is a command-line argument, so that it overrides a SERVER_PORT that
+		// the replica inherits.
 		command.addAll(List.of("--spring.profiles.active=replica", "--server.port=0", "--fleet.replica=" + name,
 				"--fleet.plant-pid=" + ProcessHandle.current().pid()));
 		return command;
@@ -119,7 +123,10 @@ class ReplicaProcesses implements SmartLifecycle {
 			.execute(() -> launch(name));
 	}
 
-	/** Their broker and database end too, so there is nothing to hand over. */
+	/**
+	 * Kills the replicas. They need no graceful shutdown, since their broker and database
+	 * end with this process.
+	 */
 	@Override
 	public synchronized void stop() {
 		this.running = false;

@@ -33,8 +33,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Two instances with the settings of the Kubernetes Deployment in the manual, on an empty
- * PostgreSQL.
+ * Tests a takeover between two instances that have the settings of the manual's
+ * Kubernetes Deployment, on an empty PostgreSQL.
  */
 @EnabledIf(value = "postgreSqlIsInstalled", disabledReason = "there is no /usr/lib/postgresql")
 @Tag("slow")

@@ -1,6 +1,6 @@
 /**
- * A flow of Spring Integration between two MQTT topics: what comes in at one goes through
- * a transformation and out at the other.
+ * A Spring Integration flow that receives messages on one MQTT topic, transforms them,
+ * and publishes them to another.
  */
 @NullMarked
 package io.gobridge.mqtt.sample.integrationflow;

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class Child {
 
-	/** Generous, since many JVMs share few processors. */
+	/** The timeout of waits. It is long, since many JVMs share few processors. */
 	static final Duration PATIENCE = Duration.ofMinutes(5);
 
 	private final Process process;
@@ -39,7 +39,7 @@ final class Child {
 			.start();
 	}
 
-	/** Starts a JVM on this one's class path. */
+	/** Starts a JVM with the test's class path. */
 	static Child java(Path log, String mainClass, List<String> arguments) throws IOException {
 		List<String> command = new ArrayList<>(
 				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m",
@@ -50,7 +50,8 @@ final class Child {
 	}
 
 	/**
-	 * Is below the ports that the system hands out, so it stays free during an outage.
+	 * Returns a free port below the ephemeral range, so that it stays free while its
+	 * server is down.
 	 */
 	static int freePort() {
 		while (true) {
@@ -59,12 +60,12 @@ final class Child {
 				return socket.getLocalPort();
 			}
 			catch (IOException ex) {
-				// In use
+				// The port is in use, so another is tried.
 			}
 		}
 	}
 
-	/** Fails as soon as the process has ended. */
+	/** Waits for a condition, and fails at once if the process ends. */
 	void await(String what, Callable<Boolean> condition) {
 		Awaitility.await(what + "; see " + this.log)
 			.atMost(PATIENCE)

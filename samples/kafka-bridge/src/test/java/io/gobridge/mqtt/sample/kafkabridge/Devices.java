@@ -47,8 +47,9 @@ final class Devices implements AutoCloseable {
 	}
 
 	/**
-	 * Each device counts 1, 0, 3, 2 and so on. A worker that trusted the highest number
-	 * would lose half of them, and one that ignored the device nearly all.
+	 * Returns the reading with this index. Each device numbers its readings 1, 0, 3, 2
+	 * and so on, to expose wrong de-duplication: keeping only rising numbers would lose
+	 * half of them, and ignoring the device nearly all.
 	 */
 	private static Reading reading(int index) {
 		return new Reading("sensors/" + index % COUNT, (index / COUNT) ^ 1);
@@ -79,7 +80,7 @@ final class Devices implements AutoCloseable {
 			}
 		}
 		catch (IOException ex) {
-			// Closed. If that is early, the next wait fails.
+			// The socket is closed. If PUBACKs are still missing, the next wait fails.
 		}
 	}
 
@@ -87,7 +88,10 @@ final class Devices implements AutoCloseable {
 		return this.confirmed.get();
 	}
 
-	/** Returns when the broker has confirmed the readings of this much further time. */
+	/**
+	 * Lets the devices publish for the given time, and returns when the broker has
+	 * acknowledged those readings.
+	 */
 	void publishFor(Duration time) {
 		long goal = this.sent.get() + RATE * time.toSeconds();
 		await().atMost(time.plus(Child.PATIENCE)).until(() -> confirmed() >= goal);

@@ -32,7 +32,10 @@ class EventTests {
 
 	private static final String STOCK_BROKER = "";
 
-	/** No client can help while it is down, and the default queue lasts five seconds. */
+	/**
+	 * A larger broker queue for tests that kill the bridge. Nothing receives until the
+	 * restart, and the default queue holds only five seconds of traffic.
+	 */
 	private static final String RAISED_QUEUE = "max_queued_messages 100000";
 
 	private static final Duration MOMENT = Duration.ofSeconds(3);
@@ -70,16 +73,16 @@ class EventTests {
 
 	@Test
 	@Tag("promise")
-	void kafkaHangsFor45Seconds() throws IOException {
-		kafkaHangsFor45Seconds(RESILIENT);
+	void noReadingIsLostWhenKafkaHangsFor45Seconds() throws IOException {
+		noReadingIsLostWhenKafkaHangsFor45Seconds(RESILIENT);
 	}
 
 	@Test
-	void kafkaHangsFor45SecondsBehindAReplica() throws IOException {
-		kafkaHangsFor45Seconds(REPLICATED);
+	void aReplicaLosesNoReadingWhenKafkaHangsFor45Seconds() throws IOException {
+		noReadingIsLostWhenKafkaHangsFor45Seconds(REPLICATED);
 	}
 
-	private void kafkaHangsFor45Seconds(String profile) throws IOException {
+	private void noReadingIsLostWhenKafkaHangsFor45Seconds(String profile) throws IOException {
 		startFlowing(STOCK_BROKER, profile);
 		this.kafka.hang();
 		assertDegradedDuring(Duration.ofSeconds(45));
@@ -88,7 +91,7 @@ class EventTests {
 	}
 
 	@Test
-	void kafkaIsAwayForThreeMinutes() throws IOException {
+	void noReadingIsLostWhenKafkaIsDownForThreeMinutes() throws IOException {
 		startFlowing(STOCK_BROKER, RESILIENT, REPLICATED);
 		this.kafka.kill();
 		assertDegradedDuring(Duration.ofMinutes(3));
@@ -97,7 +100,7 @@ class EventTests {
 	}
 
 	@Test
-	void kafkaIsDownWhenTheBridgeStarts() throws IOException {
+	void noReadingIsLostWhenTheBridgeStartsWithoutKafka() throws IOException {
 		start(STOCK_BROKER, RESILIENT, REPLICATED);
 		assertDegradedDuring(Duration.ofSeconds(30));
 		this.kafka.start();
@@ -110,7 +113,7 @@ class EventTests {
 	}
 
 	@Test
-	void theBridgeIsDeployedAlsoDuringOutages() throws IOException {
+	void deployingTheBridgeLosesNoReadingEvenDuringOutages() throws IOException {
 		startFlowing(STOCK_BROKER, RESILIENT, REPLICATED);
 		deployBridges();
 		this.kafka.hang();
@@ -121,7 +124,7 @@ class EventTests {
 		this.kafka.kill();
 		publishFor(MOMENT);
 		deployBridges();
-		// This time the old bridge has never reached Kafka.
+		// Deploys again, now replacing a bridge that has never reached Kafka.
 		deployBridges();
 		this.workers.forEach((worker) -> worker.stop(Pipeline.STOP_LIMIT));
 		for (Pipeline pipeline : this.pipelines) {
@@ -132,7 +135,7 @@ class EventTests {
 	}
 
 	@Test
-	void theBridgeIsKilledAlsoDuringOutages() throws IOException {
+	void killingTheBridgeLosesNoReadingEvenDuringOutages() throws IOException {
 		startFlowing(RAISED_QUEUE, RESILIENT, REPLICATED);
 		killBridges();
 		this.pipelines.forEach(Pipeline::awaitRows);
@@ -143,7 +146,8 @@ class EventTests {
 		this.pipelines.forEach(Pipeline::awaitRows);
 		this.kafka.kill();
 		publishFor(MOMENT);
-		// Enough to blame a message, had its handler been blocked in the send each time.
+		// If the handler blocked in Kafka's send, this many kills would make its message
+		// a dead letter, as the suspected cause of the crashes.
 		for (int kill = 0; kill < 4; kill++) {
 			killBridges();
 		}
@@ -152,7 +156,7 @@ class EventTests {
 	}
 
 	@Test
-	void aWorkerIsKilledOneIsAddedAndTheirDatabaseIsDownFor45Seconds() throws IOException {
+	void noReadingIsLostWhenWorkersChangeAndTheirDatabaseIsDownFor45Seconds() throws IOException {
 		startFlowing(STOCK_BROKER, RESILIENT);
 		Pipeline pipeline = this.pipelines.get(0);
 		pipeline.startWorker("second");
@@ -211,7 +215,8 @@ class EventTests {
 	}
 
 	/**
-	 * Lets an outage last this long, and looks at the health after 30 s and at its end.
+	 * Lets an outage last this long, and checks that the bridges' health is degraded
+	 * after 30 s and at the end.
 	 */
 	private void assertDegradedDuring(Duration outage) {
 		Duration notice = Duration.ofSeconds(30);

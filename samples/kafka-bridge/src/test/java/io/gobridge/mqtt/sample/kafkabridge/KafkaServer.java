@@ -47,7 +47,10 @@ final class KafkaServer {
 		this.process.awaitPort(this.port);
 	}
 
-	/** Its connections stay open, and new ones are accepted, but nothing is answered. */
+	/**
+	 * Freezes Kafka's process. Connections stay open and new ones are accepted, but
+	 * nothing is answered.
+	 */
 	void hang() throws IOException {
 		this.process.signal("STOP");
 	}

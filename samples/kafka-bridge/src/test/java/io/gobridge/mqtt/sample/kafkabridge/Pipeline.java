@@ -35,7 +35,10 @@ final class Pipeline implements AutoCloseable {
 
 	static final Path MOSQUITTO = Path.of("/usr/sbin/mosquitto");
 
-	/** Kubernetes kills a process after this time, by default. */
+	/**
+	 * The longest that a stop may take: Kubernetes' default grace period, after which it
+	 * kills the process.
+	 */
 	static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
 	private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -140,7 +143,10 @@ final class Pipeline implements AutoCloseable {
 				+ "where id in (select max(id) from reading group by device) order by worker", String.class);
 	}
 
-	/** Returns when as many rows are stored as there are readings now. */
+	/**
+	 * Waits until the table has as many rows as the broker had acknowledged readings when
+	 * this method was called.
+	 */
 	void awaitRows() {
 		int readings = Math.max(1, this.devices.confirmed());
 		await("the rows of " + this.folder).atMost(Child.PATIENCE)

@@ -15,8 +15,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Debian's PostgreSQL with its default settings, on a loopback port. It refuses to run as
- * root, so there it runs as {@code nobody}.
+ * Debian's PostgreSQL with its default settings, on a loopback port. PostgreSQL refuses
+ * to run as root, so a test that runs as root starts it as {@code nobody}.
  */
 final class PostgreSqlServer implements AutoCloseable {
 
@@ -51,7 +51,7 @@ final class PostgreSqlServer implements AutoCloseable {
 		run("pg_ctl", "-m", "fast", "-w", "stop");
 	}
 
-	/** Returns its URL. */
+	/** Creates a database, and returns its JDBC URL. */
 	String createDatabase(String name) {
 		new JdbcTemplate(new DriverManagerDataSource(url("postgres"))).execute("create database " + name);
 		return url(name);

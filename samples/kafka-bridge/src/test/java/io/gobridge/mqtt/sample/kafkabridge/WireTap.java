@@ -98,7 +98,7 @@ final class WireTap implements AutoCloseable {
 				transfer.run();
 			}
 			catch (IOException ex) {
-				// One side has closed.
+				// A socket was closed, which ends this thread.
 			}
 		}, "wire-tap");
 		thread.setDaemon(true);

@@ -44,8 +44,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What a worker makes of good and bad payloads, on PostgreSQL. A bridge in the same
- * context creates the topics and fills them. The pool gives up sooner than by default, so
+ * Tests how a worker treats good and bad payloads, on PostgreSQL. A bridge in the same
+ * context creates the topics and fills them. The connection pool has a short timeout, so
  * that a refused login shows within seconds.
  */
 @SpringBootTest(webEnvironment = WebEnvironment.NONE,
@@ -120,7 +120,8 @@ class WorkerTests {
 	void aRecordWaitsWhileTheTableIsMissing(CapturedOutput output) {
 		this.jdbc.execute("alter table reading rename to away");
 		Stream.of(1, 2).forEach((number) -> this.broker.publish("sensors/waiting", reading(number)));
-		// Spring Kafka's default gives up after ten attempts.
+		// Waits for more than the ten attempts after which Spring Kafka's default would
+		// skip the record.
 		await().atMost(Child.PATIENCE).until(() -> StringUtils.countOccurrencesOf(output.getAll(), " waits: ") > 11);
 		this.jdbc.execute("alter table away rename to reading");
 		assertThat(awaitRow("sensors/waiting", 2)).containsExactly(1L, 2L);
@@ -129,7 +130,8 @@ class WorkerTests {
 
 	@Test
 	void aRecordWaitsWhileItsGeneratedIdIsTaken(CapturedOutput output) {
-		// As after logical replication, which copies the rows but not the sequence.
+		// Occupies the next generated ids, as happens after logical replication, which
+		// copies rows but not sequences.
 		this.jdbc
 			.execute("insert into reading overriding system value select last_value + n, 'sensors/copied', n, 0, '' "
 					+ "from reading_id_seq, generate_series(0, 10000) as n on conflict (id) do nothing");
@@ -173,7 +175,8 @@ class WorkerTests {
 	}
 
 	/**
-	 * Returns the device's numbers in the order of their rows, once they have this one.
+	 * Waits until the device's reading with this number is stored, and returns all its
+	 * numbers in the order of their rows.
 	 */
 	private List<Long> awaitRow(String device, long number) {
 		return await().atMost(Child.PATIENCE)

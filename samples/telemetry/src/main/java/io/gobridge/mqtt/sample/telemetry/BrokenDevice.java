@@ -15,8 +15,9 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * A fourth site that a button switches on. Its sensor reports -999 degrees, which the
- * table refuses, and like many cheap devices it publishes at QoS 0.
+ * Simulates a faulty device at a fourth site, switched on by a button on the sample's
+ * page. Its sensor reports -999 degrees, which the table refuses, and like many cheap
+ * devices it publishes at QoS 0.
  */
 @RestController
 @EnableScheduling

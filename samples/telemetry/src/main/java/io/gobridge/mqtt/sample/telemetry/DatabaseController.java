@@ -45,7 +45,7 @@ class DatabaseController {
 			this.database.start();
 		}
 		else {
-			// The last chance to count.
+			// Caches the row count, which is shown while the database is down.
 			this.rows.get();
 			this.database.stop();
 		}
@@ -63,7 +63,7 @@ class DatabaseController {
 	 * @param stored the rows added
 	 * @param sent the readings that the broker has acknowledged, each counted once;
 	 * {@code null} without the simulator
-	 * @param resent the second copies that it has acknowledged
+	 * @param resent the deliberate duplicates that the broker has acknowledged
 	 */
 	record Status(boolean up, long rows, long stored, @Nullable Long sent, @Nullable Long resent) {
 	}

@@ -20,7 +20,7 @@ final class EmbeddedDatabase implements AutoCloseable {
 	private static final String LOOPBACK = "127.0.0.1";
 
 	static {
-		// H2 reads this once, and otherwise listens on all interfaces.
+		// H2 reads this property only once, and listens on all interfaces without it.
 		System.setProperty("h2.bindAddress", LOOPBACK);
 	}
 
@@ -29,7 +29,10 @@ final class EmbeddedDatabase implements AutoCloseable {
 
 	private final Path file;
 
-	/** Chosen by the first start, and kept. */
+	/**
+	 * A free port that the first start picks. Restarts reuse it, so that the JDBC URL
+	 * stays valid.
+	 */
 	private int port;
 
 	private volatile @Nullable Server server;
@@ -63,8 +66,9 @@ final class EmbeddedDatabase implements AutoCloseable {
 	}
 
 	synchronized String url() {
-		// By default H2 writes commits half a second late, keeps dead pages, and closes
-		// at Ctrl+C before the routes have stopped. NETWORK_TIMEOUT is its socketTimeout.
+		// Overrides H2's defaults, which write commits half a second late, keep unused
+		// pages, and close the database at Ctrl+C before the routes have stopped.
+		// NETWORK_TIMEOUT is H2's socket timeout.
 		return "jdbc:h2:tcp://" + LOOPBACK + ":" + this.port + "/" + this.key
 				+ ";WRITE_DELAY=0;RETENTION_TIME=0;DB_CLOSE_ON_EXIT=FALSE;NETWORK_TIMEOUT=30000";
 	}

@@ -14,7 +14,10 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 class EmbeddedDatabaseConfiguration {
 
-	/** Its files are beside the inbox, so that both are kept or deleted together. */
+	/**
+	 * Starts the database with its files in the MQTT store's directory, so that rows and
+	 * stored messages are kept or deleted together.
+	 */
 	@Bean
 	EmbeddedDatabase embeddedDatabase(Environment environment) throws SQLException {
 		EmbeddedDatabase database = new EmbeddedDatabase(

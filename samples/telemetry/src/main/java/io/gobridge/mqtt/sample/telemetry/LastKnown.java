@@ -36,7 +36,8 @@ final class LastKnown<T> {
 			}
 		}
 		catch (DataAccessException ex) {
-			// The pool takes a few seconds to reconnect.
+			// Keeps the last result, since the pool takes a few seconds to reconnect
+			// after an outage.
 			logger.debug("The database does not answer yet", ex);
 		}
 		return this.result;

@@ -13,7 +13,7 @@ import org.springframework.stereotype.Repository;
 @Repository
 class ReadingRepository {
 
-	/** Enough for the chart: two minutes of three sites. */
+	/** How many readings the chart gets: enough for two minutes of three sites. */
 	static final int NEWEST = 400;
 
 	private final JdbcClient jdbc;

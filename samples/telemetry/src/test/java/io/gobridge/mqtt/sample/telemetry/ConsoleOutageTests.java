@@ -30,7 +30,11 @@ import static io.gobridge.mqtt.sample.telemetry.ConsolePage.DIALOG;
 import static io.gobridge.mqtt.sample.telemetry.ConsolePage.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A deployed bug in the console: its line, and the click that ends the wait. */
+/**
+ * Tests the web console while a handler fails for all devices, so that its route waits as
+ * in an outage. The console must show the failing line of code, and "Give up" must let
+ * the route continue.
+ */
 @EnabledIfChromium
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -121,7 +125,8 @@ class ConsoleOutageTests {
 
 	@Test
 	void aRouteShowsTheCauseThatItsTestHasBlamed() {
-		// By default, the first test of an outage takes five minutes.
+		// By default, a route waits five minutes before it tests whether bad messages,
+		// and not an outage, cause its failures.
 		start("gobridge.mqtt.preset=resilient", "gobridge.mqtt.route.outage-test-interval=1s");
 		stall("totals", OnFailure.DEAD_LETTER);
 		open("reader");
@@ -143,7 +148,10 @@ class ConsoleOutageTests {
 		await().until(() -> this.page.count(".problem .cause:not([hidden])") == 0);
 	}
 
-	/** Each device sends two messages on which the handler throws, then a good one. */
+	/**
+	 * Registers a route and stalls it: each device sends two messages on which the
+	 * handler throws, then a good one.
+	 */
 	private void stall(String route, OnFailure onFailure) {
 		ConfigurableApplicationContext active = this.applications.get(0);
 		active.getBean(MqttRouteRegistry.class)

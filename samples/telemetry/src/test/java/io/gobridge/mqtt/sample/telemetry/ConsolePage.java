@@ -34,8 +34,9 @@ final class ConsolePage {
 					&& button.ariaDisabled !== "true" && button.ariaBusy !== "true") ?? null""";
 
 	/**
-	 * A poll may move a button between aim and click. Such a click is swallowed, and
-	 * leaves {@code missed} set.
+	 * A script that guards the next click, since a refresh of the page may move the
+	 * button just before it. A click that misses is swallowed, and leaves
+	 * {@code window.missed} set.
 	 */
 	private static final String AIM = """
 			const [button] = arguments;
@@ -123,7 +124,10 @@ final class ConsolePage {
 		await().untilAsserted(() -> assertThat(rows(scope)).anySatisfy((row) -> assertThat(row).contains(parts)));
 	}
 
-	/** The leader that the only session names, or an empty text. */
+	/**
+	 * Returns the leader's name that the page shows for its only session, or an empty
+	 * string.
+	 */
 	String leader() {
 		return texts(".facts > div").stream()
 			.filter((fact) -> fact.startsWith("Leader "))
@@ -150,7 +154,8 @@ final class ConsolePage {
 	}
 
 	/**
-	 * Nothing that a device or a handler wrote has become an element or needs scrolling.
+	 * Checks that no markup from a message or exception was rendered as HTML, and that
+	 * the page needs no horizontal scrolling.
 	 */
 	void assertTextOnlyWithinTheScreen() {
 		assertThat(count(":is(main, dialog) :is(img, b)")).isZero();
@@ -168,8 +173,8 @@ final class ConsolePage {
 	}
 
 	/**
-	 * Script errors and violations of the Content-Security-Policy since the last call.
-	 * The browser also logs each refused request, which the page expects.
+	 * Returns the script errors and violations of the Content-Security-Policy since the
+	 * last call. Failed HTTP requests are left out, since the page expects some.
 	 */
 	List<String> errors() {
 		return this.browser.manage()

@@ -15,7 +15,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the console shows of the providers of routes. */
+/**
+ * Tests how the web console shows a topology provider's last answer and its invalid
+ * routes.
+ */
 @EnabledIfChromium
 @Tag("slow")
 class ConsoleProvidersTests {

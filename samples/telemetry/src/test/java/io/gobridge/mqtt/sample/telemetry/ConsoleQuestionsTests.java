@@ -32,8 +32,8 @@ import static io.gobridge.mqtt.sample.telemetry.ConsolePage.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Everyday questions, answered through the console alone. The tests share an application,
- * and each has its own topics.
+ * Tests that the web console alone answers an operator's everyday questions. The tests
+ * share an application, and each has its own topics.
  */
 @EnabledIfChromium
 @TestInstance(Lifecycle.PER_CLASS)
@@ -41,7 +41,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("promise")
 class ConsoleQuestionsTests {
 
-	/** Valid as a level of a topic. */
+	/**
+	 * HTML that the console must show as text. It is also valid as a level of an MQTT
+	 * topic.
+	 */
 	private static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b>&amp;'";
 
 	private final EmbeddedHiveMq broker = new EmbeddedHiveMq();
@@ -77,7 +80,7 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
-	void whichOfAThousandDevicesIsSilent() {
+	void showsWhichOfAThousandDevicesIsSilent() {
 		this.registry.register(DrillApplication.idleRoute("doors", "doors/+")).join();
 		publish(IntStream.range(0, 1000).mapToObj((door) -> "doors/" + door), "open");
 		awaitSettled("doors", 1000);
@@ -104,7 +107,7 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
-	void whyAMessageReachesNoHandler() {
+	void showsWhyAMessageReachesNoHandler() {
 		open("reader");
 		this.page.press("#routes .heading", "", "Test a topic");
 		test("/sensors/roof/temperature", "The topic matches no route");
@@ -118,7 +121,7 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
-	void whichLineFailedAndForWhichDevice() {
+	void showsWhichLineFailedAndForWhichDevice() {
 		publish(Stream.of("cellar", "attic", "cellar", "cellar", "attic", "garage")
 			.map((site) -> "sensors/" + site + "/temperature"), "raw 512");
 		awaitSettled("temperatures", 6);
@@ -210,7 +213,7 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
-	void whichHostIsDown() {
+	void showsWhichHostIsDown() {
 		AtomicBoolean down = new AtomicBoolean(true);
 		failOn("invoices", "invoices/+", (delivery) -> {
 			if (down.get()) {
@@ -231,7 +234,7 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
-	void whyEveryValueIsNull() {
+	void showsWhyEveryValueIsNull() {
 		this.registry
 			.register(MqttRouteDefinition.builder("plugs").topic("plugs/+").handler(Plug.class, (plug, context) -> {
 			}).build())

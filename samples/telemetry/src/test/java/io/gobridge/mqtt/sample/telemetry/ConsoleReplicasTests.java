@@ -28,18 +28,24 @@ import static io.gobridge.mqtt.sample.telemetry.ConsolePage.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The console of three replicas behind a load balancer. The tests share the replicas, and
- * each has a browser of its own, since one keeps its login.
+ * Tests the web console of three replicas behind a load balancer. The tests share the
+ * replicas, but each has its own browser, since a browser remembers its HTTP Basic login.
  */
 @EnabledIfChromium
 @EnabledIfHaproxy
 @Tag("slow")
 class ConsoleReplicasTests {
 
-	/** Valid as a level of a topic. */
+	/**
+	 * HTML that the console must show as text. It is also valid as a level of an MQTT
+	 * topic.
+	 */
 	private static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b>&amp;'";
 
-	/** Notes what the page shows after each task that has changed it. */
+	/**
+	 * A script that records the page's main texts in {@code window.views} after each DOM
+	 * change, so that tests can check short-lived states.
+	 */
 	private static final String WATCH = """
 			const text = (selector) => document.querySelector(selector).textContent;
 			window.views = [];
@@ -267,7 +273,10 @@ class ConsoleReplicasTests {
 		this.page.awaitText("#total-backlog", "nothing waits");
 	}
 
-	/** On the first screen of a phone. */
+	/**
+	 * Checks that the warning against restarting the leader is visible on a phone without
+	 * scrolling.
+	 */
 	private void assertWarning(String leader, String window) {
 		this.browser.executeCdpCommand("Emulation.setDeviceMetricsOverride",
 				Map.of("width", 360, "height", 740, "deviceScaleFactor", 1, "mobile", false));
@@ -295,7 +304,7 @@ class ConsoleReplicasTests {
 	}
 
 	@Test
-	void staysCalmWhileOneReplicaIsCutOff() {
+	void keepsShowingActiveWhileOneStandbyIsCutOff() {
 		open("operator", cluster.port(Balancing.EACH_REQUEST));
 		this.page.awaitText("#verdict", "Active");
 		Replica standby = cluster.standby();
@@ -390,7 +399,8 @@ class ConsoleReplicasTests {
 		assertThat(this.page.text("#limits")).contains("CSRF token").doesNotContain("role");
 		assertThat(this.page.texts("#routes td button")).containsOnly("Open");
 
-		// A deployment brings that chain after the page has offered its buttons.
+		// Simulates a deployment that switches to session-based CSRF tokens after the
+		// page has shown its buttons.
 		open("operator", cluster.port(Balancing.EACH_REQUEST));
 		this.page.awaitRow("#routes", "readings", "Pause");
 		this.browser.executeCdpCommand("Network.enable", Map.of());
@@ -412,7 +422,10 @@ class ConsoleReplicasTests {
 		await().until(() -> count("meter_reading") == rows);
 	}
 
-	/** Redrives the readings of a meter that was unknown, one a second. */
+	/**
+	 * Makes 100 dead letters from an unknown meter, registers the meter, and starts to
+	 * redrive them at one a second.
+	 */
 	private void startARun(String meter) {
 		publishReadings(meter, 100);
 		this.page.awaitRow("#causes", "DataIntegrityViolationException", "readings 100");
@@ -437,7 +450,9 @@ class ConsoleReplicasTests {
 		return (List<Map<String, String>>) this.page.evaluate("return views");
 	}
 
-	/** The different texts that a part of the page has had. */
+	/**
+	 * Returns the distinct texts that {@link #WATCH} has recorded for a part of the page.
+	 */
 	private List<String> seen(String part) {
 		return views().stream().map((view) -> view.get(part)).distinct().toList();
 	}
@@ -454,7 +469,8 @@ class ConsoleReplicasTests {
 	}
 
 	/**
-	 * Paho frees its window a little after an acknowledgement, and refuses until then.
+	 * Publishes at QoS 1, retrying while Paho reports too many messages in flight. Paho
+	 * frees a slot only a little after the acknowledgement.
 	 */
 	private static void publish(String topic, String payload) {
 		await().pollInterval(Duration.ofMillis(1))

@@ -27,7 +27,10 @@ import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The console of an application whose sessions come and go. */
+/**
+ * Tests the web console of an application whose topology provider adds and removes
+ * sessions.
+ */
 @EnabledIfChromium
 @Tag("slow")
 class ConsoleSessionsTests {

@@ -39,7 +39,8 @@ import static io.gobridge.mqtt.sample.telemetry.ConsolePage.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The console in a browser, behind Spring Security. Each test has its own application.
+ * Tests the web console in a browser, behind Spring Security. Each test has its own
+ * application.
  */
 @EnabledIfChromium
 @TestInstance(Lifecycle.PER_CLASS)
@@ -80,8 +81,9 @@ class ConsoleTests {
 	}
 
 	@Test
-	void anOperatorPlaysTheDrill() {
-		// A handler counts as stuck after a minute by default.
+	void anOperatorRepairsDeadLettersStuckHandlersAndAStrandedBacklog() {
+		// Shortens the time after which a handler counts as stuck, which is a minute by
+		// default.
 		start("gobridge.mqtt.route.stuck-after=1s");
 		publishDrill();
 		await().until(() -> rows() == 1500 && deadLetters() == 500);
@@ -234,7 +236,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void touchesOnlyWhatTheQuestionCounted() {
+	void deletesAndDiscardsOnlyTheMessagesThatTheConfirmationCounted() {
 		start();
 		publish("reports/1", "<1>");
 		publish("reports/2", "<2>");
@@ -469,7 +471,8 @@ class ConsoleTests {
 
 	@Test
 	void showsABoundedNumberOfRowsOfTenThousandRoutes() {
-		// The console needs no meters, and registering them would take most of the time.
+		// Turns off the routes' Micrometer meters. The console does not need them, and
+		// registering them would take most of the test's time.
 		start("drill.devices=10000", "management.metrics.enable.gobridge.mqtt.route=false");
 		bean(MqttRouteRegistry.class).pause("device-7777").join();
 		open("operator");
@@ -485,8 +488,8 @@ class ConsoleTests {
 	}
 
 	/**
-	 * Of 20 readings, two have a decimal comma, two an unknown meter, and one hits the
-	 * bug.
+	 * Publishes 2,000 readings. Of every 20, two have a decimal comma, two come from an
+	 * unknown meter, and one triggers the handler's bug.
 	 */
 	private void publishDrill() {
 		for (int id = 0; id < 2000; id++) {
@@ -507,7 +510,10 @@ class ConsoleTests {
 		assertThat(this.page.evaluate("return document.querySelector('#run progress').value")).isEqualTo((long) count);
 	}
 
-	/** Leaves a message on each topic in the inbox of a route that is gone. */
+	/**
+	 * Leaves a backlog without a route: pauses a new route, publishes a message to each
+	 * topic, and unregisters the route.
+	 */
 	private void strand(String route, String... topics) {
 		MqttRouteRegistry registry = bean(MqttRouteRegistry.class);
 		register(route, route + "/#").join();
@@ -532,7 +538,7 @@ class ConsoleTests {
 		return bean(MqttRouteRegistry.class).register(DrillApplication.idleRoute(route, topicFilter));
 	}
 
-	/** What the topmost dialog's export downloads. */
+	/** Returns the content of the topmost dialog's export link. */
 	private String export() {
 		return (String) this.page.evaluate("return (await fetch(document.querySelector(arguments[0]).href)).text()",
 				DIALOG + " a[download]:not([hidden])");

@@ -29,8 +29,9 @@ import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
 /**
- * Stores meter readings, behind a form login with CSRF protection. Every user may read,
- * and only an operator may write. It is no component, so the sample's scan ignores it.
+ * The application for the web console's tests. It stores meter readings, and has a form
+ * login with CSRF protection. Every user may read, and only an operator may write. It is
+ * not a {@code @Component}, so the sample's component scan ignores it.
  */
 @EnableAutoConfiguration
 @EnableWebSecurity
@@ -40,12 +41,12 @@ class DrillApplication {
 	static final String PASSWORD = "drill";
 
 	static {
-		// H2 reads this once per JVM, and the sample's database refuses to start without
-		// it.
+		// H2 reads this property once per JVM. Later tests in this JVM need it, since the
+		// sample's database refuses to start without it.
 		System.setProperty("h2.bindAddress", "127.0.0.1");
 	}
 
-	/** Starts it with a session, a store and a database of its own. */
+	/** Starts the application with its own MQTT session, store directory and database. */
 	static ConfigurableApplicationContext start(String brokerUrl, String... properties) {
 		String name = "meters-" + UUID.randomUUID().toString().substring(0, 8);
 		SpringApplication application = new SpringApplication(DrillApplication.class);
@@ -59,7 +60,10 @@ class DrillApplication {
 		}).build();
 	}
 
-	/** Adds a route for each device before the session starts, which is quickest. */
+	/**
+	 * Adds a route for each device before the session starts, which is faster than adding
+	 * routes to a running session.
+	 */
 	@Bean
 	SmartInitializingSingleton deviceRoutes(MqttRouteRegistry registry, @Value("${drill.devices:0}") int devices) {
 		return () -> IntStream.range(0, devices)
@@ -72,7 +76,10 @@ class DrillApplication {
 		return new DrillSensors();
 	}
 
-	/** A form login lives in one instance's HTTP session, so replicas use HTTP Basic. */
+	/**
+	 * Uses a form login, or HTTP Basic for replicas, since a form login is valid only in
+	 * one instance's HTTP session.
+	 */
 	@Bean
 	SecurityFilterChain security(HttpSecurity http, @Value("${drill.basic:false}") boolean basic) {
 		return (basic ? http.httpBasic(Customizer.withDefaults()) : http.formLogin(Customizer.withDefaults()))

@@ -57,7 +57,8 @@ final class DrillCluster implements AutoCloseable {
 		this.database.start();
 		this.database.sql(new ClassPathResource("drill.sql").getContentAsString(StandardCharsets.UTF_8)).update();
 		for (Replica replica : this.replicas) {
-			// A user for each, so that one can be cut off.
+			// Each replica has its own database user, so that a single replica can be
+			// locked out.
 			this.database.sql("create user %s superuser".formatted(replica.name())).update();
 		}
 		launch("mosquitto", Program.command("mosquitto"), "-c",
@@ -68,7 +69,10 @@ final class DrillCluster implements AutoCloseable {
 		this.addresses.values().forEach(DrillCluster::awaitPort);
 	}
 
-	/** Without health checks, so a request may still be sent to a dead replica. */
+	/**
+	 * Returns HAProxy's configuration. It has no health checks, so a request may still be
+	 * sent to a dead replica.
+	 */
 	private String proxyConfiguration() {
 		StringBuilder configuration = new StringBuilder("""
 				global
@@ -90,7 +94,10 @@ final class DrillCluster implements AutoCloseable {
 		return configuration.toString();
 	}
 
-	/** Starts those that do not run, and waits for a leader and two healthy standbys. */
+	/**
+	 * Starts the replicas that are not running, and waits for a leader and two healthy
+	 * standbys.
+	 */
 	void startReplicas() throws IOException {
 		for (Replica replica : this.replicas) {
 			if (!isAlive(replica)) {
@@ -101,9 +108,11 @@ final class DrillCluster implements AutoCloseable {
 						"--spring.datasource.url=" + this.database.url(replica.name()),
 						"--gobridge.mqtt.preset=replicated", "--gobridge.mqtt.jdbc.initialize-schema=always",
 						"--gobridge.mqtt.store.path=" + this.folder.resolve(replica.name()),
-						// A handler counts as stuck after a minute by default.
+						// Shortens the time after which a handler counts as stuck, which
+						// is a minute by default.
 						"--gobridge.mqtt.route.stuck-after=3s",
-						// Otherwise a failure waits for the success of another topic.
+						// With isolated failures, a failed message would wait for another
+						// topic's success before it became a dead letter.
 						"--gobridge.mqtt.route.isolate-failures=false");
 			}
 		}
@@ -217,7 +226,7 @@ final class DrillCluster implements AutoCloseable {
 	record Replica(String name, int port) {
 	}
 
-	/** The addresses of HAProxy. */
+	/** The ways in which HAProxy balances requests, each on its own port. */
 	enum Balancing {
 
 		EACH_REQUEST("mode http"),

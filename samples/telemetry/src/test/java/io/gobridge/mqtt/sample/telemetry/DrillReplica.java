@@ -16,17 +16,21 @@ import org.springframework.security.crypto.password.PasswordEncoder;
 import org.springframework.security.web.SecurityFilterChain;
 
 /**
- * {@link DrillApplication} as a process of its own, with further routes. It is no
- * component, so the sample's scan ignores it.
+ * {@link DrillApplication} as a process of its own, with further routes. It is not a
+ * {@code @Component}, so the sample's component scan ignores it.
  */
 class DrillReplica {
 
-	/** A request with this header gets Spring Security's default CSRF protection. */
+	/**
+	 * A request with this header gets Spring Security's default CSRF protection, which
+	 * keeps the token in one replica's HTTP session.
+	 */
 	static final String SESSION_TOKENS = "Session-Tokens";
 
 	public static void main(String[] arguments) throws IOException {
 		SpringApplication.run(new Class<?>[] { DrillApplication.class, DrillReplica.class }, arguments);
-		// The input ends with the test's process.
+		// Blocks until standard input closes, so that this process ends with the test's
+		// process.
 		System.in.transferTo(OutputStream.nullOutputStream());
 		Runtime.getRuntime().halt(0);
 	}
@@ -45,7 +49,8 @@ class DrillReplica {
 	}
 
 	/**
-	 * The default would upgrade the passwords to bcrypt, and run that in every request.
+	 * Compares passwords as plain text. The default encoder would upgrade them to bcrypt,
+	 * which would slow down every HTTP Basic request.
 	 */
 	@Bean
 	PasswordEncoder passwords() {

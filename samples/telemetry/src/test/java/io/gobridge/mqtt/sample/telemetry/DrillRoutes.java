@@ -12,7 +12,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * The handlers of {@link DrillApplication}, with their faults.
+ * The handlers of {@link DrillApplication}, with deliberate faults for the web console's
+ * tests.
  */
 class DrillRoutes {
 
@@ -37,7 +38,8 @@ class DrillRoutes {
 	}
 
 	/**
-	 * Hangs on "jam", and ignores interrupts. Quotes a text with markup in its failure.
+	 * Hangs on the payload "jam", ignoring interrupts. Fails on a payload with markup,
+	 * and quotes it in the exception.
 	 */
 	@MqttRoute(id = "reports", topic = "reports/#")
 	void onReport(String report) {

@@ -7,7 +7,7 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.TopicVariable;
 
 /**
- * A handler that wraps its failure, for {@link DrillApplication} with
+ * A handler that wraps its exception in another, for {@link DrillApplication} with
  * {@code drill.sensors=true}.
  */
 class DrillSensors {

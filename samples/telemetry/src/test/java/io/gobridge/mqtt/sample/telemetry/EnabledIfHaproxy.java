@@ -13,8 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Skips a test class, with a reason, where HAProxy is not installed, or the broker or
- * database of the replicas behind it.
+ * Skips a test class unless HAProxy, Mosquitto and PostgreSQL are installed.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

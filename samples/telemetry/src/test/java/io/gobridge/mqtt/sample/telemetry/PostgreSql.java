@@ -18,8 +18,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The installed PostgreSQL with its default settings, on a loopback port. It refuses to
- * run as root, so there it runs as {@code nobody}.
+ * The installed PostgreSQL with its default settings, on a loopback port. PostgreSQL
+ * refuses to run as root, so a test that runs as root starts it as {@code nobody}.
  */
 final class PostgreSql implements AutoCloseable {
 
@@ -63,7 +63,10 @@ final class PostgreSql implements AutoCloseable {
 		return "jdbc:postgresql://127.0.0.1:%d/postgres?user=%s".formatted(this.port, user);
 	}
 
-	/** Has a new connection each time, so it works across restarts. */
+	/**
+	 * Prepares a statement that runs on a new connection, so that it works across
+	 * restarts of the server.
+	 */
 	JdbcClient.StatementSpec sql(String statement) {
 		return JdbcClient.create(new DriverManagerDataSource(url("admin"))).sql(statement);
 	}

@@ -16,7 +16,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static io.gobridge.mqtt.sample.telemetry.ConsolePage.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The alerts of the documentation, in a Prometheus that scrapes two replicas. */
+/** Tests the manual's alert rules in a Prometheus that scrapes two replicas. */
 @EnabledIfPrometheus
 @Tag("slow")
 class ReplicaAlertsTests {
@@ -24,7 +24,8 @@ class ReplicaAlertsTests {
 	private static final String CONFIRMED = "gobridge_mqtt_session_lease_confirmed";
 
 	static {
-		// H2 reads this once per JVM, and the sample's database needs it.
+		// H2 reads this property once per JVM. Later tests in this JVM need it, since the
+		// sample's database refuses to start without it.
 		System.setProperty("h2.bindAddress", "127.0.0.1");
 	}
 
@@ -48,7 +49,8 @@ class ReplicaAlertsTests {
 				first.getBean(MqttSession.class).stop();
 				second.getBean(MqttSession.class).stop();
 				await().until(() -> !prometheus.query("ALERTS{alertname=\"MqttNoLeader\"}").isEmpty());
-				// Pending ones too, since most would take minutes to fire.
+				// No other alert may even have been pending, since most would take
+				// minutes to fire.
 				assertThat(prometheus.query("last_over_time(ALERTS{alertname!=\"MqttNoLeader\"}[1h])")).isEmpty();
 			}
 		}
@@ -73,7 +75,10 @@ class ReplicaAlertsTests {
 				"--spring.datasource.url=jdbc:h2:mem:alerts;DB_CLOSE_DELAY=-1");
 	}
 
-	/** No component, so the sample's scan ignores it. */
+	/**
+	 * The replicas' application. It is not a {@code @Component}, so the sample's
+	 * component scan ignores it.
+	 */
 	@EnableAutoConfiguration
 	static class Replica {
 

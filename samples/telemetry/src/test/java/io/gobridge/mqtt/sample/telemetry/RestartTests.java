@@ -23,7 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A second run of the sample on the files of the first.
+ * Tests that a restart of the sample stores the readings that the previous run left in
+ * its inbox.
  */
 @Tag("slow")
 class RestartTests {

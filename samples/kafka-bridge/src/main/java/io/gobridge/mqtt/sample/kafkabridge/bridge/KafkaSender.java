@@ -18,11 +18,12 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Sends records in order, on one thread of its own, once the topics exist.
+ * Sends records to Kafka in order, on one thread of its own, once the topics exist.
  * <p>
- * {@link KafkaTemplate#send} blocks while Kafka is away. If it did so in the handler,
- * three kills during one outage would blame the message for the crashes, and make it a
- * dead letter. The route's window bounds the thread's queue.
+ * {@link KafkaTemplate#send} blocks while Kafka is unavailable. If it blocked in the MQTT
+ * handler and the process were killed three times in one outage, the starter would take
+ * the message for the cause of the crashes and make it a dead letter. The thread's queue
+ * is bounded, since the route takes only a limited number of messages from its inbox.
  */
 @Component
 @Profile("bridge")
@@ -40,15 +41,21 @@ class KafkaSender implements SmartLifecycle {
 	KafkaSender(KafkaTemplate<String, byte[]> kafka, DefaultKafkaProducerFactory<?, ?> producers, KafkaTopics topics) {
 		this.kafka = kafka;
 		this.topics = topics;
-		// A stop need not wait for unsent records, since their messages are in the inbox.
+		// A stop need not wait for unsent records, since their MQTT messages stay in the
+		// inbox and are sent again.
 		producers.setPhysicalCloseTimeout(1);
-		// The route logs failed sends, and without a stack trace for each.
+		// The default listener logs a stack trace for each failed send. The MQTT route
+		// already logs those failures.
 		kafka.setProducerListener(null);
-		// The producer has meters of its own, which cost nothing for each record.
+		// Turns off the template's timer for each record. The producer has its own
+		// meters, which add no cost per record.
 		kafka.setMicrometerEnabled(false);
 	}
 
-	/** Returns at once. The future completes when Kafka has acknowledged all records. */
+	/**
+	 * Queues the records without blocking. The future completes when Kafka has
+	 * acknowledged all of them.
+	 */
 	CompletableFuture<?> send(List<ProducerRecord<String, byte[]>> records) {
 		return CompletableFuture.supplyAsync(() -> sendNow(records), this.thread).thenCompose(Function.identity());
 	}
@@ -62,7 +69,8 @@ class KafkaSender implements SmartLifecycle {
 			return this.kafka.send(record);
 		}
 		catch (KafkaException ex) {
-			// The batch's other records go on, or the next batch would overtake them.
+			// Does not throw, so that the rest of the batch is still sent. Otherwise the
+			// next batch would overtake those records.
 			return CompletableFuture.failedFuture(ex);
 		}
 	}
@@ -91,8 +99,9 @@ class KafkaSender implements SmartLifecycle {
 	}
 
 	/**
-	 * Stops after the MQTT session, and before the producer. A send after that would open
-	 * a new producer, and overtake the records that the old one has abandoned.
+	 * Stops after the MQTT session, and before the producer. A send after the producer's
+	 * stop would open a new producer, and overtake the records that the old one has
+	 * abandoned.
 	 */
 	@Override
 	public int getPhase() {

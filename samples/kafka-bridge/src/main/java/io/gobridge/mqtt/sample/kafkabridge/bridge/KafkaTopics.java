@@ -44,7 +44,10 @@ class KafkaTopics {
 				TopicBuilder.name(name).partitions(partitions).build());
 	}
 
-	/** Returns when both topics exist, or when the thread is interrupted. */
+	/**
+	 * Creates the missing topics, retrying each second until both exist or the thread is
+	 * interrupted.
+	 */
 	void createMissing() {
 		try {
 			while (!tryToCreateMissing()) {

@@ -15,14 +15,18 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.util.Assert;
 
 /**
- * The default profile, which runs on its own servers.
+ * Configures the default profile {@code demo}, which starts its own MQTT broker, Kafka
+ * and database.
  */
 @Configuration(proxyBeanMethods = false)
 @Profile("demo")
 @EnableScheduling
 class DemoConfiguration {
 
-	/** The embedded servers would silently win over these addresses. */
+	/**
+	 * Fails the start if a server's address is configured, since the demo would silently
+	 * use its embedded server instead.
+	 */
 	@Bean
 	static BeanFactoryPostProcessor refuseOtherServers(Environment environment) {
 		return (beans) -> List.of("gobridge.mqtt.url", "spring.kafka.bootstrap-servers", "spring.datasource.url")

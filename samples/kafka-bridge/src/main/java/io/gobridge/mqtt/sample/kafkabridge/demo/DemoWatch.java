@@ -6,7 +6,10 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.stereotype.Component;
 
-/** Ends a worker whose demo was killed, so that no process is left behind. */
+/**
+ * Ends a worker when the demo process that launched it is killed, so that no process is
+ * left behind.
+ */
 @Component
 @ConditionalOnProperty("demo.pid")
 class DemoWatch {

@@ -23,7 +23,7 @@ class EmbeddedDatabaseConfiguration {
 	private static final String LOOPBACK = "127.0.0.1";
 
 	static {
-		// H2 reads this once, and otherwise listens on all interfaces.
+		// H2 reads this property only once, and listens on all interfaces without it.
 		System.setProperty("h2.bindAddress", LOOPBACK);
 	}
 

@@ -36,7 +36,7 @@ public class EmbeddedKafka implements KafkaConnectionDetails, AutoCloseable {
 
 	private final KafkaRaftServer server;
 
-	/** Returns when Kafka has started. */
+	/** Starts Kafka, and returns when it is running. */
 	public EmbeddedKafka() throws IOException {
 		String controller;
 		try (ServerSocket first = freePort(); ServerSocket second = freePort()) {

@@ -32,12 +32,18 @@ class WorkerProcesses implements SmartLifecycle {
 
 	private static final Log logger = LogFactory.getLog(WorkerProcesses.class);
 
-	/** Long enough to see the other workers take over. */
+	/**
+	 * The delay before an ended worker is replaced, long enough to see the other workers
+	 * take over.
+	 */
 	private static final int RESTART_SECONDS = 20;
 
 	private final Map<String, Process> processes = new ConcurrentHashMap<>();
 
-	/** Not on the command line, where other users could read the database's key. */
+	/**
+	 * The workers' connection settings. They are environment variables, since other users
+	 * could read the secret database name on the command line.
+	 */
 	private final Map<String, String> environment;
 
 	private final int count;
@@ -103,7 +109,10 @@ class WorkerProcesses implements SmartLifecycle {
 		CompletableFuture.delayedExecutor(RESTART_SECONDS, TimeUnit.SECONDS).execute(() -> launch(name));
 	}
 
-	/** Their Kafka and database end too, so there is nothing to hand over. */
+	/**
+	 * Kills the workers. They need no graceful shutdown, since their Kafka and database
+	 * end with this process.
+	 */
 	@Override
 	public synchronized void stop() {
 		this.running = false;

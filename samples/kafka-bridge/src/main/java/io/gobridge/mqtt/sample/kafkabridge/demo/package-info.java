@@ -1,5 +1,6 @@
 /**
- * What the sample brings along to run by itself. A real service needs none of it.
+ * The embedded servers and helpers that let the sample run by itself. A real service
+ * needs none of them.
  */
 @NullMarked
 package io.gobridge.mqtt.sample.kafkabridge.demo;

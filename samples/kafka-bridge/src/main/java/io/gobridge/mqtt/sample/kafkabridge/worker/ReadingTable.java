@@ -15,19 +15,25 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
- * The table of {@code schema.sql}. Its unique key of device and number drops a reading
- * that comes again. Remembering each device's highest number would not do: a broker can
- * deliver a new message before older ones, which would then be lost.
+ * The table of {@code schema.sql}. Its unique key of device and number drops duplicate
+ * readings. Remembering each device's highest number would not do: a broker can deliver a
+ * new message before older ones, which would then be lost.
  */
 @Component
 @Profile("worker")
 class ReadingTable {
 
-	/** It names the key, since a conflict on {@code id} is not a copy. */
+	/**
+	 * Ignores conflicts on device and number only, since a conflict on {@code id} does
+	 * not mean a duplicate reading.
+	 */
 	private static final String INSERT = "insert into reading (device, number, celsius, worker) values (?, ?, ?, ?) "
 			+ "on conflict (device, number) do nothing";
 
-	/** For the demo: H2 cannot name a key in "on conflict". A copy overwrites its row. */
+	/**
+	 * The insert for the demo's H2, which cannot name a key in "on conflict". A duplicate
+	 * overwrites its row.
+	 */
 	private static final String H2_INSERT = "merge into reading (device, number, celsius, worker) key (device, number) "
 			+ "values (?, ?, ?, ?)";
 
@@ -45,7 +51,7 @@ class ReadingTable {
 
 	/**
 	 * Stores all records, or none.
-	 * @throws ConversionException if one of them is no reading
+	 * @throws ConversionException if a record's value is not a valid reading
 	 */
 	@Transactional
 	void insert(List<ConsumerRecord<String, byte[]>> records) {

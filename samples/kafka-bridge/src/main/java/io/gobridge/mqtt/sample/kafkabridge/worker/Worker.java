@@ -42,13 +42,14 @@ class Worker {
 
 	@KafkaListener(topics = "${bridge.to}", batch = "true")
 	void store(List<ConsumerRecord<String, byte[]>> records) throws InterruptedException {
-		// Stands for the work of a real service.
+		// Simulates the processing time of a real service.
 		Thread.sleep(this.delay.multipliedBy(records.size()).toMillis());
 		try {
 			this.table.insert(records);
 		}
 		catch (RuntimeException ex) {
-			// The batch was rolled back. One at a time shows which record fails.
+			// The batch was rolled back. Storing the records one at a time finds the
+			// failing record.
 			records.forEach(this::storeOrWait);
 		}
 	}
@@ -68,14 +69,15 @@ class Worker {
 			this.table.insert(List.of(record));
 		}
 		catch (DuplicateKeyException ex) {
-			// A copy causes no error, so the table is at fault, and the record waits.
+			// Duplicate readings cause no exception, so the generated id has collided.
+			// That is not the record's fault, so it is retried.
 			logger.warn("A generated id seems to be taken. If the table was copied without its sequence, run: "
 					+ "select setval('reading_id_seq', max(id)) from reading");
 			throw ex;
 		}
 		catch (ConversionException | DataIntegrityViolationException ex) {
 			this.deadLetters.accept(record, ex);
-			// Without the exception's message, which can quote the payload.
+			// The log leaves out the exception's message, which can quote the payload.
 			logger.warn(place(record) + " is a dead letter. Its headers in " + record.topic() + "-dlt have the reason");
 		}
 	}

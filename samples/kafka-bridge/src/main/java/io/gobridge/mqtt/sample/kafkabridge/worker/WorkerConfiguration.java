@@ -13,13 +13,17 @@ import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.util.backoff.FixedBackOff;
 
 /**
- * What happens to the records that the {@link Worker} cannot store.
+ * Configures dead letters and retries for the records that the {@link Worker} cannot
+ * store.
  */
 @Configuration(proxyBeanMethods = false)
 @Profile("worker")
 class WorkerConfiguration {
 
-	/** The key chooses the partition, so the two topics need not have equally many. */
+	/**
+	 * Publishes bad records to the dead-letter topic. Partition -1 lets the key choose
+	 * the partition, so the two topics need not have equally many.
+	 */
 	@Bean
 	DeadLetterPublishingRecoverer deadLetters(KafkaTemplate<?, ?> kafka) {
 		return new DeadLetterPublishingRecoverer(kafka,

@@ -21,11 +21,12 @@ import org.springframework.kafka.listener.DeadLetterPublishingRecoverer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What a worker makes of one batch, without Kafka and on the demo's kind of database. */
+/** Tests how a worker treats one batch, without Kafka and on H2, as in the demo. */
 class WorkerBatchTests {
 
 	static {
-		// H2 reads this once, and the demo's test may follow in the same JVM.
+		// H2 reads this property once per JVM, and the demo's test, which needs it, may
+		// run later in this JVM.
 		System.setProperty("h2.bindAddress", "127.0.0.1");
 	}
 
