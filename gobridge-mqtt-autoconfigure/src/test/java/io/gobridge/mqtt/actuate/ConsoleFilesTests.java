@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The names of the console's files, from one build to the next.
+ * Tests the hashes in the names of the console's files, which must change when a build
+ * changes a file.
  */
 class ConsoleFilesTests {
 
@@ -23,13 +24,13 @@ class ConsoleFilesTests {
 	}
 
 	@Test
-	void onlyAChangeRenamesTheFilesEvenThatOfAnImportedOne() {
+	void aScriptKeepsItsNameUntilAnImportedFileChanges() {
 		assertThat(script(build("let answer = 1;"))).isEqualTo(script(this.files));
 		assertThat(script(build("let answer = 2;"))).isNotEqualTo(script(this.files));
 	}
 
 	@Test
-	void whatAnotherBuildAskedForMustNotBeKept() {
+	void aFileRequestedWithTheHashOfAnotherBuildIsNotImmutable() {
 		assertThat(this.files.find(script(build("let answer = 2;"))).immutable()).isFalse();
 	}
 

@@ -44,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Exports over HTTP, in an application that handles every exception.
+ * Tests streamed exports over HTTP, in an application with a catch-all exception handler.
  */
 @Timeout(300)
 class EndpointHeadersTests {
@@ -82,7 +82,8 @@ class EndpointHeadersTests {
 			.run((context) -> {
 				URI exports = WebStack.url(context, "/actuator/mqttexport/");
 				ExportEndpoint endpoint = context.getBean(ExportEndpoint.class);
-				// Ten terabytes: only a stream gets as far as the first line.
+				// The export has ten terabytes, so its first line only arrives if the
+				// response is streamed.
 				try (InputStream export = get(exports.resolve("1000000000/end")).body()) {
 					assertThat(new BufferedReader(new InputStreamReader(export, StandardCharsets.UTF_8)).readLine())
 						.isEqualTo(LINE);

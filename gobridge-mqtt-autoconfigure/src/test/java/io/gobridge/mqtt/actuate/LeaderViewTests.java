@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/** The leaders' view of 200 provided sessions, through a standby. */
+/** Tests how a standby replica asks the leader for the state of 200 sessions. */
 class LeaderViewTests {
 
 	private static final List<String> SITES = IntStream.range(0, 200).mapToObj((i) -> "site-" + i).toList();

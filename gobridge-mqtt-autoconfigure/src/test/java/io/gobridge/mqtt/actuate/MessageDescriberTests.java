@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MessageDescriberTests {
 
 	@Test
-	void withoutItsMessageAChainHidesWhatASanitizerMightHave() {
+	void innerCausesAreMaskedIfTheSanitizerCannotSeeTheMessage() {
 		MessageDescriber describer = new MessageDescriber(
 				List.of(SanitizingFunction.sanitizeValue().ifKeyEquals("payload")));
 		Exception failure = new IllegalStateException("Cannot store", new NumberFormatException("s3cret"));

@@ -17,7 +17,10 @@ import org.springframework.core.io.ClassPathResource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Reads the requests and answers that the replicas of a release exchanged. */
+/**
+ * Reads the recorded requests and answers that replicas of earlier releases exchanged, so
+ * that their format stays readable.
+ */
 @ParameterizedClass
 @ValueSource(strings = { "2658347e", "5448114b" })
 class ReleasedRequestFormatTests {
@@ -29,7 +32,7 @@ class ReleasedRequestFormatTests {
 	String release;
 
 	@Test
-	void aWriteAndItsAnswer() throws IOException {
+	void aReleasedWriteRequestAndItsAnswerAreReadable() throws IOException {
 		assertThat(request("pause/step-0")).isEqualTo(new LeaderRequest(1, "mqtt", OperationType.WRITE, 4, true,
 				Map.of("session", "default", "kind", "routes", "id", "readings", "action", "pause", "persist", "true"),
 				OPERATOR, null));
@@ -39,7 +42,7 @@ class ReleasedRequestFormatTests {
 	}
 
 	@Test
-	void aReadAndItsExport() throws IOException {
+	void aReleasedReadRequestAndItsExportAreReadable() throws IOException {
 		assertThat(request("export/step-2")).isEqualTo(
 				new LeaderRequest(
 						1, "mqtt", OperationType.READ, 4, false, Map.of("session", "default", "kind", "routes", "id",

@@ -19,7 +19,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 
-/** A bulk run that is asked for while this replica takes over. */
+/**
+ * Tests a bulk redrive of dead letters that is requested while this replica becomes the
+ * leader.
+ */
 class ReplicatedRunsTests {
 
 	private final List<LeaderRequest> started = new ArrayList<>();
@@ -49,7 +52,10 @@ class ReplicatedRunsTests {
 		return new WebEndpointResponse<>(Map.of("state", "RUNNING"), 202);
 	}
 
-	/** Leads after it has been asked so many times. */
+	/**
+	 * A replica that becomes the leader after the given number of calls to
+	 * {@code leads()}.
+	 */
 	private final class Successor implements ReplicaStatus {
 
 		private int looks;

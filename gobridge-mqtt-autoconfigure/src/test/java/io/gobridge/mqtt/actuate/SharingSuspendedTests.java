@@ -30,7 +30,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An operator sees that a route has stopped sharing transactions, and why. */
+/**
+ * An operator sees that a route has stopped handling several messages in one transaction,
+ * and why.
+ */
 @Tag("slow")
 class SharingSuspendedTests {
 
@@ -38,7 +41,7 @@ class SharingSuspendedTests {
 	private final ScriptedBroker broker = ScriptedBroker.run().autoRespond();
 
 	@Test
-	void theEndpointAndAMeterShowIt(@TempDir Path folder) {
+	void theEndpointAndAMeterShowThatSharingIsSuspended(@TempDir Path folder) {
 		JdbcTransactionManager manager = new JdbcTransactionManager(DatabaseKind.H2.createEmpty());
 		new ApplicationContextRunner()
 			.withConfiguration(

@@ -1,5 +1,5 @@
 /**
- * Tests of the operations of endpoints.
+ * Tests of the Actuator endpoints and the console's files.
  */
 @NullMarked
 package io.gobridge.mqtt.actuate;
