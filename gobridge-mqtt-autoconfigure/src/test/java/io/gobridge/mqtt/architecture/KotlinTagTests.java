@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A quick build does not compile Kotlin, and the profile {@code remaining} runs only what
- * is tagged. So CI would never run a Kotlin test that counts as quick.
+ * Kotlin tests must be tagged as slow, or CI would never run them: the quick build does
+ * not compile Kotlin, and the Maven profile {@code remaining} runs only tagged tests.
  */
 class KotlinTagTests {
 

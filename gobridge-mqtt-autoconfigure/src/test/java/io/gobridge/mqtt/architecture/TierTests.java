@@ -121,7 +121,8 @@ class TierTests {
 	}
 
 	/**
-	 * The profiles that choose the tests of a step. Of several, Maven takes the last.
+	 * Returns the Maven profiles by which the CI scripts select tests. In
+	 * {@code -Pfull,other}, the second profile decides.
 	 */
 	private static List<String> profilesOfSteps() throws XPathExpressionException {
 		List<String> profiles = new ArrayList<>();
@@ -156,7 +157,10 @@ class TierTests {
 		return fromPom(parent + "properties/" + name);
 	}
 
-	/** Takes a path below the project's element. */
+	/**
+	 * Returns the text at an XPath in the root POM, relative to its {@code project}
+	 * element.
+	 */
 	private static String fromPom(String path) throws XPathExpressionException {
 		String withoutNamespace = path.replaceAll("(^|/)([\\w.]+)", "$1*[local-name()='$2']");
 		return XPathFactory.newInstance()

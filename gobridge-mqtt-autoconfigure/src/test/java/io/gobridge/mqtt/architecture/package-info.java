@@ -1,5 +1,5 @@
 /**
- * The rules of the house as tests.
+ * Tests that enforce the project's rules for architecture and code.
  */
 @NullMarked
 package io.gobridge.mqtt.architecture;
