@@ -16,7 +16,7 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A failed start names a bean's class even if that has no simple name. */
+/** The message of a failed start names a bean's class even if the class is anonymous. */
 class AnonymousBeanTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -24,7 +24,7 @@ class AnonymousBeanTests {
 		.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(), "spring.application.name=meters");
 
 	@Test
-	void aDataSourceThatCannotBeCopied() {
+	void theFailureNamesADataSourceThatCannotBeCopied() {
 		DataSource database = TestDatabase.h2();
 		this.runner.withPropertyValues("gobridge.mqtt.preset=replicated")
 			.withBean(DataSource.class, () -> new AbstractDataSource() {
@@ -45,7 +45,7 @@ class AnonymousBeanTests {
 	}
 
 	@Test
-	void aBeanWithAnInvalidRoute() {
+	void theFailureNamesABeanWithAnInvalidRoute() {
 		this.runner.withBean("routes", Object.class, () -> new Object() {
 
 			@MqttRoute(topic = "a/#/b")

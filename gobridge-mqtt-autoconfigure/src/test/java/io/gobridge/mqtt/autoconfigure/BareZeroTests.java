@@ -23,7 +23,7 @@ class BareZeroTests {
 
 	@Test
 	void aBatchTimeoutOfZeroNeedsNoUnit() {
-		// YAML gives a number.
+		// Imitates a YAML file, which supplies 0 as an Integer and not as a String.
 		MapPropertySource yaml = new MapPropertySource("yaml", Map.of("gobridge.mqtt.routes.number.batch-timeout", 0));
 		this.runner.withInitializer((context) -> context.getEnvironment().getPropertySources().addFirst(yaml))
 			.withPropertyValues("gobridge.mqtt.routes.text.batch-timeout=0",
@@ -32,11 +32,11 @@ class BareZeroTests {
 				.allMatch((route) -> Duration.ZERO.equals(route.batchTimeout())));
 	}
 
-	/** Advice to add a unit would only lead to the next failure. */
+	/** The failure must not ask for a unit, because {@code 0s} would be refused too. */
 	@ParameterizedTest
 	@ValueSource(strings = { "reconnect.initial-delay", "route.retry.max-interval", "dead-letter.retention" })
 	void whereZeroIsUnusableItIsRefusedForItsValue(String key) {
-		// A named session binds the keys that it inherits once more.
+		// The named session covers the second binding of the key, as an inherited value.
 		this.runner
 			.withPropertyValues("gobridge.mqtt." + key + "=0", "gobridge.mqtt.sessions.plant.url=tcp://127.0.0.1:1",
 					"gobridge.mqtt.sessions.plant.client-id=plant")

@@ -31,7 +31,10 @@ import org.springframework.core.env.MapPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Credentials and client identifiers as placeholders and shell commands leave them. */
+/**
+ * Tests credentials and client identifiers that are empty or contain control characters,
+ * such as the trailing line feed from a shell command.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class ConnectTextTests {
 
@@ -41,7 +44,7 @@ class ConnectTextTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "5", "3.1.1" })
 	void emptyCredentialsAreNoneAndNeedNoTls(String protocol) {
-		// Never started, so the host is not dialled.
+		// The session is never started, so nothing connects to this host.
 		application("username=", "password=", "session.protocol=" + protocol, "url=mqtt://broker.invalid")
 			.run((context) -> assertThat(provider(context)).isSameAs(MqttCredentialsProvider.NONE));
 	}
@@ -116,7 +119,10 @@ class ConnectTextTests {
 		});
 	}
 
-	/** Unlike {@code withPropertyValues}, it trims nothing. */
+	/**
+	 * Returns a runner with the given properties. Unlike {@code withPropertyValues}, this
+	 * method does not trim the values.
+	 */
 	private ApplicationContextRunner application(String... pairs) {
 		Map<String, Object> properties = new HashMap<>(
 				Map.of("spring.application.name", "meters", "gobridge.mqtt.url", "mqtt://127.0.0.1:1",

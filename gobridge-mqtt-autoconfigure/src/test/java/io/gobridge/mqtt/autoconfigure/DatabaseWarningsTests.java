@@ -24,7 +24,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the start says about the settings of the databases. No test connects. */
+/** Tests the startup warnings about database settings. No test connects to a database. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class DatabaseWarningsTests {
@@ -55,14 +55,14 @@ class DatabaseWarningsTests {
 	}
 
 	@Test
-	void soIsThatOfTheStores(CapturedOutput output) {
+	void aJdbcUrlOfTheStoresWithoutASocketTimeoutIsWarnedOf(CapturedOutput output) {
 		start("preset=resilient dead-letter.store=jdbc jdbc.url=" + POSTGRESQL + "?password=hunter2", null);
 
 		assertThat(output).contains("gobridge.mqtt.jdbc.url " + NO_TIMEOUT).doesNotContain("hunter2", NO_EFFECT);
 	}
 
 	@Test
-	void withoutAPresetItIsNot(CapturedOutput output) {
+	void withoutAPresetAMissingSocketTimeoutIsNotWarnedOf(CapturedOutput output) {
 		start("client-id=meters", () -> hikari(POSTGRESQL));
 
 		assertThat(output).doesNotContain(NO_TIMEOUT);
@@ -80,7 +80,7 @@ class DatabaseWarningsTests {
 	}
 
 	@Test
-	void oneSessionThatUsesItIsEnough(CapturedOutput output) {
+	void aUrlThatOneSessionUsesIsNotWarnedOf(CapturedOutput output) {
 		start("jdbc.url=jdbc:h2:mem:used sessions.second.client-id=second sessions.second.ledger.store=jdbc", null);
 
 		assertThat(output).doesNotContain(NO_EFFECT);

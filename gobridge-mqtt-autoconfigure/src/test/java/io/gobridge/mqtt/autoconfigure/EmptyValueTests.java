@@ -19,19 +19,25 @@ import org.springframework.core.env.PropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A key with an empty value, as from a placeholder with an empty default. */
+/**
+ * Tests properties with an empty value, as produced by a placeholder with an empty
+ * default.
+ */
 class EmptyValueTests {
 
 	private static final String PLANT = "sessions.plant.url=mqtt://127.0.0.1:9";
 
-	/** Keys for which empty is a value, or is refused on purpose. */
+	/**
+	 * Matches the keys for which an empty value does not mean "unset": it is either valid
+	 * or refused.
+	 */
 	private static final String KEPT = "enabled|client-id|(jdbc\\.)?(url|username|password)|store\\.(path|import-from)"
 			+ "|proxy\\..*|ssl\\.(bundle|alpn)|subscriptions.*|retired.*|exclusive\\.(lock-key|role)|.*\\.payload"
 			+ "|publish\\.outbox\\.name|dead-letter\\.topic|ledger\\.baseline|.*retryable|route\\.outage-exceptions"
 			+ "|session|group|order-by|deduplicate-by|formerly|content-type|content-encoding";
 
 	@Test
-	void everyOtherKeyIsAsIfUnset() {
+	void anEmptyValueOfAnOrdinaryKeyCountsAsUnset() {
 		String[] empty = Stream
 			.of(keys("", MqttProperties.class), keys("sessions.plant.", ConnectionProperties.class),
 					keys("routes.power.", RouteOverride.class))
@@ -43,7 +49,7 @@ class EmptyValueTests {
 	}
 
 	@Test
-	void soAreVariablesBlankValuesAndEmptySections() {
+	void emptyVariablesBlankValuesAndEmptySectionsCountAsUnset() {
 		assertBindsLike(Sources.variables("PRESET=", "SESSION_RECEIVEMAXIMUM=", "DEADLETTER_MAXRECORDS= ",
 				"SESSIONS_PLANT_ROUTE_RETRY_MAX_RETRIES="), Sources.file("unset"));
 		assertBindsLike(Sources.yaml("""
@@ -85,7 +91,10 @@ class EmptyValueTests {
 				.hasRootCauseInstanceOf(UnboundConfigurationPropertiesException.class));
 	}
 
-	/** The default would be another broker, session or outbox. */
+	/**
+	 * Falling back to the default would silently select another broker, session or
+	 * outbox.
+	 */
 	@ParameterizedTest
 	@ValueSource(strings = { "url", "client-id", "publish.outbox.name" })
 	void keyThatSaysWhereMessagesAreIsRefused(String key) {

@@ -22,7 +22,8 @@ import static io.gobridge.mqtt.autoconfigure.Sources.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Settings that do nothing, or something other than they seem to, say so.
+ * Tests the warnings about settings that have no effect, or not the effect that they seem
+ * to have.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class IneffectiveSettingTests {

@@ -20,7 +20,10 @@ import org.springframework.core.annotation.Order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How routes get the application's interceptors, and their rule for rollbacks. */
+/**
+ * Tests how routes get the application's interceptors and the {@code batch-rollback}
+ * setting.
+ */
 class InterceptorConfigurationTests {
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()

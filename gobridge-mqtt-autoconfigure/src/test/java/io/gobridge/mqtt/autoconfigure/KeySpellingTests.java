@@ -37,7 +37,8 @@ import static io.gobridge.mqtt.autoconfigure.Sources.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The names of sessions and routes in the spellings of different property sources.
+ * Tests that the names of sessions and routes match across property sources that spell
+ * them differently.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class KeySpellingTests {

@@ -17,7 +17,7 @@ class KnownKeysTests {
 	private final KnownKeys keys = KnownKeys.of(MqttProperties.class);
 
 	@Test
-	void theyAreThoseOfTheConfigurationMetadata() throws IOException {
+	void theKnownKeysMatchTheConfigurationMetadata() throws IOException {
 		String metadata = Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
 		List<String> documented = JsonMapper.shared()
 			.readTree(metadata)
@@ -32,7 +32,7 @@ class KnownKeysTests {
 	}
 
 	@Test
-	void eachIsFoundFromBothFormsOfAVariable() {
+	void eachKeyIsFoundFromBothFormsOfAVariable() {
 		assertThat(this.keys.all()).isNotEmpty().allSatisfy((key) -> {
 			assertThat(this.keys.find(List.of(key.split("\\W+")))).isEqualTo(key);
 			assertThat(this.keys.find(List.of(key.replace("-", "").split("\\W+")))).isEqualTo(key);

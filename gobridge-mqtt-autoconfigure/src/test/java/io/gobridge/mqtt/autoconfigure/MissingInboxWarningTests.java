@@ -18,7 +18,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the start says about a session without an inbox. No test connects. */
+/**
+ * Tests the startup warning about a session without an inbox. No test connects to a
+ * broker.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class MissingInboxWarningTests {
 

@@ -21,7 +21,8 @@ import static io.gobridge.mqtt.autoconfigure.Sources.variables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A mistyped session name makes a session without an address.
+ * Tests the failure analysis for a mistyped session name, which defines an extra session
+ * without a URL.
  */
 class MistypedSessionTests {
 

@@ -30,7 +30,10 @@ import org.springframework.mock.env.MockEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** What {@code gobridge.mqtt.preset} stands for. Once released, it never changes. */
+/**
+ * Tests the settings that each {@code gobridge.mqtt.preset} implies. A released preset
+ * must never change.
+ */
 class PresetTests {
 
 	private static final PresetKeys RELEASED = new PresetKeys(false, 1, false, false, OnLocked.FAIL,
@@ -40,7 +43,7 @@ class PresetTests {
 			true);
 
 	@Test
-	void withoutItTheDefaultsAreTheReleasedOnes() {
+	void withoutAPresetTheDefaultsAreTheReleasedOnes() {
 		assertThat(PresetKeys.of(bind())).isEqualTo(RELEASED);
 		assertThat(map(bind("inbox.enabled=true")).router().inbox())
 			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, false, 192, false, null));
@@ -57,7 +60,7 @@ class PresetTests {
 		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
 	}
 
-	/** Fails as well if the preset comes to set a further key. */
+	/** Also fails if a preset starts to set a key that its release did not set. */
 	@ParameterizedTest
 	@CsvSource({ "resilient, c798cb40/preset.txt", "resilient, c43941ba/preset.txt", "resilient, 2658347e/preset.txt",
 			"resilient, 5448114b/preset.txt", "replicated, c43941ba/preset-replicated.txt",
@@ -82,7 +85,7 @@ class PresetTests {
 	}
 
 	@Test
-	void namedSessionsInheritItAndCanOptOut() {
+	void namedSessionsInheritThePresetAndCanOptOut() {
 		MqttProperties properties = bind("preset=resilient", "sessions.a.url=mqtt://localhost",
 				"sessions.b.preset=none", "sessions.c.inbox.enabled=false");
 		assertThat(PresetKeys.of(properties.connection("a"))).isEqualTo(RESILIENT);

@@ -11,7 +11,10 @@ import static io.gobridge.mqtt.autoconfigure.PresetTests.bind;
 import static io.gobridge.mqtt.autoconfigure.PresetTests.map;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The Receive Maximum that a session announces, and the window of its routes. */
+/**
+ * Tests the Receive Maximum that a session announces, and the route window: how many
+ * messages a route takes from the inbox at a time.
+ */
 class ReceiveMaximumTests {
 
 	@ParameterizedTest

@@ -86,7 +86,7 @@ class ReplicaAdviceTests {
 			"client-id=${HOSTNAME} assert-stable-identity=true", "client-id=${HOSTNAME} session.mode=ephemeral",
 			"session.mode=ephemeral client-id-suffix=random",
 			"preset=resilient client-id=${spring.application.name:${random.uuid}}" })
-	void othersAreNot(String keys, CapturedOutput output) {
+	void aStableOrEphemeralIdentifierIsNotWarnedOf(String keys, CapturedOutput output) {
 		application(keys).run((context) -> assertThat(context).hasNotFailed());
 
 		assertThat(output).doesNotContain("preset=replicated");
@@ -112,7 +112,7 @@ class ReplicaAdviceTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void norDoesTheRemedyOfALoss(Loss loss) {
+	void theRemedyOfALossAdvisesNoInboxToAnExclusiveSession(Loss loss) {
 		Losses losses = new Losses("default", true, SessionClock.SYSTEM, (task, delay) -> {
 		});
 

@@ -18,7 +18,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
 /**
- * Property sources of the kinds that an application has.
+ * Builds the property sources of an application for tests: environment variables, system
+ * properties and files.
  */
 final class Sources {
 
@@ -39,7 +40,10 @@ final class Sources {
 			});
 	}
 
-	/** Each is a name without {@code GOBRIDGE_MQTT_}, an equals sign and a value. */
+	/**
+	 * Returns environment variables, each given as {@code NAME=value} without the prefix
+	 * {@code GOBRIDGE_MQTT_}.
+	 */
 	static PropertySource<?> variables(String... variables) {
 		return new SystemEnvironmentPropertySource(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
 				pairs("GOBRIDGE_MQTT_", variables));
@@ -49,7 +53,10 @@ final class Sources {
 		return new MapPropertySource(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME, pairs("", properties));
 	}
 
-	/** Each is a key without {@code gobridge.mqtt.}, an equals sign and a value. */
+	/**
+	 * Imitates a properties file. Each property is given as {@code key=value} without the
+	 * prefix {@code gobridge.mqtt.}.
+	 */
 	static PropertySource<?> file(String name, String... properties) {
 		return new MapPropertySource(name, pairs("gobridge.mqtt.", properties));
 	}

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * An application says which build of the starter it runs, as far as that is known.
+ * Tests the startup log line that names the starter's version and commit.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class StarterBuildTests {

@@ -1,5 +1,5 @@
 /**
- * Tests of the composition.
+ * Tests of the auto-configuration.
  */
 @NullMarked
 package io.gobridge.mqtt.autoconfigure;

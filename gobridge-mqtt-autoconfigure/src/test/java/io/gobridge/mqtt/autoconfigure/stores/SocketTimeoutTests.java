@@ -18,7 +18,10 @@ import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Wherever a pool keeps the timeout, it is found. No test connects. */
+/**
+ * Tests that the JDBC socket timeout is found wherever a pool or driver keeps it. No test
+ * connects to a database.
+ */
 class SocketTimeoutTests {
 
 	private static final String URL = "jdbc:postgresql://127.0.0.1/meters";
@@ -27,26 +30,26 @@ class SocketTimeoutTests {
 	@ValueSource(strings = { URL + "?socketTimeout=30", URL + "?ssl=true&socketTimeout=5", URL + "?service=meters",
 			"jdbc:mariadb://127.0.0.1/meters?sockettimeout=30000",
 			"jdbc:mysql://(host=127.0.0.1,socketTimeout=30000)/meters", "jdbc:h2:mem:meters" })
-	void inTheUrl(String url) {
+	void aUrlThatSetsTheTimeoutOrNeedsNoneIsNotReported(String url) {
 		assertThat(SocketTimeout.missingIn(hikari(url))).isEmpty();
 	}
 
 	@Test
-	void inThePropertiesOfHikari() {
+	void isFoundInThePropertiesOfHikari() {
 		HikariDataSource pool = hikari(URL);
 		pool.addDataSourceProperty("socketTimeout", 0);
 		assertMissingUntil(pool, () -> pool.addDataSourceProperty("socketTimeout", 30));
 	}
 
 	@Test
-	void inThePropertiesOfTomcat() {
+	void isFoundInThePropertiesOfTomcat() {
 		org.apache.tomcat.jdbc.pool.DataSource pool = new org.apache.tomcat.jdbc.pool.DataSource();
 		pool.setUrl(URL);
 		assertMissingUntil(pool, () -> pool.setConnectionProperties("ssl=true;socketTimeout=30"));
 	}
 
 	@Test
-	void inThePropertiesOfDruid() {
+	void isFoundInThePropertiesOfDruid() {
 		try (DruidDataSource pool = new DruidDataSource()) {
 			pool.setUrl(URL);
 			assertMissingUntil(pool, () -> pool.setSocketTimeout(30_000));
@@ -56,7 +59,7 @@ class SocketTimeoutTests {
 	}
 
 	@Test
-	void inTheDataSourceOfTheDriver() {
+	void isFoundInTheDataSourceOfTheDriver() {
 		PGSimpleDataSource driver = new PGSimpleDataSource();
 		HikariDataSource pool = new HikariDataSource();
 		pool.setDataSource(driver);
@@ -64,7 +67,7 @@ class SocketTimeoutTests {
 	}
 
 	@Test
-	void behindProxiesAndRouters() {
+	void isFoundBehindProxiesAndRouters() {
 		DriverManagerDataSource target = new DriverManagerDataSource(URL);
 		IsolationLevelDataSourceRouter router = new IsolationLevelDataSourceRouter();
 		router.setTargetDataSources(Map.of(1, target, 2, hikari(URL + "?socketTimeout=30")));
