@@ -8,7 +8,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Stacks are written as their classes, innermost first. */
+/**
+ * Tests finding the application's own line in a stack trace. The tests write a stack
+ * trace as its class names, innermost first.
+ */
 class ApplicationLineTests {
 
 	private static final String ENGINE = " io.gobridge.mqtt.route.Invoker io.gobridge.mqtt.router.dispatch.CallRunner"
@@ -27,14 +30,14 @@ class ApplicationLineTests {
 	}
 
 	@Test
-	void aWrapperDoesNotHideIt() {
+	void aWrappingExceptionDoesNotHideTheLineOfItsCause() {
 		Throwable driver = failure("org.postgresql.Query java.lang.Thread", null);
 		Throwable bug = failure("com.acme.Bug com.acme.Handler" + ENGINE, driver);
 		assertThat(CauseChain.applicationLine(failure("com.acme.Handler" + ENGINE, bug))).startsWith("com.acme.Bug.");
 	}
 
 	@Test
-	void aStackWithoutTheApplicationHasNone() {
+	void aStackWithoutTheApplicationYieldsNoLine() {
 		assertThat(CauseChain.applicationLine(failure("reactor.core.Mono io.netty.channel.EventLoop", null))).isNull();
 	}
 

@@ -18,7 +18,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** What a dead letter keeps of an exception. */
+/** Tests which causes, messages and stack frames of an exception a dead letter keeps. */
 class CauseChainTests {
 
 	private static final String REPOSITORY = "com.example.Meters.save(Meters.java:12)";
@@ -116,7 +116,10 @@ class CauseChainTests {
 			.isEqualTo(new DeadLetter(letter.metadata(), letter.delivery()));
 	}
 
-	/** The causes as a store returns them. */
+	/**
+	 * Returns the causes that a dead letter keeps of the failure, and checks that they
+	 * survive encoding and take at most 4 KiB.
+	 */
 	private static List<DeadLetterCause> kept(Throwable failure) {
 		DeadLetter letter = DeadLetter
 			.of(DeadLetterFixture.plain("t", new byte[0]), DeadLetterCode.HANDLER_FAILED, DeadLetterFixture.RECEIVED)

@@ -43,7 +43,8 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 
 /**
- * The summary, the selection by cause and the record of a failed redrive, on every store.
+ * Tests, on every store, how dead letters are summarized and selected by cause, and how a
+ * failed redrive is recorded.
  */
 @Tag("slow")
 @Timeout(300)
@@ -73,14 +74,14 @@ class DeadLetterCausesTests {
 	}
 
 	@Test
-	void embeddedStore() {
+	void theEmbeddedStoreGroupsByCauseAndRecordsFailedRedrives() {
 		checkGroups(openEmbedded());
 		checkRedrives(this::openEmbedded);
 	}
 
 	@ParameterizedTest
 	@EnumSource
-	void database(DatabaseKind kind) {
+	void aDatabaseGroupsByCauseAndRecordsFailedRedrives(DatabaseKind kind) {
 		DataSource database = kind.create();
 		DeadLetterStore other = open(database, "other");
 		this.store = other;
@@ -137,7 +138,8 @@ class DeadLetterCausesTests {
 		List<String> topics = List.of("a", "A", "a ", "a/", "/a", "/", "a/b", "a//b", "a/b/c", "a/x/b/c", "ab/c",
 				"a%/c", "a_/c", "a!/c", "a\\/c", "$SYS/a", "ä/\uD83D\uDE00", "a/x/y/b", "a/b/b/b", "a/x/b ", "a/x/bc",
 				"//b", "$SYS/a/b", "a" + "/x".repeat(20_000) + "/b");
-		// A malformed packet may have no topic.
+		// The empty topic stands for the dead letter of a malformed packet, which no
+		// filter may match.
 		Stream.concat(topics.stream(), Stream.of(""))
 			.forEach((topic) -> this.store.write(TestDeadLetters.of("topics", "a", topic, 0)).join());
 		List<String> wildcards = List.of("#", "+", "+/+", "+/#", "/#", "a/#", "a/+", "a/+/c", "a/+/b/#", "+/b/#",
@@ -170,7 +172,10 @@ class DeadLetterCausesTests {
 		write(401, null, DeadLetterCode.HANDLER_FAILED, null);
 	}
 
-	/** Leaves the store empty. */
+	/**
+	 * Writes dead letters, checks their summary, and deletes them group by group, which
+	 * leaves the store empty.
+	 */
 	private void checkGroups(DeadLetterStore store) {
 		this.store = store;
 		writeCauses();
@@ -187,7 +192,8 @@ class DeadLetterCausesTests {
 		for (String unknown : List.of(NPE + " ", NPE.toUpperCase(), "\0", "")) {
 			assertThat(letters.count(DeadLetterQuery.ALL.withExceptionClass(unknown))).isZero();
 		}
-		// The least specific first, which would take the others with it.
+		// Delete the groups without a route or exception first: if null acted as a
+		// wildcard, this would delete the other groups too.
 		for (int index = groups.size() - 1; index >= 0; index--) {
 			DeadLetterGroup group = groups.get(index);
 			DeadLetterQuery query = DeadLetterQuery.ALL.withGroup(group);
@@ -261,7 +267,8 @@ class DeadLetterCausesTests {
 	}
 
 	/**
-	 * Implements only what has no default.
+	 * A custom store that implements only the abstract methods of
+	 * {@link DeadLetterStore}.
 	 */
 	private record MinimalStore(DeadLetterStore store) implements DeadLetterStore {
 

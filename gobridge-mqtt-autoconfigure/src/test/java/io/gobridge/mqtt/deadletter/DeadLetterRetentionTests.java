@@ -56,7 +56,7 @@ class DeadLetterRetentionTests {
 	}
 
 	@Test
-	void eachSessionOfASharedStoreHasItsOwn(CapturedOutput output) {
+	void eachSessionOfASharedStoreHasItsOwnRetention(CapturedOutput output) {
 		DeadLetterRetention retention = retention(this.store);
 		List<CompletableFuture<Void>> writes = IntStream.range(0, 250)
 			.mapToObj((number) -> this.store.write(letter("short")))

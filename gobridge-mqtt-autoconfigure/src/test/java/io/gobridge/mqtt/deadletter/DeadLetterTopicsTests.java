@@ -24,12 +24,18 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The topics of a cause, and runs for one of them, on every store. */
+/**
+ * Tests, on every store, counting dead letters by topic, and redriving or deleting the
+ * dead letters of one topic.
+ */
 @Tag("slow")
 @Timeout(300)
 class DeadLetterTopicsTests {
 
-	/** Each differs from another in what a collation, LIKE or a sort may ignore. */
+	/**
+	 * Topics that a database might confuse, through its collation, the wildcards of LIKE,
+	 * or sorting by a prefix only.
+	 */
 	private static final List<String> TOPICS = List.of("m/a", "m/A", "m/a ", "m/ä", "m/%", "m/_", "m/!", "m/\\", "m/'",
 			"m/a/", "/m/a", "$SYS/a", "m/\uD83D\uDE00", "m/\uD83D\uDE01", "m/<b>&,?", "m/" + "x".repeat(3000) + "1",
 			"m/" + "x".repeat(3000) + "2");
@@ -39,7 +45,7 @@ class DeadLetterTopicsTests {
 	private final List<String> redriven = new CopyOnWriteArrayList<>();
 
 	@Test
-	void embeddedStore(@TempDir Path directory) {
+	void theEmbeddedStoreKeepsSimilarTopicsApart(@TempDir Path directory) {
 		try (EmbeddedStore embedded = new EmbeddedStore(directory)) {
 			check(new EmbeddedDeadLetterStore(embedded, 1000, "gobridge.mqtt."));
 		}
@@ -47,7 +53,7 @@ class DeadLetterTopicsTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void database(DatabaseKind kind) {
+	void aDatabaseKeepsSimilarTopicsApart(DatabaseKind kind) {
 		JdbcStore database = new JdbcStore(kind.create(), Runnable::run);
 		DeadLetterStore other = new JdbcDeadLetterStore(database, System::nanoTime, "other", true);
 		write(other, "m/a", "r", new NullPointerException());

@@ -28,7 +28,7 @@ class FailedRedriveFormatTests {
 	private static final FailedRedrive REDRIVE = new FailedRedrive(Instant.ofEpochMilli(0x506), "m", "E", "ä", true);
 
 	@Test
-	void itFollowsTheUnchangedMetadataEvenOfAnUnknownCode() {
+	void aRedriveIsAppendedToTheUnchangedMetadataEvenOfAnUnknownCode() {
 		byte[] stored = bytes(METADATA + VERSION_1);
 		assertThat(DeadLetterCodec.withRedrive("id", bytes(METADATA), REDRIVE)).isEqualTo(stored);
 		assertThat(DeadLetterCodec.withRedrive("id", stored, REDRIVE)).as("replaced").isEqualTo(stored);
@@ -37,13 +37,13 @@ class FailedRedriveFormatTests {
 	}
 
 	@Test
-	void aRecordWithoutOneOrWithALaterVersionHasNone() {
+	void aMissingRedriveOrOneOfALaterVersionIsReadAsNull() {
 		assertThat(DeadLetterCodec.redrive("id", bytes(METADATA))).isNull();
 		assertThat(DeadLetterCodec.redrive("id", bytes(METADATA + "02 ff"))).isNull();
 	}
 
 	@Test
-	void theColumnsOfSchemaVersion5() {
+	void aRedriveIsReadFromTheColumnsOfSchemaVersion5() {
 		DataSource database = DatabaseKind.H2.create();
 		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime);
 		DeadLetter letter = DeadLetterFixture.letter(1);

@@ -24,8 +24,9 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A transaction has a timeout, so what it reads must not grow with the table. The row
- * with the number n has failed n seconds after the start of the clock.
+ * Tests that the rows read by one transaction do not grow with the dead-letter table,
+ * because the transaction would time out. The failure time of row n is n seconds after
+ * the test clock's start.
  */
 @Tag("slow")
 class LargeDeadLetterTableTests {
@@ -113,7 +114,10 @@ class LargeDeadLetterTableTests {
 		assertThat(this.database.rowsReadBy(gauge).getSum()).isGreaterThanOrEqualTo(ROWS);
 	}
 
-	/** A clock by which a pass through the table takes ten seconds or more. */
+	/**
+	 * Returns a clock that advances with each row read, so that reading the whole table
+	 * appears to take at least ten seconds.
+	 */
 	private SessionClock slowedByReads() {
 		SessionClock waited = this.clock;
 		MeteredDatabase metered = this.database;

@@ -96,7 +96,8 @@ class LargeStoredMessagesTests {
 		CompletableFuture<DeadLetterRun> run = new StoredDeadLetters(List.of(store), Map.of("default", slow),
 				(filter) -> (topic) -> true, threads, InstantSource.system(), System::nanoTime)
 			.redriveAll(DeadLetterFilter.ALL, 1_000_000);
-		// A handler finishes only when the run waits for it.
+		// Finish a handler only when the redrive's thread is blocked, so that the redrive
+		// holds as many messages in memory as it can.
 		await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(10)).until(() -> {
 			if (runner.get().getState() == Thread.State.TIMED_WAITING && !handlers.isEmpty()) {
 				handlers.remove().complete(null);

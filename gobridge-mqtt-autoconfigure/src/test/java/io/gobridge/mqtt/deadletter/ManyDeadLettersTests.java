@@ -36,7 +36,7 @@ class ManyDeadLettersTests {
 	private static final int ROWS = Integer.getInteger("letters.rows", 1200);
 
 	@Test
-	void inTheEmbeddedStore(@TempDir Path directory) {
+	void theEmbeddedStoreSummarizesMoreThanAPage(@TempDir Path directory) {
 		try (EmbeddedStore embedded = new EmbeddedStore(directory)) {
 			DeadLetterStore store = new EmbeddedDeadLetterStore(embedded, EMBEDDED, "gobridge.mqtt.");
 			CompletableFuture
@@ -51,7 +51,7 @@ class ManyDeadLettersTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
-	void inADatabase(DatabaseKind kind) {
+	void aDatabaseSummarizesMoreThanAPage(DatabaseKind kind) {
 		DataSource database = kind.create();
 		String numbers = (kind == DatabaseKind.POSTGRESQL) ? "generate_series(1, " + ROWS + ") AS seq"
 				: "JSON_TABLE(CONCAT('[', REPEAT('0,', " + (ROWS - 1)
@@ -63,7 +63,7 @@ class ManyDeadLettersTests {
 					'HANDLER_FAILED', 'java.lang.NullPointerException', 1, seq, seq, 100, '%s', '' FROM %s"""
 			.formatted("x".repeat(100), numbers));
 		if (kind == DatabaseKind.POSTGRESQL) {
-			// Autovacuum would, within a minute.
+			// Update the planner's statistics, as autovacuum would within a minute.
 			new JdbcTemplate(database).execute("ANALYZE GOBRIDGE_DEAD_LETTER");
 		}
 		check(kind.platform(), new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime), ROWS);

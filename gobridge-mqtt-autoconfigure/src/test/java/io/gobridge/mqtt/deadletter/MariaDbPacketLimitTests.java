@@ -35,7 +35,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Tag("slow")
 class MariaDbPacketLimitTests {
 
-	/** The driver escapes zero bytes, which doubles them. */
+	/**
+	 * 9 MiB of zero bytes exceed the limit too, because the driver's escaping doubles
+	 * their size.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "9216, 0", "16384, 1" })
 	void oversizedMessageIsNotTakenForAnOutage(int kibibytes, byte filler) {

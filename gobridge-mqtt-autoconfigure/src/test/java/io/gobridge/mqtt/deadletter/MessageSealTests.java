@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which dead letters are known to have a text without values. */
+/**
+ * Tests which dead letters are marked as value-free: their exception message is known to
+ * quote no message data, and so need not be masked.
+ */
 class MessageSealTests {
 
 	private static final String TEXT = "The payload cannot be converted";
@@ -33,7 +36,7 @@ class MessageSealTests {
 	}
 
 	@Test
-	void aRecordOfAnEarlierVersionHasNone() {
+	void aRecordOfAnEarlierVersionHasNoSeal() {
 		String earlierId = this.converted.id().substring(0, 28);
 		DeadLetter earlier = DeadLetterCodec.decode(earlierId, DeadLetterCodec.encode(this.converted));
 		assertThat(earlier.metadata().hasValueFreeMessage()).isFalse();

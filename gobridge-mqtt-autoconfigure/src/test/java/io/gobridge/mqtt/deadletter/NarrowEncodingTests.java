@@ -59,13 +59,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-/** Every text comes back exactly from a database that lacks some of its characters. */
+/**
+ * Tests that the JDBC stores return every text unchanged, even if the database's
+ * character set lacks some of its characters.
+ */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource
 class NarrowEncodingTests {
 
-	/** Latin-1 has the first letter, and utf8mb3 all but the last. */
+	/**
+	 * Latin-1 can encode only the first of these characters, and utf8mb3 all but the
+	 * emoji.
+	 */
 	private static final String TEXT = "ä€ж\uD83D\uDE00";
 
 	private static final String NAME = TEXT + "\0";
@@ -163,7 +169,9 @@ class NarrowEncodingTests {
 			.containsExactly(tuple("plants\0", "plant/ж\uD83D\uDE00/1", "b\u001F{E4}"));
 	}
 
-	/** Other text stays as earlier releases have stored it. */
+	/**
+	 * Characters that the column can hold are stored unescaped, as in earlier releases.
+	 */
 	@Test
 	void onlyWhatTheColumnLacksIsEscaped() {
 		JdbcDeadLetterStore letters = new JdbcDeadLetterStore(this.store, System::nanoTime);
@@ -270,7 +278,8 @@ class NarrowEncodingTests {
 			}
 			TestDatabase.create(database, kind.platform());
 			if (kind == DatabaseKind.MARIADB) {
-				// The scripts choose utf8mb4, whatever the server's default is.
+				// Convert the tables afterwards, because the schema scripts always choose
+				// utf8mb4.
 				jdbc.queryForList("SHOW TABLES", String.class)
 					.forEach((table) -> jdbc.execute("ALTER TABLE %s CONVERT TO CHARACTER SET %2$s COLLATE %2$s_bin"
 						.formatted(table, parts[1])));

@@ -20,13 +20,16 @@ import org.springframework.core.io.ClassPathResource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Opens causes of format 1, and records from before there were any. */
+/**
+ * Reads exception causes that were stored in format 1, and dead letters from releases
+ * that stored no causes.
+ */
 @Tag("slow")
 @Tag("promise")
 class ReleasedCausesTests {
 
 	@Test
-	void ofADeadLetterAndOfAStoredRetry(@TempDir Path directory) throws IOException {
+	void causesOfFormat1AreReadFromADeadLetterAndAStoredRetry(@TempDir Path directory) throws IOException {
 		try (InputStream file = new ClassPathResource("released-data/causes-1/gobridge.store").getInputStream()) {
 			Files.copy(file, directory.resolve("gobridge.store"));
 		}
@@ -50,7 +53,7 @@ class ReleasedCausesTests {
 
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#fifth")
-	void asAReleaseStoredThem(ReleasedData data) {
+	void causesThatAReleaseStoredAreReadable(ReleasedData data) {
 		DeadLetterStore store = data.deadLetters();
 		Instant later = ReleasedData.TIME.plusSeconds(3600);
 		StoredRetry retry = data.retries("billing/caused").take(later, later, later, 1).join().messages().get(0);
@@ -66,7 +69,7 @@ class ReleasedCausesTests {
 
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#fourth")
-	void theDeadLettersOfEarlierReleasesHaveNone(ReleasedData data) {
+	void theDeadLettersOfEarlierReleasesHaveNoCauses(ReleasedData data) {
 		DeadLetterStore store = data.deadLetters();
 		assertThat(store.list(null, 100)).isNotEmpty()
 			.allSatisfy((letter) -> assertThat(store.find(letter.id()).orElseThrow().causes()).isEmpty());

@@ -13,7 +13,10 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-/** Decodes the text that a release escaped. */
+/**
+ * Reads dead letters in which an earlier release escaped characters that the database
+ * cannot store.
+ */
 @Tag("slow")
 @Tag("promise")
 class ReleasedEscapesTests {

@@ -28,7 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * Opens failed redrives of format 1 and schema version 5, and both forms of identifier.
+ * Reads failed redrives that were stored in format 1 or schema version 5. Covers
+ * dead-letter identifiers with and without a {@link MessageSeal}.
  */
 class ReleasedRedrivesTests {
 
@@ -36,7 +37,7 @@ class ReleasedRedrivesTests {
 			"It could not be converted", "io.gobridge.mqtt.route.MqttConversionException", "No valid Zähler", true);
 
 	@Test
-	void inTheEmbeddedStore(@TempDir Path directory) throws IOException {
+	void redrivesOfFormat1AreReadFromTheEmbeddedStore(@TempDir Path directory) throws IOException {
 		try (InputStream file = new ClassPathResource("released-data/redrive-1/gobridge.store").getInputStream()) {
 			Files.copy(file, directory.resolve("gobridge.store"));
 		}
@@ -50,7 +51,7 @@ class ReleasedRedrivesTests {
 	@MethodSource({ "io.gobridge.mqtt.store.ReleasedData#fourth", "io.gobridge.mqtt.store.ReleasedData#fifth" })
 	@Tag("slow")
 	@Tag("promise")
-	void asAReleaseStoredThem(ReleasedData data) {
+	void redrivesThatAReleaseStoredAreReadable(ReleasedData data) {
 		DeadLetterStore store = data.deadLetters();
 		assertRedrives(store,
 				store.list(null, 100).stream().filter((letter) -> "meters".equals(letter.route())).toList());
@@ -73,7 +74,7 @@ class ReleasedRedrivesTests {
 	@Tag("promise")
 	@ParameterizedTest
 	@EnumSource
-	void inADatabase(DatabaseKind kind) {
+	void redrivesOfSchemaVersion5AreReadFromADatabase(DatabaseKind kind) {
 		DataSource database = kind.createAsOf("0fc4182");
 		String migration = "io/gobridge/mqtt/store/jdbc/migration/" + kind.platform() + "/R__gobridge_";
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released("0fc4182/data"),

@@ -14,7 +14,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class SmallerDeadLetterTests {
 
-	/** Otherwise a store that still refuses it would be asked forever. */
+	/**
+	 * Shrinking a dead letter must come to an end, or a store that refuses every size
+	 * would be retried forever.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "x, 200", "x, 201", "x, 3000", "\uD83D\uDE00, 101", "a\uD83D\uDE00, 300" })
 	void eachStepLeavesLessUntilNothingIsLeft(String letters, int times) {
