@@ -48,7 +48,10 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 
-/** What prevents the commit of a key on PostgreSQL, and what does not. */
+/**
+ * Tests which actions of a handler prevent the commit of its de-duplication key on
+ * PostgreSQL.
+ */
 @Tag("slow")
 class CommitCheckTests {
 
@@ -82,7 +85,7 @@ class CommitCheckTests {
 	}
 
 	@Test
-	void anErrorThatABeforeCommitCallbackCatchesPreventsIt() {
+	void anErrorThatABeforeCommitCallbackCatchesPreventsTheCommit() {
 		assertThatException().isThrownBy(() -> handle((transaction) -> TransactionSynchronizationManager
 			.registerSynchronization(new TransactionSynchronization() {
 				@Override
@@ -96,7 +99,7 @@ class CommitCheckTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void aCaughtErrorPreventsItEvenIfThePoolHidesTheDriver(boolean hidden) throws Exception {
+	void aCaughtErrorPreventsTheCommitEvenIfThePoolHidesTheDriver(boolean hidden) throws Exception {
 		if (hidden) {
 			this.database = new DelegatingDataSource(this.pool) {
 				@Override
@@ -117,7 +120,7 @@ class CommitCheckTests {
 	}
 
 	@Test
-	void theHandlersOwnRollbackPreventsIt() {
+	void theHandlersOwnRollbackPreventsTheCommit() {
 		assertThatException().isThrownBy(() -> handle((transaction) -> {
 			catchAnError();
 			transaction.getConnection().rollback();
@@ -126,13 +129,13 @@ class CommitCheckTests {
 	}
 
 	@Test
-	void theHandlersOwnCommitDoesNot() throws Exception {
+	void theKeyIsStoredIfTheHandlerItselfCommits() throws Exception {
 		handle((transaction) -> transaction.getConnection().commit());
 		assertThat(keys()).isOne();
 	}
 
 	@Test
-	void anErrorThatIsConfinedToASavepointDoesNot() throws Exception {
+	void anErrorThatIsConfinedToASavepointAllowsTheCommit() throws Exception {
 		handle((transaction) -> {
 			Savepoint savepoint = transaction.createSavepoint();
 			catchAnError();
@@ -143,7 +146,7 @@ class CommitCheckTests {
 	}
 
 	@Test
-	void norDoesOneThatTheDriverConfines() throws Exception {
+	void anErrorThatTheDriversAutosaveConfinesAllowsTheCommit() throws Exception {
 		handle((transaction) -> {
 			transaction.getConnection().unwrap(PGConnection.class).setAutosave(AutoSave.ALWAYS);
 			catchAnError();
@@ -153,7 +156,7 @@ class CommitCheckTests {
 	}
 
 	@Test
-	void aTimeoutAfterTheLastStatementPreventsIt() {
+	void aTimeoutAfterTheLastStatementPreventsTheCommit() {
 		assertThatException().isThrownBy(() -> handle((transaction) -> transaction.setTimeoutInMillis(-1)))
 			.withCauseInstanceOf(TransactionTimedOutException.class);
 

@@ -31,7 +31,10 @@ import static io.gobridge.mqtt.route.Compressed.gzip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Compressed messages in transactions, batches, keys and redrives, behind an inbox. */
+/**
+ * Tests compressed messages with shared transactions, batches, de-duplication keys and
+ * redrives, in a session with an inbox.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class CompressedMessageTests {
@@ -60,7 +63,10 @@ class CompressedMessageTests {
 		return MqttRouteDefinition.builder("other").topic("other").contentEncoding("gzip");
 	}
 
-	/** Three of them exceed the limit. */
+	/**
+	 * Returns a compressed reading. Three such readings together exceed the
+	 * {@code max-inflated-size} of 1000 bytes.
+	 */
 	private static byte[] reading(int id) {
 		return gzip("{\"id\":" + id + "}" + " ".repeat(400));
 	}

@@ -38,10 +38,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Processes are killed and PostgreSQL crashes while an independent client publishes: the
- * table, which has no key, ends with exactly one row for each message.
- * {@code -Ddedup.kills}, {@code -Ddedup.restarts} and {@code -Ddedup.rate} make it longer
- * or faster.
+ * Kills application processes and crashes PostgreSQL while an independent client
+ * publishes. The handlers' table has no unique constraint, and must still end with
+ * exactly one row for each message. {@code -Ddedup.kills}, {@code -Ddedup.restarts} and
+ * {@code -Ddedup.rate} set the numbers of kills and database restarts, and the messages
+ * per second.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -59,7 +60,9 @@ class DeduplicationKillTests {
 
 	private final List<ChildProcess> lives = new ArrayList<>();
 
-	/** The index of each instance's current life. */
+	/**
+	 * For each application instance, the index in {@code lives} of its current process.
+	 */
 	private final Map<Integer, Integer> current = new HashMap<>();
 
 	private final AtomicInteger sent = new AtomicInteger();
@@ -75,18 +78,19 @@ class DeduplicationKillTests {
 
 	@Test
 	@Tag("promise")
-	void jdbcWithAnInbox() {
+	void eachMessageGetsOneRowWithJdbcAndAnInbox() {
 		run(false, true, 1);
 	}
 
 	@ParameterizedTest(name = "jpa={0}, inbox={1}, instances={2}")
 	@CsvSource({ "false, false, 1", "true, false, 1", "true, true, 1", "false, false, 3", "true, true, 3" })
-	void otherVariants(boolean jpa, boolean inbox, int instances) {
+	void eachMessageGetsOneRowWithJpaWithoutAnInboxOrWithSeveralInstances(boolean jpa, boolean inbox, int instances) {
 		run(jpa, inbox, instances);
 	}
 
 	private void run(boolean jpa, boolean inbox, int instances) {
-		// No inbox helps while the process is down, so the queue must cover the downtime.
+		// No inbox helps while the process is down, so the broker's queue must cover the
+		// downtime.
 		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 1000000").start();
 				PostgreSql database = PostgreSql.start();
 				TestClient publisher = TestClient.connect(broker.port())) {
@@ -138,7 +142,8 @@ class DeduplicationKillTests {
 			awaitRows(instance);
 			boolean crash = restarts < kill * RESTARTS / KILLS;
 			if (crash && ++restarts % 2 == 1) {
-				// The process outlives this crash.
+				// Every second database crash happens while the application keeps
+				// running.
 				database.stop();
 				database.startAgain();
 				awaitRows(instance);
@@ -150,7 +155,7 @@ class DeduplicationKillTests {
 			this.lives.get(this.current.get(instance)).kill();
 			start(instance);
 			if (crash) {
-				// The next one has to start without the database.
+				// The new process has to start while the database is down.
 				await().atMost(PATIENCE)
 					.pollInterval(Duration.ofMillis(200))
 					.until(() -> Files.readString(log(this.current.get(instance)))
@@ -180,7 +185,10 @@ class DeduplicationKillTests {
 		return this.folder.resolve("life-" + life + ".log");
 	}
 
-	/** Probes have negative numbers: even ones go to one route, odd ones to the other. */
+	/**
+	 * Publishes probe messages until both routes of every instance have stored one.
+	 * Probes have negative numbers, which the final counts ignore.
+	 */
 	private void awaitSubscriptions(TestClient publisher) {
 		AtomicInteger probe = new AtomicInteger();
 		await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
@@ -189,7 +197,10 @@ class DeduplicationKillTests {
 		});
 	}
 
-	/** Waits until an instance is at work, so that the next fault hits it there. */
+	/**
+	 * Waits until an instance has stored some more rows, so that the next fault hits it
+	 * while it handles messages.
+	 */
 	private void awaitRows(int instance) {
 		String life = "life = " + this.current.get(instance);
 		int target = count("count(*)", life) + ThreadLocalRandom.current().nextInt(RATE / 2, 2 * RATE);
@@ -197,7 +208,8 @@ class DeduplicationKillTests {
 	}
 
 	/**
-	 * A route that has stored a newer message is past everything that a fault repeats.
+	 * Waits until all redeliveries are handled, which is the case once every route has
+	 * stored a message that was sent after the last fault.
 	 */
 	private void awaitRedeliveries() {
 		int newer = this.sent.get();

@@ -59,7 +59,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What fails the start, and which database gets the keys. No session connects. */
+/**
+ * Tests which de-duplication setups fail the start, and which database stores the keys.
+ * No session connects to a broker.
+ */
 class DeduplicationStartupTests {
 
 	private final ApplicationContextRunner bare = new ApplicationContextRunner()
@@ -144,7 +147,7 @@ class DeduplicationStartupTests {
 	}
 
 	@Test
-	void otherMistakesAreRefused() {
+	void invalidDeduplicationSettingsAreRefused() {
 		assertRefused(this.runner.withBean(Unnamed.class), "needs an explicit id");
 		assertRefused(
 				this.runner.withBean(Readings.class)

@@ -68,7 +68,10 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** From the broker to the row, on each database and transaction manager. */
+/**
+ * Tests de-duplication end to end, from the broker to the handler's rows, on each
+ * database and transaction manager.
+ */
 @ParameterizedClass(name = "{0}, jpa={1}")
 @CsvSource({ "H2, false", "POSTGRESQL, false", "POSTGRESQL, true", "MARIADB, false" })
 @EnabledIfMosquitto
@@ -266,8 +269,8 @@ class DeduplicationTests {
 					.isInstanceOf(DuplicateKeyException.class);
 			}
 			else {
-				// As after a deadlock: the statements that follow begin a new
-				// transaction.
+				// Imitate the database's rollback after a deadlock: the next statement
+				// begins a new transaction.
 				jdbc.execute("rollback");
 				jdbc.update("insert into reading values (99)");
 			}
@@ -342,7 +345,8 @@ class DeduplicationTests {
 	void aStoredRetryIsADuplicateOrADeadLetterOnceItsKeyIsKnown() {
 		ReadingRoutes.script = (values, acknowledgment) -> {
 			if (this.first.getAndSet(false)) {
-				// The stored retries then queue behind all four messages.
+				// Wait until the other three messages are queued, so that the stored
+				// retries come after all four.
 				await().until(() -> context.getBean(SimpleMeterRegistry.class)
 					.get("gobridge.mqtt.route.queued")
 					.tag("route", "later")

@@ -23,7 +23,10 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** A key counts only once its handler has succeeded, even if the handler commits. */
+/**
+ * A de-duplication key marks its message as handled only once the handler has succeeded,
+ * even if the handler commits earlier.
+ */
 @Tag("slow")
 class EarlyCommitTests {
 

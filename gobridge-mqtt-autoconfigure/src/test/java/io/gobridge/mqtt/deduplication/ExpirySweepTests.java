@@ -19,7 +19,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the clean-up reads, and that it misses no key by continuing. */
+/**
+ * Tests that the clean-up of expired de-duplication keys reads few index entries, and
+ * misses no key although it resumes where its last round ended.
+ */
 @Tag("slow")
 class ExpirySweepTests {
 
@@ -27,13 +30,14 @@ class ExpirySweepTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 100", "1, 1000000000", "9, 100" })
-	void besideALongTransactionItReadsFewIndexEntriesPerKey(int rounds, int keysPerMillisecond) throws Exception {
+	void theCleanUpReadsFewIndexEntriesPerKeyBesideALongTransaction(int rounds, int keysPerMillisecond) throws Exception {
 		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
 		try (HikariDataSource pool = new HikariDataSource();
 				Connection report = database.getConnection();
 				Statement statement = report.createStatement()) {
 			pool.setDataSource(database);
-			// A connection can only flush its own statistics.
+			// Use a single connection, because pg_stat_force_next_flush() flushes only
+			// the statistics of its own connection.
 			pool.setMaximumPoolSize(1);
 			JdbcTemplate jdbc = new JdbcTemplate(pool);
 			report.setAutoCommit(false);
@@ -56,7 +60,8 @@ class ExpirySweepTests {
 						rounds, keysPerMillisecond, perKey);
 
 				assertThat(KeyedRoutes.keys(pool)).isZero();
-				// Each query of 20,000 keys passes the deleted ones with the same expiry.
+				// The bound allows for each query of 20,000 keys to scan the already
+				// deleted keys with the same expiry time again.
 				assertThat(perKey).isPositive().isLessThan(3 + Math.min(KEYS, keysPerMillisecond) / 20_000.0);
 			});
 		}

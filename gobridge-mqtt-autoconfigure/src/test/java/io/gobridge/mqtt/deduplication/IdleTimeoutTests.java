@@ -45,7 +45,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** {@code route.transaction-idle-timeout}, with a handler that stands still. */
+/**
+ * Tests {@code route.transaction-idle-timeout} with handlers that block inside their
+ * transaction.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
@@ -87,7 +90,8 @@ class IdleTimeoutTests {
 				.run((context) -> {
 					SessionAwait.awaitActive(context.getBean(MqttSession.class));
 					Router router = context.getBean(SessionEngines.class).parts().get(0).router();
-					// The others wait behind this one, and so share their transaction.
+					// The first message blocks the handler, so that the following
+					// messages queue up and can share a transaction.
 					device.publish("count", 1, "block");
 					IntStream.range(0, messages).forEach((id) -> device.publish("count", 1, "m" + id));
 					await().until(() -> router.snapshot().unsettled() == messages + 1);
@@ -111,7 +115,7 @@ class IdleTimeoutTests {
 	@CsvSource({ "POSTGRESQL, deduplicate-by=payload, slow", "POSTGRESQL, deduplicate-by=payload, slow and writing",
 			"POSTGRESQL, transaction-size=10, slow", "MARIADB, deduplicate-by=payload, slow and writing",
 			"MARIADB, transaction-size=10, slow" })
-	void aHandlerThatAlwaysOutlastsItIsToldTheKeyAndGivenUp(DatabaseKind kind, String setting, String message,
+	void aMessageThatAlwaysOutlastsTheTimeoutIsGivenUpAndTheLogNamesTheProperty(DatabaseKind kind, String setting, String message,
 			CapturedOutput output) {
 		DataSource database = kind.createEmpty();
 		JdbcTemplate other = new JdbcTemplate(database);
@@ -141,7 +145,7 @@ class IdleTimeoutTests {
 	}
 
 	@Test
-	void theKeysOfABatchCarryItToo() throws Exception {
+	void theTimeoutAppliesToTheTransactionOfABatch() throws Exception {
 		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
 		JdbcTemplate jdbc = new JdbcTemplate(database);
 		List<MessageKeys.Key> keys = Stream.of(new byte[] { 1 }, new byte[] { 2 })
@@ -160,7 +164,7 @@ class IdleTimeoutTests {
 	}
 
 	@Test
-	void aNegativeOneIsRefused() {
+	void aNegativeTimeoutIsRefused() {
 		application("tcp://127.0.0.1:" + Ports.free()).withPropertyValues(KEY + "=-1s")
 			.run((context) -> assertThat(context).getFailure().hasMessageContainingAll(KEY, "is PT-1S"));
 	}
@@ -171,7 +175,8 @@ class IdleTimeoutTests {
 		void count(String message) {
 			this.jdbc.update("update counter set total = total + 1");
 			if (message.startsWith("slow")) {
-				// Waits until the database has ended the handler's transaction.
+				// Blocks on the handler's own row lock until the database has ended the
+				// handler's transaction.
 				this.other.update("update counter set total = total");
 			}
 			if (message.endsWith("writing")) {

@@ -47,7 +47,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Keys in each database: concurrent instances, retention, and a table that goes missing.
+ * Tests de-duplication keys in each database: concurrent instances, retention, and a
+ * table that goes missing.
  */
 @ParameterizedClass
 @EnumSource(DatabaseKind.class)
@@ -114,10 +115,11 @@ class JdbcMessageKeysTests {
 		MessageKeys other = instance("app");
 		List<Future<List<Verdict>>> waiting = new ArrayList<>();
 		Throwable failure = catchThrowable(() -> instance("app").transact(keys(0, 1), false, (verdicts) -> {
-			// Two, since they deadlock in MariaDB when the first rolls back.
+			// Two transactions wait for the key, because in MariaDB two waiters deadlock
+			// when the lock's holder rolls back.
 			waiting.add(this.threads.submit(() -> record(other, keys(0, 1))));
 			waiting.add(this.threads.submit(() -> record(other, keys(0, 1))));
-			// MariaDB refreshes its view only after 100 ms without a read.
+			// Poll slowly: MariaDB refreshes innodb_trx only after 100 ms without a read.
 			await().pollInterval(Duration.ofMillis(150))
 				.until(() -> this.jdbc.queryForObject((this.kind == DatabaseKind.MARIADB)
 						? "select count(*) from information_schema.innodb_trx where trx_state = 'LOCK WAIT'"

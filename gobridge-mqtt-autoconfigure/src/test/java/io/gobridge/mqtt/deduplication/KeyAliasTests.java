@@ -23,13 +23,19 @@ import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Keys that were stored in an earlier form, or under an earlier route id. */
+/**
+ * Tests that de-duplication keys are still recognized if they were stored in an earlier
+ * format, or under a route's former id.
+ */
 @Tag("slow")
 class KeyAliasTests {
 
 	private static final String STORED = "{\"id\":1767225600.123456701}";
 
-	/** Rounds to the same {@code double}. */
+	/**
+	 * A payload with another id than {@code STORED}, although both ids round to the same
+	 * {@code double}.
+	 */
 	private static final String NEIGHBOUR = "{\"id\":1767225600.123456702}";
 
 	@ParameterizedTest
@@ -88,7 +94,8 @@ class KeyAliasTests {
 				assertThat(routes.redrive("third", reading(1, 1))).containsExactly(Verdict.NEW);
 				assertThat(routes.redrive("third", reading(1, 1))).containsExactly(Verdict.DUPLICATE);
 
-				// As in a rolling deployment, where both ids are in use.
+				// The route's former id records the same key too, as can happen in a
+				// rolling deployment.
 				assertThat(routes.handle("first", reading(4, 1))).containsExactly(Verdict.NEW);
 				assertThat(routes.handle("third", reading(4, 0), reading(4, 1), reading(4, 2)))
 					.containsExactly(Verdict.DUPLICATE, Verdict.DUPLICATE, Verdict.REUSED);

@@ -22,7 +22,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Deleting most keys of a table does not wait for the handlers of other keys. */
+/**
+ * Tests that recording or deleting many de-duplication keys does not wait for the open
+ * transaction of another key.
+ */
 @Tag("slow")
 class KeyLockTests {
 
@@ -71,7 +74,10 @@ class KeyLockTests {
 			.toList();
 	}
 
-	/** Uses only the first of its keys. */
+	/**
+	 * Work that ends its shared transaction early, having used only the first of the
+	 * offered keys.
+	 */
 	private static final class First implements MessageKeys.Work<Verdict> {
 
 		@Override

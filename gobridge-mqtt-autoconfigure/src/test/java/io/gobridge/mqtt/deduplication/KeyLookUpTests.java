@@ -25,7 +25,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What it costs to look for the other kind of key, and that it misses none. */
+/**
+ * De-duplication keys are stored either as digests or in sorted form. Tests that looking
+ * up a key in the form that is not configured misses nothing, and what the look-up costs.
+ */
 @Tag("slow")
 class KeyLookUpTests {
 
@@ -101,7 +104,7 @@ class KeyLookUpTests {
 			KeyedRoutes.application(pool).run((context) -> {
 				MessageKeys store = context.getBean(JdbcDeduplication.class).open("default", null);
 				jdbc.execute("vacuum analyze GOBRIDGE_MESSAGE_KEY");
-				// Often enough for driver and server to keep a plan.
+				// Repeat the query until the driver and PostgreSQL cache its plan.
 				for (int round = 0; round < 20; round++) {
 					lookUpAndFail(store);
 				}
@@ -118,7 +121,10 @@ class KeyLookUpTests {
 		}
 	}
 
-	/** With only a few keys, PostgreSQL would keep no plan. */
+	/**
+	 * Looks up 100 keys and then fails, so that none is written. With only a few keys,
+	 * PostgreSQL would not cache the query's plan.
+	 */
 	private static void lookUpAndFail(MessageKeys store) {
 		List<MessageKeys.Key> keys = IntStream.range(0, 100)
 			.mapToObj((id) -> MessageKeys.Key.digest(new byte[id]))
@@ -162,7 +168,10 @@ class KeyLookUpTests {
 				where relid = 'GOBRIDGE_MESSAGE_KEY'::regclass""", Long.class);
 	}
 
-	/** Has one connection, since each can only flush its own statistics. */
+	/**
+	 * Returns a pool with a single connection, because a PostgreSQL connection can flush
+	 * only its own statistics.
+	 */
 	private static HikariDataSource pool(DataSource database) {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setDataSource(database);

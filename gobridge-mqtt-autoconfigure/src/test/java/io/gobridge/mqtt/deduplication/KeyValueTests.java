@@ -28,7 +28,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Which values are one key, and which are two. */
+/**
+ * Tests which values of a {@code deduplicateBy} expression count as the same key, and
+ * which as different keys.
+ */
 class KeyValueTests {
 
 	private static final Map<String, Class<?>> TYPES = Map.of("bytes", byte[].class, "text", String.class, "map",

@@ -61,7 +61,7 @@ final class KeyedRoutes {
 		this.context.getBean(MqttRouteRegistry.class).register(route.build());
 	}
 
-	/** Registers batch routes that take the payload as it is. */
+	/** Registers de-duplicating batch routes that take the payload as bytes. */
 	void registerRaw(String... ids) {
 		for (String id : ids) {
 			register(route(id).batchHandler(byte[].class, (payloads, messages) -> {
@@ -69,7 +69,10 @@ final class KeyedRoutes {
 		}
 	}
 
-	/** Creates routes that only another version of the application still has. */
+	/**
+	 * Imitates routes that run in another version of the application: they are not in the
+	 * registry, but {@code handle} can still call them.
+	 */
 	void registerElsewhere(String... ids) {
 		registerRaw(ids);
 		for (String id : ids) {

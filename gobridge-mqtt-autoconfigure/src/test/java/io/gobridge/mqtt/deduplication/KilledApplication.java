@@ -66,7 +66,7 @@ class KilledApplication {
 		factory.setDataSource(dataSource);
 		factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
 		factory.setPackagesToScan(KilledApplication.class.getPackageName());
-		// Hibernate would not start while the database is down.
+		// Without these properties, Hibernate fails to start while the database is down.
 		factory.setJpaPropertyMap(Map.of("hibernate.boot.allow_jdbc_metadata_access", "false",
 				"jakarta.persistence.database-product-name", "PostgreSQL"));
 		return factory;
@@ -113,7 +113,10 @@ class KilledApplication {
 	record Reading(int id) {
 	}
 
-	/** The table has no key, whatever the mapping says. */
+	/**
+	 * A row of the table {@code handled}. Despite {@code @Id}, the table has no primary
+	 * key, so a message that is handled twice leaves two rows.
+	 */
 	@Entity(name = "handled")
 	static class Stored {
 

@@ -46,8 +46,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Handlers that read a row and then update it, at an isolation that refuses lost updates.
- * MariaDB does that by default from 11.8 on.
+ * Tests handlers that read a row and then update it, at an isolation level that refuses
+ * lost updates. MariaDB refuses them by default from 11.8 on.
  */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
@@ -85,7 +85,10 @@ class LockConflictTests {
 		this.application.jdbc.update("insert into total values (1, 0)");
 	}
 
-	/** MySQL may stand in for it, and has no snapshot isolation. */
+	/**
+	 * Whether the server really is MariaDB. The MariaDB tests can also run on MySQL,
+	 * which lacks {@code innodb_snapshot_isolation}.
+	 */
 	private boolean isMariaDb() {
 		return "MariaDB".equals(new JdbcTemplate(this.database)
 			.execute((Connection connection) -> connection.getMetaData().getDatabaseProductName()));
@@ -155,7 +158,11 @@ class LockConflictTests {
 		assertThat(output).contains("one transaction per message for 60 s", "a shared transaction met a deadlock");
 	}
 
-	/** Only PostgreSQL still tells the error at the commit. */
+	/**
+	 * Unlike PostgreSQL, MariaDB does not report the caught error again at the commit.
+	 * The topic must still not count as broken, which would deny its next message the
+	 * retry.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "false, payload.id", "true, payload.id", "false, ''" })
 	void aConflictThatTheHandlerCatchesOnMariaDbBreaksNoKey(boolean jpa, String key) {
@@ -235,7 +242,8 @@ class LockConflictTests {
 		jdbc.execute("create table total (id int primary key, readings int) select 1 as id, 0 as readings");
 		AtomicBoolean first = new AtomicBoolean(true);
 		new JdbcStore(this.database, Runnable::run).update((template) -> {
-			// As on the connection of a handler, which a store uses after the commit.
+			// Imitate the settings of a handler's connection, which a store may use after
+			// the handler's commit.
 			template.execute("set innodb_snapshot_isolation = on");
 			template.execute("set session transaction isolation level repeatable read");
 			template.execute("commit");

@@ -23,7 +23,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The transaction of one message without a key, on one connection to MariaDB. */
+/**
+ * Tests the guard that notices when the transaction of a single message, without
+ * de-duplication, is rolled back inside its handler. Runs on one connection to MariaDB.
+ */
 @Tag("slow")
 class LoneTransactionTests {
 
@@ -38,10 +41,10 @@ class LoneTransactionTests {
 	void connect() throws SQLException {
 		try (Connection connection = DatabaseKind.MARIADB.createEmpty().getConnection()) {
 			this.pool.setUrl(connection.getMetaData().getURL());
-			// MySQL's driver appends the host.
+			// MySQL's driver reports the user name as user@host.
 			this.pool.setUsername(connection.getMetaData().getUserName().split("@")[0]);
 		}
-		// Its SQL filter must let the guard's statements pass.
+		// Druid's SQL firewall must accept the statements that the guard sends.
 		this.pool.setFilters("wall");
 		this.pool.setTestWhileIdle(false);
 		this.pool.setMaxActive(1);
@@ -69,7 +72,7 @@ class LoneTransactionTests {
 	}
 
 	@Test
-	void aRollbackFailsItButNotTheNextOneThatCommitsEarly() throws Exception {
+	void aRollbackFailsItsTransactionButNotALaterOneThatCommitsEarly() throws Exception {
 		assertThatException().isThrownBy(() -> handle(() -> {
 			insert(1);
 			this.jdbc.execute("rollback");
@@ -86,7 +89,7 @@ class LoneTransactionTests {
 	}
 
 	@Test
-	void anErrorThatUndoesOnlyItsStatementDoesNotFailIt() throws Exception {
+	void anErrorThatUndoesOnlyItsStatementDoesNotFailTheTransaction() throws Exception {
 		handle(() -> {
 			insert(1);
 			assertThatExceptionOfType(DuplicateKeyException.class).isThrownBy(() -> insert(1));

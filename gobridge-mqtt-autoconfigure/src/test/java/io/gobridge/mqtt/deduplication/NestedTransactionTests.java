@@ -36,7 +36,10 @@ import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** jOOQ as Spring Boot configures it, under the transaction manager of Hibernate. */
+/**
+ * Tests handlers that begin a nested jOOQ transaction inside the route's JPA transaction,
+ * with jOOQ configured as by Spring Boot.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @ExtendWith(OutputCaptureExtension.class)

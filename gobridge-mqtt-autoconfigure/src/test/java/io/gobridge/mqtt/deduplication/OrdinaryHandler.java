@@ -12,8 +12,9 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * What ordinary database code does. Each handler stores a reading, or fails before it has
- * changed anything.
+ * Typical ways in which handlers use a database, for
+ * {@link SharedTransactionComparisonTests}. Each handler stores or skips a reading, or
+ * fails before it has changed anything.
  */
 enum OrdinaryHandler {
 
@@ -46,7 +47,7 @@ enum OrdinaryHandler {
 				.update("insert into reading values (?, ?)", (call.id() % 7 == 0) ? null : call.route(), call.id());
 		}
 		catch (DataAccessException ex) {
-			// Such a handler would log it.
+			// Swallowed on purpose, as by a handler that only logs the exception.
 		}
 	}),
 
@@ -90,7 +91,10 @@ enum OrdinaryHandler {
 		});
 	});
 
-	/** Whether it may commit the calls before it. */
+	/**
+	 * Whether the handler may commit, which in a shared transaction also commits the rows
+	 * of earlier messages.
+	 */
 	final boolean commits;
 
 	final Body body;
@@ -142,7 +146,7 @@ enum OrdinaryHandler {
 				work.run();
 			}
 			catch (DuplicateKeyException ex) {
-				// The device is known.
+				// The device's row already exists.
 			}
 		}
 

@@ -16,8 +16,8 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.OnFailure;
 
 /**
- * Routes that insert readings into a table without a unique key, and then do what a test
- * says.
+ * De-duplicating routes that insert readings into a table without a unique key, and then
+ * run the test's {@code script}.
  */
 @EnableTransactionManagement(proxyTargetClass = true)
 class ReadingRoutes {

@@ -16,7 +16,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests that the message keys that a release stored still match. */
+/** Tests that the de-duplication keys that an earlier release stored still match. */
 class ReleasedKeysTests {
 
 	@ParameterizedTest
@@ -44,7 +44,7 @@ class ReleasedKeysTests {
 		KeyedRoutes.application(database).run((context) -> {
 			KeyedRoutes routes = new KeyedRoutes(context);
 			routes.registerRaw("readings");
-			// Both round to the same double.
+			// Both ids round to the same double, but must be different keys.
 			assertThat(routes.handle("readings", "{\"id\":1767225600.123456701}", "{\"id\":1767225600.123456702}"))
 				.containsExactly(Verdict.DUPLICATE, Verdict.NEW);
 		});
@@ -53,7 +53,10 @@ class ReleasedKeysTests {
 			.containsExactlyInAnyOrderElementsOf(topicsOf("newer"));
 	}
 
-	/** PostgreSQL does not commit implicitly, so it has no pending claims. */
+	/**
+	 * A pending claim is a key that was committed implicitly before its handler
+	 * succeeded. PostgreSQL is left out, because it never commits implicitly.
+	 */
 	@Tag("slow")
 	@Tag("promise")
 	@ParameterizedTest

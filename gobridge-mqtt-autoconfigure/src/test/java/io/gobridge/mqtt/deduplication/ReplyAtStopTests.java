@@ -49,8 +49,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A stop ends only when the replies that no handler would repeat are durable. The store
- * fails a write at first, so a stop that does not wait for it cannot win the race.
+ * Tests that a stopping session waits until an unconfirmed reply is stored, if the
+ * request's handler will not run again. The dead-letter store fails its first write, so
+ * that a stop that does not wait cannot pass by luck.
  */
 @EnabledIfMosquitto
 @Tag("slow")
@@ -154,7 +155,8 @@ class ReplyAtStopTests {
 			await().until(() -> context.getBean(MqttTemplate.class).statistics().waiting() == 1);
 			CompletableFuture<Void> stopped = session.stop();
 			await().until(() -> !this.deadLetters.topics.isEmpty());
-			// Behind the stop's last step on the session's thread.
+			// Wait for a task on the session's thread, so that the steps that the stop
+			// has already queued there have run.
 			session.reconcile().exceptionally((failure) -> null).join();
 			assertThat(session.state()).isNotEqualTo(SessionState.STOPPED);
 			this.deadLetters.answer.complete(null);
@@ -264,7 +266,7 @@ class ReplyAtStopTests {
 				new CountDownLatch(1).await();
 			}
 			catch (InterruptedException ex) {
-				// Like a driver that finishes its statement.
+				// Ignore the interrupt, like a JDBC driver that finishes its statement.
 			}
 			return "the reply";
 		}

@@ -43,7 +43,10 @@ import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Handlers that a proxy retries inside the transaction of their route. */
+/**
+ * Tests handlers with a retry annotation such as {@code @Retryable}. Their retries run
+ * inside the route's transaction, so the rows of a failed attempt may commit too.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class RetryAnnotationTests {
@@ -103,7 +106,7 @@ class RetryAnnotationTests {
 
 	}
 
-	/** Inserts, and then calls a service that fails once for every tenth message. */
+	/** Handlers that insert a row, and then fail once for every tenth message. */
 	static class Flaky {
 
 		private final Set<Integer> failed = ConcurrentHashMap.newKeySet();

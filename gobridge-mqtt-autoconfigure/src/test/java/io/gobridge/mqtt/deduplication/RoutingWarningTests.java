@@ -18,7 +18,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which interceptors silence the warning about a routing data source. */
+/**
+ * Tests which interceptors silence the warning that a routing data source would always
+ * use its default database.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class RoutingWarningTests {
@@ -26,7 +29,7 @@ class RoutingWarningTests {
 	private static final String WARNING = "keys and rows go to the default one";
 
 	@Test
-	void oneThatOnlySkipsMessagesDoesNot(CapturedOutput output) {
+	void anInterceptorThatOnlySkipsMessagesDoesNotSilenceTheWarning(CapturedOutput output) {
 		start(new MqttHandlerInterceptor() {
 
 			@Override
@@ -39,7 +42,7 @@ class RoutingWarningTests {
 	}
 
 	@Test
-	void oneThatSetsUpAttemptsDoes(CapturedOutput output) {
+	void anInterceptorThatSetsUpAttemptsSilencesTheWarning(CapturedOutput output) {
 		start(new MqttHandlerInterceptor() {
 
 			@Override

@@ -27,7 +27,10 @@ import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The same handler leaves the same rows and dead letters with a transaction size. */
+/**
+ * Tests that a handler leaves the same rows and dead letters with and without
+ * {@code transactionSize}.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class SharedTransactionComparisonTests {
@@ -39,7 +42,7 @@ class SharedTransactionComparisonTests {
 	@AutoClose
 	private static final MosquittoBroker BROKER = MosquittoBroker.run();
 
-	/** Holds message 0 in the handler until the others wait behind it. */
+	/** Blocks the handler of message 0 until the other messages are queued behind it. */
 	private final Semaphore gate = new Semaphore(0);
 
 	@AutoClose

@@ -42,7 +42,10 @@ import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** However a shared transaction ends, each of its messages gets one row, in order. */
+/**
+ * A shared transaction covers the handler calls of several messages. Tests that no row is
+ * lost or doubled, however such a transaction ends.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class SharedTransactionEndingTests {
@@ -107,7 +110,11 @@ class SharedTransactionEndingTests {
 		assertRowsBeforeNext(next, 1, rows);
 	}
 
-	/** A later message of the same topic follows whatever is repeated. */
+	/**
+	 * Sends the message {@code next}, waits for its row, and checks all other rows.
+	 * Messages of one topic are handled in order, so all repeated calls have ended by
+	 * then.
+	 */
 	private void assertRowsBeforeNext(int next, int qos, List<Integer> rows) {
 		this.application.send("a {\"id\":" + next + "}", qos).join();
 		await().until(() -> this.application.rows().contains(next));
@@ -142,7 +149,8 @@ class SharedTransactionEndingTests {
 		this.application.deliver(3);
 
 		assertRowsBeforeNext(4, range(1, 3));
-		// Message 4 may share the transaction, whose rows show before its callbacks end.
+		// Wait, because the row of message 4 can be visible before the after-commit
+		// callbacks have run.
 		await().untilAsserted(() -> assertThat(notified).isEqualTo(range(1, 4)));
 	}
 
@@ -168,7 +176,8 @@ class SharedTransactionEndingTests {
 		this.application.deliver(3);
 		await().until(this.reached::tryAcquire);
 
-		// The message that blocked the lane has the first sequence number.
+		// Skips message 3. Its sequence number is 4, because deliver() sends an extra
+		// message first.
 		assertThat(this.application.router().skip("readings", 4).join()).isInstanceOf(SkipResult.Skipped.class);
 
 		assertRowsBeforeNext(4, range(1, 3));
@@ -258,7 +267,8 @@ class SharedTransactionEndingTests {
 		deliver(4, qos);
 		await().until(this.reached::tryAcquire);
 
-		// Otherwise the message that blocked the lane could come again too.
+		// Cut the connection only after the extra message that deliver() sends first is
+		// acknowledged, or the broker could resend that message too.
 		this.tap.cutBehindAcknowledgements(1);
 		await().until(() -> this.tap.connectionCount() == 2);
 		await().until(() -> this.application.queued() == ((qos == 1) ? 4 : 1));

@@ -52,7 +52,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-/** Where sharing goes wrong, a route returns to one transaction per message. */
+/**
+ * Tests that a route falls back to one transaction per message when sharing a transaction
+ * between messages goes wrong.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -88,7 +91,10 @@ class SharedTransactionFallbackTests {
 		this.application.awaitHandled(last);
 	}
 
-	/** Does to the transaction what a deadlock does that the handler catches. */
+	/**
+	 * Makes the handler roll back once at the given message and then continue, as if it
+	 * had caught a deadlock exception.
+	 */
 	private void loseTransactionOnceIn(int message) {
 		AtomicBoolean first = new AtomicBoolean(true);
 		this.application.script = (id, acknowledgment) -> {
@@ -292,7 +298,8 @@ class SharedTransactionFallbackTests {
 		start(database, "routes.readings.deduplicate-by=payload.id", "routes.readings.transaction-size=20",
 				"inbox.enabled=true", "store.path=" + this.folder);
 		createTotals();
-		// The repetitions wait for the rows of the transaction that hangs, too.
+		// With a unique index, repeating messages 1 to 5 would block on their uncommitted
+		// rows in the hanging transaction.
 		this.application.jdbc.execute("create unique index stored_id on handled (id)");
 		this.application.script = (id, acknowledgment) -> count((id == 6) ? 0 : 1);
 		try (Connection other = database.getConnection()) {
@@ -304,7 +311,8 @@ class SharedTransactionFallbackTests {
 					: "select count(*) from information_schema.processlist where info like 'update total%id = 0'";
 			await().until(() -> this.application.jdbc.queryForObject(waiting, Integer.class) == 1);
 
-			// The message that blocked the lane has the first sequence number.
+			// Skips message 6. Its sequence number is 7, because deliver() sends an extra
+			// message first.
 			assertThat(this.application.router().skip("readings", 7).join()).isInstanceOf(SkipResult.Skipped.class);
 
 			this.application.awaitHandled(19);

@@ -43,7 +43,10 @@ import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Shared transactions together with the other features of a route. */
+/**
+ * Tests transactions that several messages share, together with other features of a
+ * route: replies, interceptors, pauses, outages and skips.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class SharedTransactionFlowTests {
@@ -231,7 +234,7 @@ class SharedTransactionFlowTests {
 	}
 
 	@Test
-	void methodsShareATransactionOnlyIfTheyAskForTheSame() {
+	void methodsShareATransactionOnlyIfTheirTransactionAttributesMatch() {
 		List<String> calls = new CopyOnWriteArrayList<>();
 		this.beans = (context) -> context.registerBean(Mixed.class, () -> new Mixed(calls, this::hang));
 		start();
@@ -295,7 +298,8 @@ class SharedTransactionFlowTests {
 	void skippingTheCallThatHangsRollsBackAndRepeatsTheOthers() {
 		this.kind = DatabaseKind.POSTGRESQL;
 		startWithInbox("route.on-outage=wait");
-		// The repetitions wait for the locks of the transaction that hangs.
+		// With a unique index, repeating messages 1 and 2 would block on their
+		// uncommitted rows in the hanging transaction.
 		this.application.jdbc.execute("create unique index on handled (id)");
 		AtomicBoolean ended = new AtomicBoolean();
 		this.application.script = (id, acknowledgment) -> {
@@ -313,7 +317,8 @@ class SharedTransactionFlowTests {
 		this.application.deliver(5);
 		await().until(this.reached::tryAcquire);
 
-		// The message that blocked the lane has the first sequence number.
+		// Skips message 3. Its sequence number is 4, because deliver() sends an extra
+		// message first.
 		assertThat(this.application.router().skip("readings", 4).join()).isInstanceOf(SkipResult.Skipped.class);
 
 		this.application.awaitHandled(4);

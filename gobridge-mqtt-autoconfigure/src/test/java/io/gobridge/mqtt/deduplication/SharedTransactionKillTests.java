@@ -44,11 +44,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A process that shares transactions and de-duplicates is killed, and PostgreSQL crashes,
- * while every hundredth message fails after its insert. The table, which has no key, ends
- * with one row for each good message, and each bad one is a dead letter.
- * {@code -Dshared.kills}, {@code -Dshared.restarts} and {@code -Dshared.rate} make it
- * longer or faster.
+ * Kills a process that shares transactions and de-duplicates, and crashes PostgreSQL,
+ * while every hundredth message fails after its insert. The table has no unique
+ * constraint, and must still end with one row for each good message. Each bad message
+ * must be a dead letter. {@code -Dshared.kills}, {@code -Dshared.restarts} and
+ * {@code -Dshared.rate} set the numbers of kills and database restarts, and the messages
+ * per second.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -78,13 +79,14 @@ class SharedTransactionKillTests {
 
 	@Test
 	void rowsEqualGoodMessagesAndEachBadOneIsADeadLetter() {
-		// No inbox helps while the process is down, so the queue must cover the downtime.
+		// No inbox helps while the process is down, so the broker's queue must cover the
+		// downtime.
 		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 1000000").start();
 				PostgreSql database = PostgreSql.start();
 				TestClient publisher = TestClient.connect(broker.port())) {
 			this.jdbc = new JdbcTemplate(database.dataSource());
 			this.jdbc.execute("create table stored (id int, life int, tx bigint); create index on stored (life)");
-			// The delay between retries would only make the test longer.
+			// The retry interval is 1 ms only to keep the test short.
 			this.settings = List.of("spring.application.name=meters", "spring.datasource.username=app",
 					"spring.datasource.url=" + ((PGSimpleDataSource) database.dataSource()).getUrl(),
 					"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.client-id=meters",
@@ -96,7 +98,8 @@ class SharedTransactionKillTests {
 			CompletableFuture<Void> load = CompletableFuture.runAsync(() -> publish(publisher),
 					(task) -> new Thread(task).start());
 			injectFaults(database);
-			// Behind everything that a fault repeats.
+			// Wait for a message sent after the last fault, which is handled after all
+			// redeliveries.
 			int newer = this.sent.get();
 			await().until(() -> count("count(*)", "id > " + newer) > 0);
 			this.publishing = false;
@@ -120,7 +123,8 @@ class SharedTransactionKillTests {
 		System.out.printf("shared: kills=%d restarts=%d messages=%d rows=%d transactions=%d bad=%d deadLetters=%d%n",
 				KILLS, RESTARTS, all.size(), rows.size(), transactions, bad.size(), deadLetters().size());
 		assertThat(rows).isEqualTo(good);
-		// A kill between a dead letter and the settlement of its message writes it twice.
+		// Duplicates are allowed: a dead letter is written twice if the kill comes after
+		// its write, but before its message is settled.
 		assertThat(deadLetters()).hasSameElementsAs(bad);
 		assertThat(transactions).isLessThan(rows.size());
 	}
@@ -157,7 +161,10 @@ class SharedTransactionKillTests {
 				arguments));
 	}
 
-	/** Waits until the process is at work, so that the next fault hits it there. */
+	/**
+	 * Waits until the process has stored some more rows, so that the next fault hits it
+	 * while it handles messages.
+	 */
 	private void awaitRows() {
 		String life = "life = " + (this.lives.size() - 1);
 		int target = count("count(*)", life) + ThreadLocalRandom.current().nextInt(RATE, 3 * RATE);
@@ -181,7 +188,10 @@ class SharedTransactionKillTests {
 				});
 	}
 
-	/** The topic of a bad message identifies its dead letter. */
+	/**
+	 * Returns a message's topic. Each bad message has its own topic, which identifies its
+	 * dead letter.
+	 */
 	private static String topic(int id) {
 		return "readings/" + (Application.isBad(id) ? id : id % 5);
 	}

@@ -51,7 +51,10 @@ import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Shared transactions under other settings of the session, route and database. */
+/**
+ * Tests transactions that several messages share, under various settings of the session,
+ * route and database.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class SharedTransactionSettingsTests {
@@ -140,7 +143,8 @@ class SharedTransactionSettingsTests {
 		start("route.on-failure=retry-later", "route.retry-later.initial-interval=10ms");
 		AtomicInteger failures = new AtomicInteger();
 		this.application.script = (id, acknowledgment) -> {
-			// Shared, alone, retried in place, and once from the store.
+			// Message 2 fails four times: in the shared transaction, alone, at its
+			// immediate retry, and at its first stored retry.
 			if (id == 2 && failures.incrementAndGet() <= 4) {
 				throw new Exception("not yet");
 			}
@@ -242,7 +246,8 @@ class SharedTransactionSettingsTests {
 	void aDatabaseOutageUnderThePresetMakesNoDeadLetterAndBreaksNoKey(String key) {
 		try (PostgreSql server = PostgreSql.start()) {
 			HikariDataSource pool = SharingApplication.pooled(server.dataSource());
-			// By default, each attempt of the outage would take 30 s.
+			// With Hikari's default timeout, each attempt during the outage would take 30
+			// s.
 			pool.setConnectionTimeout(250);
 			this.database = pool;
 			start("preset=resilient", "store.path=" + this.folder, "routes.readings.deduplicate-by=" + key);
@@ -265,7 +270,8 @@ class SharedTransactionSettingsTests {
 				.forEach((device) -> assertThat(this.application.replies()).filteredOn((id) -> id % 12 == device)
 					.isSorted());
 			assertThat(deadLetters()).isZero();
-			// The messages of a broken key would each get a transaction of their own.
+			// Check that the outage has not marked device d7 as broken: its messages
+			// would then no longer share a transaction.
 			this.application.deliver(range(121, 124).stream().map((id) -> "d7 {\"id\":" + id + "}").toList());
 			this.application.awaitHandled(124);
 			assertThat(this.application.transactions()).last().isEqualTo(range(121, 124));

@@ -31,7 +31,10 @@ import org.springframework.transaction.annotation.Transactional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What fails the start of a route that shares transactions. No session connects. */
+/**
+ * Tests which setups of a route with {@code transactionSize} fail the start. No session
+ * connects to a broker.
+ */
 @Tag("slow")
 class SharedTransactionStartupTests {
 
@@ -46,7 +49,7 @@ class SharedTransactionStartupTests {
 			() -> new JdbcTransactionManager(this.database));
 
 	@Test
-	void itNeedsAManagerButNeitherAnIdNorATable() {
+	void transactionSizeNeedsAManagerButNeitherAnIdNorATable() {
 		this.runner.withBean(Plain.class).run((context) -> assertThat(context).hasNotFailed());
 		assertFails(this.bare.withBean(Plain.class),
 				"transactionSize needs a database, but there is no transaction manager");
@@ -80,7 +83,7 @@ class SharedTransactionStartupTests {
 	}
 
 	@Test
-	void theKeyIsCheckedAndSoIsAFlow() {
+	void aSizeOfZeroAndAFlowWithAQueueChannelAreRefused() {
 		assertFails(this.runner.withPropertyValues("gobridge.mqtt.routes.flow.transaction-size=0"),
 				"transaction-size is 0. Set it to 1 or more");
 		assertFails(this.runner.withPropertyValues("gobridge.mqtt.routes.flow.transaction-size=5")

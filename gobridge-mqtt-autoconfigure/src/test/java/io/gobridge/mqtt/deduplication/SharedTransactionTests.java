@@ -36,7 +36,10 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Shared transactions from the broker to the row, on each database and manager. */
+/**
+ * Tests transactions that several messages share, from the broker to the handler's rows,
+ * on each database and transaction manager.
+ */
 @ParameterizedClass(name = "{0}, jpa={1}, keys={2}")
 @CsvSource({ "POSTGRESQL, false, true", "POSTGRESQL, true, false", "MARIADB, false, false", "MARIADB, false, true" })
 @EnabledIfMosquitto
@@ -188,7 +191,11 @@ class SharedTransactionTests {
 		assertThat(this.application.transactions()).hasSize(1 + count);
 	}
 
-	/** MariaDB undoes a whole transaction only for a deadlock, and picks the smaller. */
+	/**
+	 * Runs a statement whose failure aborts the handler's whole transaction. On MariaDB
+	 * that takes a deadlock with a larger transaction, because the smaller one is rolled
+	 * back.
+	 */
 	private void failStatement() throws SQLException {
 		if (this.kind == DatabaseKind.POSTGRESQL) {
 			this.application.jdbc.update("insert into account values (1, 0)");

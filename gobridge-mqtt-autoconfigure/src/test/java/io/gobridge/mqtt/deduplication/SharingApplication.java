@@ -59,8 +59,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import static org.awaitility.Awaitility.await;
 
 /**
- * An application whose route shares transactions, on a clock that only the test moves. A
- * message with a negative id blocks the lane while a test queues its own.
+ * A test application whose route handles up to ten messages in one transaction, on a
+ * clock that only the test advances. The {@code deliver} methods first block the handler
+ * with a message with a negative id, so that the test's messages queue up and can share a
+ * transaction.
  */
 final class SharingApplication implements AutoCloseable {
 
@@ -148,12 +150,18 @@ final class SharingApplication implements AutoCloseable {
 		return registry().find("readings");
 	}
 
-	/** Lets the messages from 1 on wait in the lane, and then frees it. */
+	/**
+	 * Queues messages with the ids 1 to {@code count} behind the blocked handler, and
+	 * then unblocks it.
+	 */
 	void deliver(int count) {
 		deliver(range(1, count).stream().map((id) -> "a {\"id\":" + id + "}").toList());
 	}
 
-	/** The same for messages that are each a device, a space and a payload. */
+	/**
+	 * Queues messages behind the blocked handler, and then unblocks it. Each message is
+	 * written as its device, a space and its payload.
+	 */
 	void deliver(List<String> messages) {
 		deliver(messages, 1);
 	}
@@ -163,7 +171,10 @@ final class SharingApplication implements AutoCloseable {
 				() -> messages.stream().map((message) -> send(message, qos)).toList().forEach(CompletableFuture::join));
 	}
 
-	/** The same for messages that the test sends itself. */
+	/**
+	 * Blocks the handler, runs {@code sending}, and unblocks the handler once
+	 * {@code count} messages are queued.
+	 */
 	void deliver(int count, Runnable sending) {
 		send("a {\"id\":-" + ++this.blockers + "}", 1).join();
 		await().until(this.blocked::tryAcquire);
@@ -200,7 +211,10 @@ final class SharingApplication implements AutoCloseable {
 		return this.jdbc.queryForList("select id from handled order by id", Integer.class);
 	}
 
-	/** The calls of each transaction, whatever its outcome. */
+	/**
+	 * Returns the ids of the messages that the handler got in each transaction, including
+	 * transactions that rolled back.
+	 */
 	Collection<List<Integer>> transactions() {
 		Map<Object, List<Integer>> ids = this.calls.stream()
 			.collect(Collectors.groupingBy(Call::transaction, LinkedHashMap::new,

@@ -30,7 +30,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A batch that hangs in its transaction has locked the keys of all its messages. */
+/**
+ * Tests skipping one message of a batch whose handler hangs. The other messages must get
+ * through, although the hanging transaction has locked their de-duplication keys.
+ */
 @Tag("slow")
 class SkippedBatchTests {
 

@@ -22,7 +22,7 @@ import io.gobridge.mqtt.route.key.MessageKeys.Key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The order and the bytes of sorted keys. */
+/** Tests the order and the stored bytes of sorted de-duplication keys. */
 class SortedKeyFormatTests {
 
 	private static final long NEW_YEAR = 1_767_225_600_000L;

@@ -27,7 +27,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Sorted keys, alone and beside digests. */
+/**
+ * Tests {@code deduplication-keys=sorted}, alone and in a table that also has keys in the
+ * default form, as digests.
+ */
 @Tag("slow")
 class SortedKeysTests {
 
@@ -35,7 +38,7 @@ class SortedKeysTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void theyAreStoredInOrderAndJudgedLikeDigests(DatabaseKind kind) {
+	void sortedKeysAreStoredInOrderAndJudgedLikeDigests(DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
 		sorted(database).run((context) -> {
 			KeyedRoutes routes = routes(context, "readings");
@@ -57,7 +60,7 @@ class SortedKeysTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void theySeeWhatAnInstanceWithDigestsWritesBesideThem(DatabaseKind kind) {
+	void instancesWithSortedKeysAndWithDigestsSeeEachOthersKeys(DatabaseKind kind) {
 		DataSource database = kind.createEmpty();
 		KeyedRoutes.application(database).run((older) -> sorted(database).run((newer) -> {
 			KeyedRoutes digests = routes(older, "readings");
@@ -101,7 +104,7 @@ class SortedKeysTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void afterSwitchingBackTheyCountUntilTheyHaveExpired(DatabaseKind kind) {
+	void afterSwitchingBackToDigestsSortedKeysCountUntilTheyHaveExpired(DatabaseKind kind) {
 		WatchedDatabase database = new WatchedDatabase(kind.createEmpty());
 		sorted(database).run((context) -> routes(context, "readings").handle("readings", reading(1, 0)));
 		KeyedRoutes.application(database)

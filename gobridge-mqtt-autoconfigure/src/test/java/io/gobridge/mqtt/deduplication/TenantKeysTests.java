@@ -36,7 +36,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Keys behind an {@link AbstractRoutingDataSource}. */
+/**
+ * Tests de-duplication keys with a database for each tenant, behind an
+ * {@link AbstractRoutingDataSource}.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class TenantKeysTests {

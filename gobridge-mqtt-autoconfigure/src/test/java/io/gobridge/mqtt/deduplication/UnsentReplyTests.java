@@ -31,7 +31,11 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** After a restart the request is a duplicate, which gets no reply. */
+/**
+ * Tests that a stop keeps the unsent reply of a de-duplicating route as a dead letter.
+ * The reply would otherwise be lost, because after a restart the request is a duplicate
+ * and reaches no handler.
+ */
 @EnabledIfMosquitto
 class UnsentReplyTests {
 
@@ -45,7 +49,7 @@ class UnsentReplyTests {
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient peer = TestClient.connect(broker.port());
 				TcpTap tap = TcpTap.to(broker.port())) {
-			// Shorter timeouts, since the test waits for one of them.
+			// Shorten the timeout that this variant of the test has to wait for.
 			ApplicationContextRunner application = new ApplicationContextRunner()
 				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
 				.withPropertyValues("spring.application.name=responder", "gobridge.mqtt.url=" + tap.url(),
@@ -70,7 +74,8 @@ class UnsentReplyTests {
 					.anyMatch((problem) -> problem.reason() == Degradation.Reason.OUTAGE));
 			});
 			tap.welcome();
-			// The stop may have left it in the inbox.
+			// Start again, because the stop may have left the reply in the inbox, from
+			// where it becomes a dead letter.
 			application.run((context) -> await().untilAsserted(
 					() -> assertThat(context.getBean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 9))
 						.extracting(DeadLetterMetadata::topic)

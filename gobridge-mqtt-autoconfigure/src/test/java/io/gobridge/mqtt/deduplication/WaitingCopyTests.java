@@ -30,7 +30,10 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A key that expires while a message waits is kept until that message is settled. */
+/**
+ * A de-duplication key that expires while a message waits for its handler is kept until
+ * that message is handled, because the message may be a duplicate.
+ */
 @Tag("slow")
 class WaitingCopyTests {
 
@@ -130,14 +133,20 @@ class WaitingCopyTests {
 		}
 	}
 
-	/** Lets all keys expire after what has arrived so far. */
+	/**
+	 * Makes all keys expire now, which is later than the arrival of every message so far.
+	 */
 	private void expireKeys() {
 		long expiry = System.currentTimeMillis() + 1;
 		this.jdbc.update("update GOBRIDGE_MESSAGE_KEY set EXPIRES_AT = ?", expiry);
 		await().until(() -> System.currentTimeMillis() > expiry + 1);
 	}
 
-	/** Twice, since a deletion also respects what the one before it has seen. */
+	/**
+	 * Deletes the expired keys, and returns how many keys are left. Deletes twice,
+	 * because a clean-up also spares keys for the messages that were waiting at the
+	 * previous clean-up.
+	 */
 	private int keysAfterDeletion(ApplicationContext context) {
 		context.getBean(JdbcDeduplication.class).deleteExpired();
 		context.getBean(JdbcDeduplication.class).deleteExpired();

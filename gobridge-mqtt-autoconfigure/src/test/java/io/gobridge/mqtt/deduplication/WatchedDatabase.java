@@ -12,7 +12,10 @@ import javax.sql.DataSource;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
-/** Counts the transactions and look-ups of keys, and can refuse to delete. */
+/**
+ * A data source that counts transactions and look-ups of de-duplication keys, and can
+ * refuse DELETE statements.
+ */
 final class WatchedDatabase extends DelegatingDataSource {
 
 	private final List<String> calls = new CopyOnWriteArrayList<>();
@@ -35,7 +38,10 @@ final class WatchedDatabase extends DelegatingDataSource {
 		return this.calls.stream().filter((call) -> call.equals("commit") || call.equals("rollback")).count();
 	}
 
-	/** Without the check before a commit, which follows the insert. */
+	/**
+	 * Counts the key look-ups before the first INSERT. This leaves out the similar query
+	 * that checks the keys before the commit.
+	 */
 	long lookUps() {
 		return this.calls.stream()
 			.takeWhile((call) -> !call.startsWith("INSERT"))
@@ -48,7 +54,9 @@ final class WatchedDatabase extends DelegatingDataSource {
 		return watched(Connection.class, super.getConnection());
 	}
 
-	/** Watches the SQL of prepared and of plain statements. */
+	/**
+	 * Wraps a connection or statement in a proxy that records its calls and their SQL.
+	 */
 	private <T> T watched(Class<T> type, T target) {
 		return type.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { type },
 				(proxy, method, arguments) -> {
