@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The marks are stored, so their names must never change. */
+/**
+ * Pins the stored form of the marks that record which sessions have an inbox. Later
+ * versions must find them under the same names.
+ */
 class InboxMarksTests {
 
 	@TempDir

@@ -20,7 +20,11 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Begins with a record of format 1, whose leader had a backlog and has stopped. */
+/**
+ * Tests how the backlog that a leading replica records in the database delays the expiry
+ * of de-duplication keys. Each test begins with a record in format 1, from a leader that
+ * stopped with a backlog.
+ */
 class RecordedBacklogsTests {
 
 	private static final Instant OLDEST = Instant.parse("2026-01-01T00:00:00Z");

@@ -23,7 +23,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-/** The warm-up hides its failures, so its steps run here on their own. */
+/**
+ * Tests the warm-up, in which a standby rehearses its takeover. The tests call its steps
+ * directly, because the warm-up itself swallows failures.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class RehearsalTests {
 

@@ -31,7 +31,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** The moves of two sessions that share a turn, which the test grants and revokes. */
+/**
+ * Tests the state changes of two sessions that share a {@link Turn}, which decides when
+ * they may run. The test itself is the turn: it hands out and ends each {@link Grant},
+ * the permission to run.
+ */
 @Timeout(60)
 class SessionEngineTests implements Turn {
 
@@ -94,7 +98,7 @@ class SessionEngineTests implements Turn {
 	}
 
 	@Test
-	void ifOneCannotOpenBothFailAndNeitherHasRoutes() {
+	void ifOneSessionCannotOpenBothFailAndNeitherHasRoutes() {
 		both().forEach(SessionEngine::start);
 		this.grants.add(new FakeGrant(2, new CompletableFuture<>()).unblock());
 		awaitBoth(EngineState.FAILED);
@@ -155,7 +159,8 @@ class SessionEngineTests implements Turn {
 	void aStopThatMeetsTheEndOfTheGrantIsFinal() {
 		FakeGrant grant = grant();
 		this.first.start();
-		// The stop of a revoked session cannot end while its thread is held.
+		// Block the session's thread, so that the session stays REVOKED until stop() is
+		// called.
 		CompletableFuture<Void> held = new CompletableFuture<>();
 		this.first.assembly().loop.execute(held::join);
 		grant.release();

@@ -33,7 +33,10 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import static io.gobridge.mqtt.engine.inventory.Sites.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The name of a provided session is the identity of its data. */
+/**
+ * Tests that the stored data of a session from a topology provider belongs to the
+ * session's name, and not to its broker or client identifier.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -66,7 +69,8 @@ class ProvidedIdentityTests {
 			eventually().until(() -> this.sites.handled.equals(List.of("b:1")));
 			assertThat(this.sites.deadLetters("b")).isEmpty();
 			assertThat(this.sites.engine("b").countStoredWork().storedRetries()).isZero();
-			// The same topic and key are no duplicate for the other user.
+			// Session a must handle its message too, although b has handled the same
+			// topic and de-duplication key.
 			this.sites.resume("a");
 			eventually().until(() -> this.sites.handled.equals(List.of("b:1", "a:1")));
 

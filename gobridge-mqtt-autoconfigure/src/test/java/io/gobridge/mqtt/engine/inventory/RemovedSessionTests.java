@@ -45,7 +45,10 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static io.gobridge.mqtt.engine.inventory.Sites.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What becomes of the stored data of a provided session that does not run. */
+/**
+ * Tests what becomes of a session's stored data when the topology provider removes the
+ * session, or the session cannot start.
+ */
 @EnabledIfMosquitto
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
@@ -248,8 +251,8 @@ class RemovedSessionTests {
 		this.sites.start("url=" + this.sites.broker.url(), "store.import-from=" + inbox);
 		this.sites.awaitBacklog("default", 1);
 		eventually().until(() -> this.sites.stranded().isEmpty());
-		// Now the inbox of a configured session is left, and there is no session to
-		// report it.
+		// Restart without the configured session. Its inbox must be reported, although no
+		// session runs at all.
 		this.sites.start();
 		eventually().untilAsserted(() -> assertThat(this.sites.stranded()).singleElement()
 			.asString()

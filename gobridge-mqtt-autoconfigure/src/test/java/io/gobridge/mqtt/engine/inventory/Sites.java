@@ -47,8 +47,9 @@ import org.springframework.test.util.ReflectionTestUtils;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An application with a provided session for each site, beside its broker and database.
- * Each site has one route with the site's name, on the topics below {@code meters}.
+ * A test application whose topology provider supplies one session for each site, together
+ * with a broker and a database. Each site has one route with the site's name, on
+ * {@code meters/#}.
  */
 public final class Sites implements AutoCloseable {
 
@@ -75,7 +76,9 @@ public final class Sites implements AutoCloseable {
 		this.sql = new JdbcTemplate(database.create());
 	}
 
-	/** Starts it without a web server, after stopping the running instance. */
+	/**
+	 * Starts the application without a web server, after stopping the running instance.
+	 */
 	void start(String... keys) {
 		start(new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE), keys);
 	}
@@ -184,7 +187,10 @@ public final class Sites implements AutoCloseable {
 		engine(site).parts().pauses().resume(site).join();
 	}
 
-	/** Pauses the route, and leaves the reading 1 in its backlog. */
+	/**
+	 * Pauses the site's route, and leaves one message with the payload "1" in its
+	 * backlog.
+	 */
 	public void leaveBacklog(String site) {
 		pause(site);
 		publish("1");
@@ -207,7 +213,10 @@ public final class Sites implements AutoCloseable {
 		awaitBacklog(site, 0);
 	}
 
-	/** Moves the session to an address without a broker, and publishes there. */
+	/**
+	 * Leaves one message in the site's outbox, by publishing after the session's URL is
+	 * changed to a port without a broker.
+	 */
 	public void leaveOutboxMessage(String site) {
 		enter(site, withoutBroker());
 		engine(site).template().publishDurably("meters/9", "9").stored().join();
@@ -221,7 +230,11 @@ public final class Sites implements AutoCloseable {
 		return bean(MqttDeadLetters.class).list(DeadLetterFilter.ALL.withSession(site), null, 10);
 	}
 
-	/** The application's reports, after enough looks to read and confirm an inbox. */
+	/**
+	 * Returns the application's reports of stranded inboxes, which hold messages that no
+	 * session reads. Checks several times, because an inbox is reported only if it stays
+	 * unchanged.
+	 */
 	public List<String> stranded() {
 		for (int look = 0; look <= LeftInboxWatch.UNCHANGED_LOOKS; look++) {
 			bean(ProvidedData.class).check();
@@ -233,7 +246,10 @@ public final class Sites implements AutoCloseable {
 			.toList();
 	}
 
-	/** What keeps de-duplication keys from expiring, or {@code null}. */
+	/**
+	 * Returns the reason why expired de-duplication keys must still be kept, or
+	 * {@code null} if there is none.
+	 */
 	ExpiryHold hold() {
 		stranded();
 		return new OldestArrival(SessionClock.SYSTEM).find(bean(SessionEngines.class), bean(ProvidedData.class));
