@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The import of a backlog from a disk, wherever the target is. */
+/**
+ * Tests importing the backlog of an inbox on disk into another inbox. Subclasses put the
+ * target on a disk or in a database.
+ */
 abstract class ClosedInboxContract extends OnMedium {
 
 	static final long MAX_SIZE = 1 << 20;
@@ -79,7 +82,10 @@ abstract class ClosedInboxContract extends OnMedium {
 		inbox.close();
 	}
 
-	/** Returns the backlog that the source had. */
+	/**
+	 * Moves the source's messages to the target, and returns the size of the source's
+	 * backlog before the move.
+	 */
 	private long move(long targetSize) {
 		this.target = this.medium.reopen(this.target);
 		try (ClosedInbox from = open(this.source, MAX_SIZE); ClosedInbox to = open(this.target, targetSize)) {

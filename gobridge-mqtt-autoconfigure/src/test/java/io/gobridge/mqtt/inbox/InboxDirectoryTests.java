@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A message counts as stored only in a file that a restart will find by its name. */
+/**
+ * Tests an inbox whose directory cannot be synced, or whose files are deleted while in
+ * use. A message counts as stored only if a restart would find its file.
+ */
 class InboxDirectoryTests {
 
 	private static final Duration SECOND = Duration.ofSeconds(1);
@@ -78,7 +81,8 @@ class InboxDirectoryTests {
 	@Test
 	void segmentThatIsDeletedWhileInUseIsReportedAndNotAppendedTo() throws IOException {
 		this.inbox.appendAll(0, 5, 10, "route");
-		// Wine keeps the name of a deleted file while it is open.
+		// Move the file instead of deleting it, because under Wine a deleted file keeps
+		// its name while it is open.
 		Files.move(this.root.resolve("0000000000000000001.inbox"), this.root.resolve("gone"));
 		this.inbox.advance(SECOND);
 		assertThat(this.inbox.problems()).containsExactly(Reason.INBOX_DAMAGED);
@@ -129,7 +133,10 @@ class InboxDirectoryTests {
 		this.inbox.close();
 	}
 
-	/** Moves them, since Windows may keep the name of a deleted file while it is open. */
+	/**
+	 * Removes the inbox's files, and returns what the directory then contains. The files
+	 * are moved, because on Windows a deleted file may keep its name while it is open.
+	 */
 	private List<Path> removeFiles(boolean lockedByAnother) throws IOException {
 		List<Path> files = listFiles();
 		Path bin = Files.createDirectory(this.root.resolve("bin"));

@@ -26,7 +26,10 @@ import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What an inbox does with its files, wherever they are: space, a torn tail, damage. */
+/**
+ * Tests how an inbox frees space and deals with partly written or damaged files.
+ * Subclasses put the files on a disk or in a database.
+ */
 abstract class InboxFilesContract extends OnMedium {
 
 	static final long MAX_SIZE = 1 << 20;
@@ -191,7 +194,10 @@ abstract class InboxFilesContract extends OnMedium {
 		inbox.close();
 	}
 
-	/** De-duplication relies on no message being older than its backlog says. */
+	/**
+	 * The expiry of de-duplication keys relies on a backlog reporting the true arrival
+	 * time of its oldest message.
+	 */
 	@Test
 	void aMessageThatOthersHaveOvertakenKeepsItsAgeAcrossARestart() {
 		SteppedInbox inbox = open("route");

@@ -16,7 +16,10 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What an inbox does with its disk, also if that is full or changes a byte. */
+/**
+ * Runs {@link InboxFilesContract} on a disk, and adds tests for a full disk and corrupted
+ * bytes.
+ */
 class InboxFilesTests extends InboxFilesContract {
 
 	@Test

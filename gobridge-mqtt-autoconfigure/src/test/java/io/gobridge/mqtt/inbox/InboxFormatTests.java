@@ -18,7 +18,10 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** A release refuses a file whose number it does not know. */
+/**
+ * Tests the format version in the inbox's files, by which a release refuses files that it
+ * cannot read.
+ */
 class InboxFormatTests {
 
 	@TempDir

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Routes that read a backlog leave the disk to messages that arrive. */
+/**
+ * Tests that routes reading a large backlog do not delay the storing of newly arriving
+ * messages.
+ */
 class InboxIntakeFirstTests {
 
 	private static final int ROUTES = 1000;
@@ -27,7 +30,10 @@ class InboxIntakeFirstTests {
 
 	private final QueueKey live = QueueKey.ofRoute("live", List.of("live"), true);
 
-	/** How many bytes were read when each live message was stored. */
+	/**
+	 * The total of bytes read from the disk: at the start, and each time a new message
+	 * was stored.
+	 */
 	private final List<Long> readAtCommit = new ArrayList<>();
 
 	@Test

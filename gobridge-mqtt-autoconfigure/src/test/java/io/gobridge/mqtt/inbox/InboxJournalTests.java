@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A kill is a copy of the directory, made between two checkpoints. */
+/**
+ * Tests the journal, which records the routes' progress between two checkpoints of the
+ * inbox. A test imitates a killed process by copying the directory of the running inbox.
+ */
 class InboxJournalTests extends OnMedium {
 
 	private static final long MAX_SIZE = 16 << 20;
@@ -69,7 +72,7 @@ class InboxJournalTests extends OnMedium {
 		open(this.directory);
 		append(3, 6);
 		Path again = kill();
-		// Nor was its deletion synced.
+		// Restore the old journal, as if its deletion had not reached the disk.
 		Files.write(again.resolve(journals.get(0).getFileName()), journal);
 		open(again);
 		assertThat(this.inbox.drain("a")).containsExactly(3, 4, 5);

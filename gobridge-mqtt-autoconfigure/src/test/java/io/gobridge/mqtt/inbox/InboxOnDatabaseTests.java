@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.util.function.ThrowingSupplier;
 
-/** The inbox's contract on each database, with statements that fail. */
+/**
+ * Runs the inbox's file, journal, import and crash tests on each database, with injected
+ * statement failures.
+ */
 @Tag("slow")
 class InboxOnDatabaseTests {
 

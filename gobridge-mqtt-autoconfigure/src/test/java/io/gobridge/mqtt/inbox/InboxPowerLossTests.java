@@ -25,8 +25,8 @@ import org.springframework.util.function.ThrowingSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Random traffic on a disk that fills up now and then, and loses at the crash whatever
- * was not synced. The crash comes in the middle of any operation.
+ * Sends random traffic through an inbox on a disk that fills up now and then. Crashes
+ * come in the middle of any file operation, and lose all data that was not synced.
  */
 class InboxPowerLossTests {
 
@@ -73,7 +73,8 @@ class InboxPowerLossTests {
 		}
 		this.store.setFailing(false);
 		this.inbox.close();
-		// An orderly stop repeats nothing.
+		// Also check the state after the orderly stop, from which no settled message may
+		// be repeated.
 		this.crashes.add(crash(Long.MAX_VALUE));
 		assertThat(this.crashes).hasSizeGreaterThan(1);
 		for (Crash crash : this.crashes) {
@@ -117,7 +118,10 @@ class InboxPowerLossTests {
 		this.inbox.append(number, this.random.nextInt(1000), routes.toArray(String[]::new));
 	}
 
-	/** Settles out of order, as lanes and futures do. */
+	/**
+	 * Reads messages of a route and settles them in random order, as concurrent and
+	 * asynchronous handlers do.
+	 */
 	private void work(String route, int most) {
 		List<InboxEntry> open = this.unsettled.get(route);
 		for (int count = this.inbox.has(route) ? this.random.nextInt(most) : 0; count > 0; count--) {
@@ -179,14 +183,17 @@ class InboxPowerLossTests {
 				new Medium.Disk(this.directory));
 	}
 
-	/** What holds the files. */
+	/** The disk or database that holds the inbox's files. */
 	interface Store {
 
 		Path directory();
 
 		void setFailing(boolean failing);
 
-		/** What a crash at this moment leaves, to be opened later. */
+		/**
+		 * Captures the files that would survive a crash at this moment, and returns a
+		 * supplier of a directory with them.
+		 */
 		ThrowingSupplier<Path> remains();
 
 	}

@@ -23,7 +23,10 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Bytes that cannot be read, on each path that reads them. */
+/**
+ * Tests read errors of the disk wherever the inbox reads: for a route, at the start, and
+ * when it rewrites or imports files.
+ */
 class InboxReadErrorTests {
 
 	private static final long MAX_SIZE = 4 << 20;
@@ -103,7 +106,7 @@ class InboxReadErrorTests {
 	}
 
 	@Test
-	void sweepMovesTheRest() {
+	void aLateRouteGetsTheReadableMessages() {
 		leaveBacklog("late");
 		this.faults.failReads(real(FIRST), 100_000, 4096);
 		SteppedInbox inbox = open("late");
@@ -112,7 +115,7 @@ class InboxReadErrorTests {
 	}
 
 	@Test
-	void compactionKeepsTheRest() {
+	void compactionKeepsTheReadableMessages() {
 		SteppedInbox inbox = open("route");
 		inbox.appendAll(0, MESSAGES, 1000, "route");
 		InboxEntry waiting = inbox.reader("route").poll();
@@ -170,7 +173,7 @@ class InboxReadErrorTests {
 	}
 
 	@Test
-	void importMovesTheRest() {
+	void importMovesTheReadableMessages() {
 		leaveBacklog("route");
 		this.faults.failReads(real(FIRST), 100_000, 4096);
 		Path target = this.directory.resolveSibling("target");
@@ -217,7 +220,11 @@ class InboxReadErrorTests {
 		return this.root.resolve("inbox").resolve(name);
 	}
 
-	/** The range touches at most two frames of ten messages. */
+	/**
+	 * Asserts that the damage is reported, and that only the 4 to 15 messages around the
+	 * unreadable bytes are lost. Those bytes touch at most two frames (writes) of ten
+	 * messages each.
+	 */
 	private static void assertOnlyTheRangeIsLost(SteppedInbox inbox, List<Integer> read) {
 		assertThat(read).hasSizeBetween(MESSAGES - 15, MESSAGES - 4).isSorted().doesNotHaveDuplicates();
 		inbox.advance(Duration.ofSeconds(2));

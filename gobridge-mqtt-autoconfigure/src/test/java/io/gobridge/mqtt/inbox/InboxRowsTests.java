@@ -29,7 +29,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-/** What an inbox in a database makes of its rows. */
+/**
+ * Tests an inbox whose files are stored as rows of a database: large messages, takeovers
+ * during a write, and deleted rows.
+ */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(DatabaseKind.class)
@@ -51,7 +54,10 @@ class InboxRowsTests {
 		this.rows.delete();
 	}
 
-	/** MariaDB refuses a statement of more than 16 MB. */
+	/**
+	 * On MariaDB the payload has 17 MiB, to exceed the server's limit of 16 MiB for one
+	 * statement.
+	 */
 	@Test
 	void aMessageLargerThanARowAndAPacketIsReadWhole() {
 		byte[] payload = new byte[(this.kind == DatabaseKind.MARIADB) ? 17 << 20 : 1 << 20];
@@ -76,7 +82,8 @@ class InboxRowsTests {
 				this.rows.takeOver();
 			}
 		});
-		// More than one statement stores, in any database.
+		// The message needs several statements in every database, so the takeover
+		// interrupts its write.
 		inbox.appendAll(1, 2, 3_000_000, "route");
 		assertThat(this.rows.bytes() - before).isBetween(1L, 2_500_000L);
 		assertThat(inbox.stored).containsExactly(0);
@@ -200,7 +207,10 @@ class InboxRowsTests {
 		inbox.close();
 	}
 
-	/** The largest file. */
+	/**
+	 * Returns the id of the segment file, which holds the messages and so is the largest
+	 * file.
+	 */
 	private long segment() {
 		return this.rows.sql.queryForObject(
 				"SELECT FILE_ID" + OF_INBOX + "GROUP BY FILE_ID ORDER BY SUM(OCTET_LENGTH(CONTENT)) DESC LIMIT 1",

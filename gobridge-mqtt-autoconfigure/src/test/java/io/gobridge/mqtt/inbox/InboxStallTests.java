@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A file operation that does not return. */
+/** Tests that the inbox reports a file operation that hangs. */
 @Timeout(30)
 class InboxStallTests {
 

@@ -20,7 +20,9 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A start on a faulty disk, after a kill or an upgrade. */
+/**
+ * Tests opening an inbox on a faulty or full disk, after a killed process or an upgrade.
+ */
 class InboxStartFaultTests {
 
 	private static final long MAX_SIZE = 16 << 20;

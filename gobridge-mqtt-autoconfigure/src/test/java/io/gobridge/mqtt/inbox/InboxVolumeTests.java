@@ -28,7 +28,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An inbox on a volume that is smaller than its maximum size. */
+/** Tests an inbox on a volume that is smaller than {@code inbox.max-size}. */
 @ExtendWith(OutputCaptureExtension.class)
 class InboxVolumeTests {
 
@@ -99,7 +99,9 @@ class InboxVolumeTests {
 		inbox.advance(TICK);
 		this.faults.fillUp();
 		InboxReader reader = inbox.reader("route");
-		// The checkpoint lists each gap, and the journal has no room for the rest.
+		// Settle every second message. The checkpoint grows, because it lists each
+		// unsettled message, and the full volume leaves the journal no room to record
+		// this progress.
 		for (InboxEntry entry = reader.poll(); entry != null; entry = reader.poll()) {
 			if (SteppedInbox.number(entry) % 2 == 0) {
 				reader.settle(entry);
@@ -167,7 +169,10 @@ class InboxVolumeTests {
 		return new SteppedInbox(this.disk.directory(), 1 << 30, "route");
 	}
 
-	/** Every fiftieth message is bad, and is settled once its dead letter is written. */
+	/**
+	 * Asserts that the route gets all messages in order. Every fiftieth message fails,
+	 * and is settled only once its dead letter is written to the same volume.
+	 */
 	private void assertDrains(SteppedInbox inbox, int count) throws IOException {
 		InboxReader reader = inbox.reader("route");
 		try (FileChannel letters = FileChannel.open(this.disk.directory().resolve("letters"), StandardOpenOption.CREATE,
@@ -188,8 +193,8 @@ class InboxVolumeTests {
 
 	private void handle(SteppedInbox inbox, FileChannel letters) {
 		InboxReader reader = inbox.reader("route");
-		// Two bad messages use up the window, so that they stop the route within a
-		// segment.
+		// Imitate a route that stops at two unsettled messages, so that it gets stuck
+		// before it has finished a segment file and freed its space.
 		while (this.unsettled.size() < 2) {
 			InboxEntry entry = reader.poll();
 			if (entry == null) {

@@ -21,10 +21,13 @@ interface Medium extends AutoCloseable {
 	/** Returns a new, empty directory. */
 	Path create();
 
-	/** Returns the directory as the next process has it. */
+	/**
+	 * Returns the directory as a restarted process, or the next leading replica, would
+	 * open it.
+	 */
 	Path reopen(Path directory);
 
-	/** Returns a new directory with the files that another has now. */
+	/** Returns a new directory with copies of the given directory's current files. */
 	default Path copy(Path directory) throws IOException {
 		Path copy = create();
 		try (Stream<Path> files = Files.list(directory)) {
@@ -56,7 +59,10 @@ interface Medium extends AutoCloseable {
 
 	}
 
-	/** Each process is another leader, and every tenth statement fails. */
+	/**
+	 * Keeps inboxes in a database. Each reopening is a takeover by a new leader, and a
+	 * tenth of the statements fail at random.
+	 */
 	final class Database implements Medium {
 
 		private final DatabaseKind kind;

@@ -6,7 +6,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that run on a disk, and that {@link InboxOnDatabaseTests} runs again. */
+/**
+ * Base class of inbox tests that run on a disk, and that {@link InboxOnDatabaseTests}
+ * runs again on databases.
+ */
 abstract class OnMedium {
 
 	@TempDir

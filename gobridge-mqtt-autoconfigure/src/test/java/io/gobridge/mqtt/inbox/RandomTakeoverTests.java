@@ -25,9 +25,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Random traffic on an inbox in a database, whose lease is taken before or after any
- * statement. The old leader vanishes, or keeps appending, checkpointing and deleting
- * beside the next. {@code -Dtakeover.runs} and {@code -Dtakeover.seed} choose the runs.
+ * Sends random traffic through an inbox in a database, while new leaders take its lease
+ * before or after any statement. The old leader either dies, or becomes stale: it keeps
+ * appending, checkpointing and deleting beside its successor. {@code -Dtakeover.runs} and
+ * {@code -Dtakeover.seed} set the number of runs and the first seed.
  */
 @Tag("slow")
 class RandomTakeoverTests {
@@ -81,13 +82,19 @@ class RandomTakeoverTests {
 
 		private final List<List<String>> routesOf = new ArrayList<>();
 
-		/** What leaders have settled while they had the lease. */
+		/** The messages that leaders have settled while they had the lease. */
 		private final Set<Work> settled = new HashSet<>();
 
-		/** The part of it that was written back, and so must not be repeated. */
+		/**
+		 * The settled messages whose progress has reached the database, and which
+		 * therefore must not be delivered again.
+		 */
 		private final Set<Work> recorded = new HashSet<>();
 
-		/** Kept apart, since the volume catches what a statement throws. */
+		/**
+		 * Failures of the code that runs inside a statement's hook. They are collected
+		 * here, because the inbox's file system would catch them.
+		 */
 		private final List<Throwable> failures = new ArrayList<>();
 
 		private Leader current;
@@ -129,7 +136,8 @@ class RandomTakeoverTests {
 				this.rows.statements.failAtRandom(this.random, List.of(0, 5, 40).get(this.random.nextInt(3)));
 			}
 			else {
-				// A stale one takes turns with the next until it finds out.
+				// Sometimes pick a stale leader, which keeps working until it notices
+				// that it has lost the lease.
 				List<Leader> alive = this.leaders.stream().filter((leader) -> !leader.tenure.isOver()).toList();
 				Leader leader = (choice < 40) ? alive.get(this.random.nextInt(alive.size())) : this.current;
 				leader.step();
@@ -142,7 +150,8 @@ class RandomTakeoverTests {
 			if (leader == this.current) {
 				count(Event.ORDERLY_STOP);
 				this.recorded.addAll(leader.settled);
-				// Only a late insert can leave a row, which the next leader deletes.
+				// An orderly stop leaves no rows of unlisted files, unless an insert was
+				// delayed. The next leader deletes such rows.
 				if (lateStatements() == leader.lateBefore) {
 					assertThat(this.rows.unnamedFiles()).as("files without a name").isEmpty();
 				}
@@ -154,7 +163,10 @@ class RandomTakeoverTests {
 			return this.rows.statements.injected.getOrDefault(FaultyStatements.Fault.LATE, 0);
 		}
 
-		/** The leader is frozen in a statement, while the next starts and works. */
+		/**
+		 * Runs before and after each statement. When the countdown ends, a new leader
+		 * takes over and works while the old leader is still inside that statement.
+		 */
 		private void reachMoment() {
 			if (this.momentsUntilTakeover < 0 || this.momentsUntilTakeover-- > 0) {
 				return;
@@ -225,14 +237,18 @@ class RandomTakeoverTests {
 
 			private final List<Work> settled = new ArrayList<>();
 
-			/** What it was sent after its lease had been taken. */
+			/**
+			 * The messages that this leader got after its lease was taken, and so must
+			 * not acknowledge.
+			 */
 			private final List<Integer> tooLate = new ArrayList<>();
 
 			private SteppedInbox inbox;
 
 			void open() {
 				try {
-					// Small, so that segments are often sealed, merged and deleted.
+					// The inbox is small, so that its segment files are often sealed,
+					// merged and deleted.
 					this.inbox = new SteppedInbox(this.tenure.directory(), 1 << 20, ROUTES.toArray(String[]::new));
 					Run.this.leaders.add(this);
 				}
@@ -271,13 +287,17 @@ class RandomTakeoverTests {
 						count(Event.STALE_APPEND);
 						this.tooLate.add(number);
 					}
-					// Some take two rows, so that a takeover can tear their frame.
+					// A few messages need two rows, so that a takeover can interrupt
+					// their write.
 					int size = (random.nextInt(150) == 0) ? 300_000 : random.nextInt(2000);
 					this.inbox.append(number, size, routes.toArray(String[]::new));
 				}
 			}
 
-			/** Settles out of order, as lanes and futures do. */
+			/**
+			 * Reads messages of a route and settles them in random order, as concurrent
+			 * and asynchronous handlers do.
+			 */
 			private void work(String route, int turns) {
 				List<InboxEntry> open = this.unsettled.computeIfAbsent(route, (absent) -> new ArrayList<>());
 				for (int turn = 0; turn < turns; turn++) {

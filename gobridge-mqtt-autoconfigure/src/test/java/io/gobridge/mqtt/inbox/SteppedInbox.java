@@ -29,8 +29,9 @@ import io.gobridge.mqtt.session.SteppedLoop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An inbox whose thread and timers run only when the test says so. Messages are numbers,
- * and the topic names the route that takes them if they were stored without one.
+ * An inbox whose tasks and timers run only when the test calls {@link #run} or
+ * {@link #advance}. Each message is identified by a number in its payload. Its topic is
+ * the id of its route, so that a route that is registered later can take it.
  */
 final class SteppedInbox {
 
@@ -40,12 +41,15 @@ final class SteppedInbox {
 
 	final Degradations degradations = new Degradations("test", this.clock);
 
-	/** The numbers that may be acknowledged. */
+	/**
+	 * The numbers of the messages that the inbox has reported as stored, and that a
+	 * session would therefore acknowledge.
+	 */
 	final List<Integer> stored = new ArrayList<>();
 
 	final Inbox inbox;
 
-	/** How long its start has waited. */
+	/** How long the inbox has asked to sleep while it was opening. */
 	Duration slept = Duration.ZERO;
 
 	private final SteppedLoop loop = new SteppedLoop(this.clock);
@@ -60,7 +64,10 @@ final class SteppedInbox {
 		this(directory, maxSize, null, routes);
 	}
 
-	/** Works on its files on the given thread, or with {@code null} when it is run. */
+	/**
+	 * Opens an inbox that does its file work on the given executor, or, if that is
+	 * {@code null}, in {@link #run}.
+	 */
 	SteppedInbox(Path directory, long maxSize, Executor thread, String[] routes) {
 		this.inbox = Inbox.open(new InboxSettings("test", directory, maxSize, WINDOW, 1 << 20, this::sleep),
 				(thread != null) ? thread : this.loop, this.loop, this.degradations, () -> {
@@ -89,7 +96,10 @@ final class SteppedInbox {
 		return this.readers.get(route);
 	}
 
-	/** Appends a message for some routes, or without one if the first does not exist. */
+	/**
+	 * Appends a message for the given routes. If the first route is not registered, the
+	 * message is stored without a route.
+	 */
 	void append(int number, int size, String... routes) {
 		byte[] payload = ("<" + number + ">" + "x".repeat(size)).getBytes(StandardCharsets.UTF_8);
 		append(number, new StoredDelivery(routes[0], payload, 1, false, false, null, null, null, null, false,
@@ -127,7 +137,10 @@ final class SteppedInbox {
 		});
 	}
 
-	/** Appends the numbers of a range, ten in a frame. */
+	/**
+	 * Appends the messages with the numbers {@code from} to {@code to - 1}, ten in each
+	 * write.
+	 */
 	void appendAll(int from, int to, int size, String route) {
 		for (int number = from; number < to; number++) {
 			append(number, size, route);
@@ -151,7 +164,10 @@ final class SteppedInbox {
 		this.loop.advance(duration);
 	}
 
-	/** Reads and settles all that a route can get without time passing. */
+	/**
+	 * Reads and settles all messages that a route can get without the clock advancing,
+	 * and returns their numbers.
+	 */
 	List<Integer> drain(String route) {
 		List<Integer> numbers = new ArrayList<>();
 		run();

@@ -75,7 +75,7 @@ class CheckpointStoreTests {
 		assertThat(read()).isEqualTo("created");
 	}
 
-	/** Each call is a new run of the inbox. */
+	/** Writes checkpoints through a new store, as after a restart. */
 	private void write(String... checkpoints) throws IOException {
 		CheckpointStore store = new CheckpointStore(this.directory);
 		store.read();

@@ -20,7 +20,8 @@ import io.gobridge.mqtt.store.FieldWriter;
 import io.gobridge.mqtt.store.StoreDirectory;
 
 /**
- * A log whose owners are sets of finished sequence numbers, and whose values are text.
+ * An {@link InboxLog} for tests, whose records hold text. The owners of the records, in
+ * production the routes' queues, are simple sets of finished sequence numbers.
  */
 final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 
@@ -44,7 +45,8 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 	}
 
 	/**
-	 * Appends one frame, whose records were received at ten times their sequence numbers.
+	 * Appends a record for each text, in one write. A record's arrival time is ten times
+	 * its sequence number.
 	 */
 	List<InboxRecord<Owner>> append(List<Owner> owners, String... texts) throws IOException {
 		List<byte[]> values = Stream.of(texts).map((text) -> text.getBytes(StandardCharsets.UTF_8)).toList();
@@ -55,7 +57,7 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 		return records;
 	}
 
-	/** Appends one frame for owner 1. */
+	/** Appends a record for each text, in one write, for owner 1. */
 	List<InboxRecord<Owner>> append(String... texts) throws IOException {
 		return append(List.of(owner(1)), texts);
 	}
@@ -68,7 +70,10 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 		return this.log.segments().get(first);
 	}
 
-	/** The readable values that an owner has not finished, from the disk. */
+	/**
+	 * Reads from the disk the texts of the undamaged records that an owner has not
+	 * finished.
+	 */
 	List<String> unfinished(long owner) throws IOException {
 		List<String> texts = new ArrayList<>();
 		for (Segment<Owner> segment : this.log.segments().values()) {
@@ -91,7 +96,7 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 		}
 	}
 
-	/** Changes the first byte of a text in a file. */
+	/** Flips a bit where the given text begins in the file. */
 	static void corrupt(Path file, String text) throws IOException {
 		corrupt(file, Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text));
 	}
@@ -136,7 +141,7 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 		return this.owners;
 	}
 
-	/** Writes no checkpoint, like a crash. */
+	/** Closes the log without writing a checkpoint, as a crash would. */
 	@Override
 	public void close() {
 		this.log.close();
@@ -164,7 +169,8 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 
 		@Override
 		protected boolean isFirstUnfinished(long sequence) {
-			// It does not know which records are its own.
+			// A simplification: this test owner does not track which records belong to
+			// it.
 			return true;
 		}
 

@@ -11,10 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class FailoverMemoryTests {
 
-	/** Takes 100 bytes with its overhead. */
+	/**
+	 * A message that takes 100 bytes in a buffer, including the overhead of its entry.
+	 */
 	private static final byte[] MESSAGE = new byte[20];
 
-	/** Has room for 120 messages, so each of three buffers has a floor of 10. */
+	/** Memory for 120 messages, of which each of the three buffers is guaranteed 10. */
 	private final FailoverMemory memory = new FailoverMemory(12_000);
 
 	private final FailoverBuffer first = open();

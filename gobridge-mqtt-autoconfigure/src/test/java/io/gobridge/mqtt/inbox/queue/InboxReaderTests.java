@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class InboxReaderTests {
 
-	/** Of an entry, in bytes. */
+	/** The memory that one entry counts for, in bytes. */
 	private static final int WEIGHT = 1000;
 
 	private final QueueProgress queue = new QueueProgress(1, QueueFixture.route("route"), 0);
@@ -51,7 +51,7 @@ class InboxReaderTests {
 	}
 
 	@Test
-	void withoutMemoryItGetsOneMessageAtATime() {
+	void withoutMemoryAReaderGetsOneMessageAtATime() {
 		this.memory.add(this.memory.free());
 		InboxReader reader = reader(1);
 		assertThat(fill(reader)).isOne();

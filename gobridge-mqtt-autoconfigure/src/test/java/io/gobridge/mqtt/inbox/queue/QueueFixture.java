@@ -26,7 +26,10 @@ import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.StoreDirectory;
 
-/** The queues of an inbox on a real log, without its thread. A message is its topic. */
+/**
+ * The queues of an inbox on a real log, but without the inbox's thread. Tests identify a
+ * message by its topic.
+ */
 final class QueueFixture implements AutoCloseable {
 
 	/** How many entries a reader with a small window reads ahead. */
@@ -41,7 +44,10 @@ final class QueueFixture implements AutoCloseable {
 	/** The calls of each message's {@link IntakeCallback}, such as "stored a". */
 	final List<String> outcomes = new ArrayList<>();
 
-	/** The messages that their source has taken back. */
+	/**
+	 * The topics of the messages that report themselves as stale, as if their connection
+	 * had ended.
+	 */
 	final Set<String> stale = new HashSet<>();
 
 	final InboxLog<InboxQueue> log;
@@ -83,7 +89,7 @@ final class QueueFixture implements AutoCloseable {
 				new RecordingIntake(topic, this.outcomes, this.stale), this.uncommitted), null);
 	}
 
-	/** Commits one frame. */
+	/** Stores a message for each topic, in one commit. */
 	void append(QueueKey key, String... topics) throws IOException {
 		for (String topic : topics) {
 			offer(topic, 0, key);
@@ -91,7 +97,7 @@ final class QueueFixture implements AutoCloseable {
 		this.appender.commit();
 	}
 
-	/** Opens a reader that waits for a release. */
+	/** Opens a reader that gets no messages until {@code scheduler.release} is called. */
 	InboxReader heldReader(QueueKey key) {
 		Runnable nothing = () -> {
 		};
@@ -126,14 +132,16 @@ final class QueueFixture implements AutoCloseable {
 		return take(reader).stream().map((entry) -> entry.delivery().topic()).toList();
 	}
 
-	/** Writes no checkpoint, like a crash. */
+	/** Closes the log without writing a checkpoint, as a crash would. */
 	@Override
 	public void close() {
 		this.log.close();
 	}
 
 	/**
-	 * Gives the messages without a route to the keys of their topics, and leaves others.
+	 * Assigns each message without a route to the queues that {@code byTopic} lists for
+	 * its topic. An empty list drops the message, and an unlisted topic leaves it where
+	 * it is.
 	 */
 	record TopicSorter(Map<String, List<QueueKey>> byTopic, List<String> droppedTopics) implements RecordSorter {
 

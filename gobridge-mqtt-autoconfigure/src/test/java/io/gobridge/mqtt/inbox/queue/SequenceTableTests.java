@@ -23,7 +23,8 @@ class SequenceTableTests {
 		NavigableMap<Long, Long> expected = new TreeMap<>();
 		for (long step = 0; step < 20_000; step++) {
 			long sequence = (step < 500) ? 2 * step : random.nextInt(2000);
-			// Grows and shrinks in turn.
+			// Alternate every 5000 steps between mostly adding and mostly removing
+			// entries.
 			if (random.nextInt(10) < ((step / 5000 % 2 == 0) ? 8 : 1)) {
 				table.put(sequence, step);
 				expected.put(sequence, step);
@@ -49,7 +50,8 @@ class SequenceTableTests {
 
 	@Test
 	void packedProgressOfFormat2IsRead() {
-		// The position, the mark, 2 and 3 returned, 1 and 301 parked, and 302 handed out.
+		// The read position (400), the marker of the packed format, and three lists of
+		// unsettled messages: returned (2, 3), parked (1, 301) and handed out (302).
 		String stored = "0000000000000190" + "ffffffff" + "00000002" + "0201" + "00000003" + "01ac02" + "00000001"
 				+ "000000000000012e";
 		QueueProgress progress = new QueueProgress(1, QueueFixture.route("route"), 0);
