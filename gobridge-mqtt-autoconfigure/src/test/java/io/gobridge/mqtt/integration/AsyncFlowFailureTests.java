@@ -71,7 +71,10 @@ import static org.mockito.Mockito.verifyNoInteractions;
 @Tag("slow")
 class AsyncFlowFailureTests {
 
-	/** More than the Receive Maximum. */
+	/**
+	 * More messages than the Receive Maximum, so that a message that is never settled
+	 * would stall the session.
+	 */
 	private static final int MESSAGES = 300;
 
 	@TempDir
@@ -89,13 +92,13 @@ class AsyncFlowFailureTests {
 	}
 
 	@Test
-	void behindAnExecutor() {
+	void aFailureBehindAnExecutorBecomesADeadLetter() {
 		run((context) -> route().channel((channels) -> channels.executor(this.executor)).handle(orders()).get());
 		assertThat(this.deadLetters).containsExactly("orders/0");
 	}
 
 	@Test
-	void behindAQueue() {
+	void aFailureBehindAQueueBecomesADeadLetter() {
 		run((context) -> route().channel(new QueueChannel())
 			.handle(orders(), (endpoint) -> endpoint.poller(Pollers.fixedDelay(1)))
 			.get());
@@ -103,7 +106,7 @@ class AsyncFlowFailureTests {
 	}
 
 	@Test
-	void behindAnAdapterOfTheClientManager() {
+	void aFailureBehindAnAdapterOfTheClientManagerBecomesADeadLetter() {
 		run((context) -> IntegrationFlow
 			.from(new Mqttv5PahoMessageDrivenChannelAdapter(context.getBean(MqttSessionClientManager.class),
 					"orders/#"))
@@ -114,7 +117,7 @@ class AsyncFlowFailureTests {
 	}
 
 	@Test
-	void behindAnAsynchronousPublish() {
+	void aFailureBehindAnAsynchronousPublishBecomesADeadLetter() {
 		DirectChannel published = new DirectChannel();
 		published.subscribe(orders());
 		run((context) -> route().handle(Mqtt.outbound("out").async(true).successChannel(published)).get());

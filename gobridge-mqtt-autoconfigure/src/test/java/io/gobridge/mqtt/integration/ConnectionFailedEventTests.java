@@ -40,8 +40,8 @@ import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChann
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Compares the event of our client manager with that of a connection that Spring
- * Integration owns.
+ * Tests that our client manager publishes {@link MqttConnectionFailedEvent} as a
+ * connection of Spring Integration itself does.
  */
 @Timeout(300)
 @EnabledIfMosquitto
@@ -90,7 +90,7 @@ class ConnectionFailedEventTests {
 	@Test
 	void outageThatBeginsWithAnUnansweredPublishIsReportedOnce() {
 		try (MosquittoBroker broker = MosquittoBroker.run(); TcpTap tap = TcpTap.to(broker.port())) {
-			// The default would take ten seconds.
+			// Shorten the timeout, whose default is ten seconds.
 			application(tap.url()).withPropertyValues("gobridge.mqtt.publish.ack-timeout=1s").run((context) -> {
 				MqttSession session = context.getBean(MqttSession.class);
 				await().until(() -> session.state() == SessionState.ACTIVE);

@@ -11,7 +11,10 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-/** An error flow throws while the route still calls the flow. */
+/**
+ * Tests how a message is settled if an error flow throws before the route's call into the
+ * Spring Integration flow has returned.
+ */
 class DeliveryAcknowledgmentTests {
 
 	private final Acknowledgment acknowledgment = mock();
@@ -20,7 +23,7 @@ class DeliveryAcknowledgmentTests {
 			new AtomicBoolean());
 
 	@Test
-	void onAnotherThreadItRejectsBeforeAnotherBranchCanAcknowledge() {
+	void anErrorFlowThatFailsOnAnotherThreadRejectsTheMessageAtOnce() {
 		CompletableFuture
 			.runAsync(() -> this.callback.errorFlowFailed(new IllegalStateException()),
 					(task) -> new Thread(task).start())
@@ -29,7 +32,7 @@ class DeliveryAcknowledgmentTests {
 	}
 
 	@Test
-	void whatReachesTheRouteIsLeftToItsRetries() {
+	void aFailureThatReachesTheRouteIsLeftToItsRetries() {
 		this.callback.errorFlowFailed(new IllegalStateException());
 		this.callback.callEnded(true);
 		verifyNoInteractions(this.acknowledgment);

@@ -28,8 +28,8 @@ import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.mock;
 
 /**
- * Whether a message is acknowledged if its handler publishes durably through an adapter,
- * and the store fails.
+ * Tests whether an incoming message is acknowledged if its handler publishes durably
+ * through a Spring Integration adapter, and the outbox cannot store that publish.
  */
 class DurableFailureTests {
 

@@ -38,7 +38,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An exclusive session whose lock is in a real Redis.
+ * Tests the leader election of {@code session.mode=exclusive} with a lock in a real
+ * Redis.
  */
 @Timeout(120)
 @EnabledIf(value = "redisIsInstalled", disabledReason = "there is no /usr/bin/redis-server")

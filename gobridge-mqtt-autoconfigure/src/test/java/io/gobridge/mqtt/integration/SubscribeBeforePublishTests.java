@@ -110,7 +110,8 @@ class SubscribeBeforePublishTests {
 			assertThat(context.getBean(MqttTemplate.class).publish("own", "x").get().reasonCode()).isZero();
 			ScriptedConnection connection = this.broker.accept();
 			assertThat(subscribedBeforeThePublish(connection)).containsExactly("own 2");
-			// The adapter cannot stop while it waits for the answer.
+			// Send the SUBACK now, because the adapter cannot stop while it waits for
+			// one.
 			connection.send(Packets.suback(connection.expectSubscribe().packetId(), 2));
 		});
 	}
