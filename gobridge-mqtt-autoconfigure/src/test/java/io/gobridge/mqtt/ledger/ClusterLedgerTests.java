@@ -28,7 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 /**
- * A history follows its session through changes of {@code url} and {@code cluster-id}.
+ * Tests that a session keeps its history, the topic filters recorded in the ledger, when
+ * its {@code url} or {@code cluster-id} changes. A history that moves leaves a "forward"
+ * entry that points to its new place.
  */
 class ClusterLedgerTests {
 
@@ -120,7 +122,10 @@ class ClusterLedgerTests {
 		assertThat(single(B).load()).contains(expected);
 	}
 
-	/** An empty id stands for the first address alone. */
+	/**
+	 * The parameters are the cluster ids of three successive starts. An empty id means a
+	 * single URL without {@code cluster-id}.
+	 */
 	@ParameterizedTest
 	@CsvSource({ ",one,one", ",one,", "one,two,two", "one,two,one", "one,two,", "one,,", "one,,one" })
 	void crashAtAnyStepLosesNothing(String before, String interrupted, String after) {
@@ -171,7 +176,10 @@ class ClusterLedgerTests {
 		assertThat(single(B).load()).isEmpty();
 	}
 
-	/** Release 0fc4182 refuses a history that has an origin above 3. */
+	/**
+	 * Release 0fc4182 does not know forward entries. It refuses an {@code ORIGIN} above
+	 * 3, so the value 4 keeps it from mistaking a forward for a filter.
+	 */
 	@Test
 	void forwardIsStoredWithAnOriginThatEarlierReleasesRefuse() {
 		DataSource dataSource = TestDatabase.h2();
@@ -252,7 +260,10 @@ class ClusterLedgerTests {
 
 	}
 
-	/** Has only the methods that an application must implement. */
+	/**
+	 * An in-memory ledger with only the methods that an application's own ledger must
+	 * implement.
+	 */
 	private static final class MinimalLedger implements SubscriptionLedger {
 
 		private final Map<LedgerIdentity, Map<TopicFilter, LedgerEntry>> histories = new HashMap<>();
@@ -278,7 +289,7 @@ class ClusterLedgerTests {
 
 	}
 
-	/** Fails after a number of writes. */
+	/** Imitates a crash, by failing every write after the given number of writes. */
 	private static final class CrashingLedger implements SubscriptionLedger {
 
 		private final SubscriptionLedger ledger;

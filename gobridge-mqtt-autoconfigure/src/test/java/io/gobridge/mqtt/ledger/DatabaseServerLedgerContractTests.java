@@ -23,7 +23,8 @@ abstract class DatabaseServerLedgerContractTests extends JdbcLedgerContractTests
 	abstract void restartServer();
 
 	/**
-	 * As of a process that was stopped, or whose machine is gone.
+	 * Imitates a process that freezes, or loses its machine, in the middle of a ledger
+	 * transaction.
 	 */
 	@Test
 	void aChangeThatStandsStillHoldsNobodyUpForLong() {
@@ -33,7 +34,8 @@ abstract class DatabaseServerLedgerContractTests extends JdbcLedgerContractTests
 		AtomicInteger asked = new AtomicInteger();
 		CompletableFuture<?> still = new ExclusiveLedger(ledger(), () -> {
 			if (asked.incrementAndGet() == 2) {
-				// It has the lock.
+				// At the second leadership check, the transaction holds the database
+				// lock.
 				await(wakes);
 			}
 			return true;
@@ -64,7 +66,7 @@ abstract class DatabaseServerLedgerContractTests extends JdbcLedgerContractTests
 		remember(SESSION, entry("a", 1));
 		stopServer();
 		try {
-			// Never an empty history, never an unknown one.
+			// The read must fail, and not report the stored filters as empty or unknown.
 			assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> ledger().read(SESSION).join())
 				.withCauseInstanceOf(StoreException.class)
 				.withMessageContaining("jdbc:" + platform() + "://127.0.0.1")

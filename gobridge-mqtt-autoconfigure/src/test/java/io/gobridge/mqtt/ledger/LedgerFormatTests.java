@@ -21,7 +21,7 @@ class LedgerFormatTests {
 	private static final LedgerIdentity IDENTITY = LedgerIdentity.of("tcp://localhost", "cliënt");
 
 	@Test
-	void keyOfAnIdentity() {
+	void theKeyOfAnIdentityIsUnchanged() {
 		assertThat(IDENTITY.key()).isEqualTo("10468a09bb6d83f2011b8753dbaaa76888597aa5fa5c0b8a02cdce3fcf114288");
 	}
 
