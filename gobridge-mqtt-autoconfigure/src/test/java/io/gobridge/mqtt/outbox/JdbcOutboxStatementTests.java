@@ -20,8 +20,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tomcat's pool, unlike Hikari, does not close the statements that a borrower leaves
- * open.
+ * Tests that the outbox closes its statements. It uses Tomcat's pool, which unlike Hikari
+ * does not close the statements that a borrower leaves open.
  */
 @EnabledIfMariaDb
 class JdbcOutboxStatementTests {

@@ -46,7 +46,8 @@ class MariaDbOutboxTests extends JdbcOutboxContractTests {
 	@Test
 	void aTransactionThatOnlyReadsIsNamed() {
 		JdbcTransactionManager manager = new JdbcTransactionManager(dataSource);
-		// Unlike MySQL's, MariaDB's driver does not pass the read-only flag on.
+		// Have Spring enforce read-only, because MariaDB's driver, unlike MySQL's, does
+		// not pass the flag to the server.
 		manager.setEnforceReadOnly(!MariaDb.isMySql());
 		TransactionTemplate reading = new TransactionTemplate(manager);
 		reading.setReadOnly(true);

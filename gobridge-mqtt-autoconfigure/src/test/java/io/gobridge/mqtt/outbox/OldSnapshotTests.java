@@ -28,8 +28,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Polls while an open transaction makes PostgreSQL keep the deleted rows. Each page that
- * the server reads advances the clock.
+ * Tests polling the outbox and the retry store while a long transaction makes PostgreSQL
+ * keep deleted rows, which makes each poll slow. Each page that the server reads advances
+ * the test's clock.
  */
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
@@ -92,7 +93,10 @@ class OldSnapshotTests {
 		assertThat(output).contains("A poll of GOBRIDGE_RETRY takes");
 	}
 
-	/** Only a read that succeeds ends the session's problem. */
+	/**
+	 * Even an empty outbox must be read again, because the session reports the failure
+	 * until a read succeeds.
+	 */
 	@Test
 	void aFailedReadOfAnEmptyOutboxIsRepeated() {
 		JdbcTemplate jdbc = new JdbcTemplate(DatabaseKind.H2.create());
@@ -170,7 +174,10 @@ class OldSnapshotTests {
 				OutboxCodec.encode(new OutboxRecord(id, Instant.EPOCH, OutboxContractTests.message("t"))));
 	}
 
-	/** Does what a session does each second. */
+	/**
+	 * Polls the outbox as a session does every second, and records the messages found as
+	 * sent.
+	 */
 	private void poll() {
 		this.waited.advance(DurableOutbox.LOOK_INTERVAL);
 		this.outbox.recentSize().join();

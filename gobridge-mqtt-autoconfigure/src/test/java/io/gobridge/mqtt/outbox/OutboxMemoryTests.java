@@ -37,7 +37,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** What durable publishes keep on the heap while there is no broker, or a slow disk. */
+/**
+ * Tests that the heap use of durable publishes is bounded while the broker is away or the
+ * disk is slow.
+ */
 class OutboxMemoryTests {
 
 	private static final int LIMIT = 64 * 1024;
@@ -50,7 +53,10 @@ class OutboxMemoryTests {
 
 	private final ObservationRegistry registry = ObservationRegistry.create();
 
-	/** Tasks that never run, as behind a callback that takes forever. */
+	/**
+	 * Collects an executor's tasks without running them, as if an application callback
+	 * blocked its thread forever.
+	 */
 	private final List<Runnable> completions = new ArrayList<>();
 
 	private int openObservations;

@@ -19,7 +19,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Outboxes that share their statements. */
+/**
+ * Tests several outboxes in one database, which {@link OutboxWatch} counts, and whose
+ * leases it renews, with joint statements.
+ */
 @Tag("slow")
 class OutboxWatchTests {
 
@@ -69,7 +72,7 @@ class OutboxWatchTests {
 		assertThat(all.get(0).renew().join()).isTrue();
 		this.sql.update("UPDATE GOBRIDGE_OUTBOX_LEASE SET HOLDER = 'another' WHERE OUTBOX = 'lost'");
 
-		// These wait for each other, since there has just been a renewal.
+		// Because a renewal has just run, these three are delayed and combined.
 		List<CompletableFuture<Boolean>> renewals = all.stream().map(Outbox::renew).toList();
 		all.get(2).release().join();
 		assertThat(renewals).extracting(CompletableFuture::join).startsWith(true, false);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that the outbox of a release opens whole.
+ * Tests that an outbox written by an earlier release is read completely.
  */
 class ReleasedOutboxTests {
 
