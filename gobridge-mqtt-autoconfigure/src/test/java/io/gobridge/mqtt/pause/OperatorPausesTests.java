@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Renames, changes of the leader and failing stores, without a broker. */
+/**
+ * Tests how an operator's pause of a route survives a renamed route, a new leader and a
+ * failing store. No broker is involved.
+ */
 class OperatorPausesTests {
 
 	private final SteppedClock clock = new SteppedClock();

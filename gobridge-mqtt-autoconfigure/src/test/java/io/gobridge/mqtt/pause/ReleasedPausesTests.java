@@ -31,7 +31,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Reads pauses of format 1, and refuses what it cannot understand. */
+/**
+ * Tests that route pauses stored in format 1 are read, and that unknown or damaged
+ * records are refused.
+ */
 class ReleasedPausesTests {
 
 	private static final Instant SINCE = Instant.parse("2020-05-01T10:15:30.123Z");
@@ -45,14 +48,14 @@ class ReleasedPausesTests {
 	@Tag("promise")
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#fifth")
-	void inTheLedgerOfARelease(ReleasedData data) {
+	void pausesAreReadFromTheLedgerOfARelease(ReleasedData data) {
 		assertThat(LedgerPauseStore.of(data.ledger(), "paused").read().join())
 			.containsExactlyInAnyOrderElementsOf(PAUSES);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "pause-1", "c43941ba", "2658347e", "5448114b" })
-	void inADirectory(String name) throws IOException {
+	void pausesAreReadFromTheDirectoryOfARelease(String name) throws IOException {
 		Path fixture = new ClassPathResource("released-data/" + name).getFile().toPath();
 		assertThat(directory(fixture).read().join()).containsExactlyInAnyOrderElementsOf(PAUSES);
 	}
@@ -61,7 +64,7 @@ class ReleasedPausesTests {
 	@Tag("promise")
 	@ParameterizedTest
 	@EnumSource
-	void inADatabaseThatWasNeverMigrated(DatabaseKind kind) {
+	void pausesWorkInADatabaseThatWasNeverMigrated(DatabaseKind kind) {
 		DataSource database = kind.createAsOf("0fc4182");
 		new ResourceDatabasePopulator(new ClassPathResource("released-data/pause-1/ledger.sql")).execute(database);
 		JdbcSubscriptionLedger ledger = new JdbcSubscriptionLedger(new JdbcStore(database, Runnable::run));
