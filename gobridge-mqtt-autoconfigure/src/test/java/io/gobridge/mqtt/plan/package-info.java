@@ -1,5 +1,5 @@
 /**
- * Tests of plan.
+ * Tests of the subscription plan, which combines the topic filters of all routes.
  */
 @NullMarked
 package io.gobridge.mqtt.plan;
