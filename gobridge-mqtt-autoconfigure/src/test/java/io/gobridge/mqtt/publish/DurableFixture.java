@@ -33,7 +33,10 @@ public final class DurableFixture implements DurablePublishing {
 				PublishObservations.observing(registry, null), this);
 	}
 
-	/** Runs a handler, and returns what the acknowledgement of its message waits for. */
+	/**
+	 * Runs a handler, and returns the future that delays the acknowledgement of its
+	 * message until its durable publishes are stored.
+	 */
 	public static CompletableFuture<Void> handle(Runnable handler) {
 		IgnoredPublishes ignored = IgnoredPublishes.start();
 		handler.run();

@@ -4,7 +4,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A kind of failure without an outcome could not be counted. */
+/**
+ * Tests that every kind of publish or request exception has a matching outcome, without
+ * which the statistics could not count it.
+ */
 class FailureOutcomeTests {
 
 	@Test

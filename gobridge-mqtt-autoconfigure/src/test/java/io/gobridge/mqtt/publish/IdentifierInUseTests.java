@@ -17,7 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Which message a broker means if it already knows the identifier of a QoS 2 publish.
+ * Tests QoS 2 publishes whose packet identifier the broker may already hold, either for
+ * this message or for an earlier one. To "release" an identifier is to send a PUBREL for
+ * it before it is used.
  */
 class IdentifierInUseTests {
 
@@ -38,7 +40,7 @@ class IdentifierInUseTests {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 0, IN_USE })
-	void aResendIsUncertainIfItWasNot(int code) {
+	void aResendIsUncertainIfTheReleaseOfItsIdentifierWasNotAnswered(int code) {
 		CompletableFuture<PublishResult> result = this.fixture.connect(true, 10).publish("a", 2);
 		reconnect();
 		pubRec(code);
@@ -78,7 +80,7 @@ class IdentifierInUseTests {
 	}
 
 	@Test
-	void soMayAProcessThatRanWhileThisOneWasStopped() {
+	void afterAStopAnIdentifierIsReleasedBeforeItsUse() {
 		this.fixture.connect(false, 10).disconnect();
 		this.fixture.messages.stop();
 		this.fixture.messages.start();
@@ -114,7 +116,10 @@ class IdentifierInUseTests {
 		assertThat(this.fixture.connection.sent()).containsExactly("PUBLISH a q1 #1 DUP");
 	}
 
-	/** After two unanswered releases, the broker is thought to have no QoS 2. */
+	/**
+	 * After two unanswered PUBRELs, the client assumes that the broker lacks QoS 2, and
+	 * publishes without releasing the packet identifier first.
+	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 0, IN_USE })
 	void aDurableMessageThatWentWithoutAReleaseIsSentAgain(int code) {

@@ -31,8 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * What a handler may do with the futures of a durable publish before its message is
- * acknowledged.
+ * Tests a handler's durable publish that cannot be stored. The incoming message must then
+ * fail, unless the handler's use of the publish's futures lets it see the failure.
  */
 @Timeout(30)
 class IgnoredPublishesTests {
@@ -159,7 +159,11 @@ class IgnoredPublishesTests {
 		}
 	}
 
-	/** The thread of that recovery may run the future's other stages, and be slower. */
+	/**
+	 * The failure must be marked as seen before the task of {@code exceptionallyAsync} is
+	 * submitted. That task's thread may take over the future's other stages, and would
+	 * set the mark too late.
+	 */
 	@Test
 	void aFailureIsSeenBeforeAnAsynchronousRecoveryBegins() {
 		TrackedFuture<?> stored = (TrackedFuture<?>) publish().stored();

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Which publishes and requests have failed for lack of a connection.
+ * Tests which failures of publishes and requests are attributed to a missing connection.
  */
 class OfflineFailuresTests {
 

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PublishOnlyOperationsTests {
 
 	@Test
-	void lambda() {
+	void aLambdaRefusesDurablePublishesAndRequests() {
 		List<String> published = new ArrayList<>();
 		MqttOperations operations = (topic, payload, options) -> {
 			published.add(topic);
@@ -31,7 +31,7 @@ class PublishOnlyOperationsTests {
 
 	@Test
 	@SuppressWarnings("deprecation")
-	void templateWithoutRequestsOrOutbox() {
+	void aTemplateWithoutRequestsOrOutboxRefusesBoth() {
 		PublishFixture fixture = new PublishFixture().connect(false, 10);
 		MqttTemplate template = new MqttTemplate(fixture.messages, new JacksonJsonMessageConverter());
 		template.publish("plain", "text");

@@ -8,7 +8,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Errors about a publish and about a topic show text from outside alike.
+ * Tests that error messages about publishes and about topics escape untrusted text in the
+ * same way.
  */
 class QuotedTextTests {
 

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A broker without room gets a PUBREL for every identifier that an earlier process may
- * have left open. A busy broker needs longer for those than the acknowledgement timeout.
+ * When a broker reports that its quota is exceeded, the client sends a PUBREL for every
+ * packet identifier that an earlier process may have left open. Tests a busy broker that
+ * needs longer than the acknowledgement timeout to answer them all.
  */
 class SlowReleaseTests {
 
@@ -32,7 +33,7 @@ class SlowReleaseTests {
 	}
 
 	@Test
-	void aMessageBehindThemIsOverdueOnlyWhenTheBrokerStopsAnswering() {
+	void aMessageBehindTheReleasesIsOverdueOnlyWhenTheBrokerStopsAnswering() {
 		this.fixture.publish("behind", 1);
 		for (int packetId = 1; packetId <= 15; packetId++) {
 			this.fixture.pubComp(packetId);
@@ -48,7 +49,7 @@ class SlowReleaseTests {
 	}
 
 	@Test
-	void thoseUnansweredWhenTheConnectionEndsAreReleasedAtTheNextRefusal() {
+	void releasesThatAConnectionLeftUnansweredAreRepeatedAtTheNextRefusal() {
 		reconnectAfterAnswers(65_533);
 
 		this.fixture.publish("refused", 1);
@@ -58,9 +59,12 @@ class SlowReleaseTests {
 				"PUBREL #65535");
 	}
 
-	/** The broker would take the message for the old one, and drop it. */
+	/**
+	 * Without the PUBREL, the broker could take the new message for a duplicate of an old
+	 * one with that packet identifier, and drop it.
+	 */
 	@Test
-	void anUnansweredOneIsReleasedBeforeAMessageTakesItsIdentifier() {
+	void anUnansweredReleaseIsRepeatedBeforeAMessageTakesItsIdentifier() {
 		reconnectAfterAnswers(1);
 
 		this.fixture.publish("two", 2);
