@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * AWS IoT Core never answers a SUBSCRIBE above the Maximum QoS of its CONNACK.
+ * Tests that a SUBSCRIBE stays within the Maximum QoS of the CONNACK, because AWS IoT
+ * Core never answers one that asks for more.
  */
 class MaximumQosTests {
 

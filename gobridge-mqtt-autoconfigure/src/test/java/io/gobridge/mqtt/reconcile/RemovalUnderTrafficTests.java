@@ -82,7 +82,10 @@ class RemovalUnderTrafficTests {
 		assertThat(this.fixture.migrations).hasSize(1);
 	}
 
-	/** The window may have filled, or the broker never falls silent. */
+	/**
+	 * Covers two signs that Artemis may still have queued messages: enough packets
+	 * between two probes to fill the Receive Maximum, or a packet during every probe.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "20,0", "0,1" })
 	void artemisKeepsTheSubscriptionUntilItHasCaughtUp(int between, int during, CapturedOutput output) {

@@ -11,7 +11,10 @@ import static io.gobridge.mqtt.reconcile.ReconcileFixture.GRACE;
 import static io.gobridge.mqtt.reconcile.ReconcileFixture.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A broker that ends the connection for each packet with a certain filter. */
+/**
+ * Tests reconciling the subscriptions with a broker that closes the connection at every
+ * SUBSCRIBE or UNSUBSCRIBE with a "fatal" topic filter.
+ */
 class SuspectFiltersTests {
 
 	private ScriptedLedger ledger = ScriptedLedger.of("a");
@@ -78,7 +81,10 @@ class SuspectFiltersTests {
 		this.fixture.start(plan(filters));
 	}
 
-	/** Plays the broker and the session, and returns how often the broker has cut. */
+	/**
+	 * Answers packets as the broker and reconnects as the session for the given time.
+	 * Returns how often the broker closed the connection.
+	 */
 	private int serve(Duration time) {
 		int cuts = 0;
 		List<String> sent = this.fixture.connection.sent;

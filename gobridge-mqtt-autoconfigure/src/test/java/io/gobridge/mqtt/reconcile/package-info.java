@@ -1,5 +1,5 @@
 /**
- * Tests of reconcile.
+ * Tests of reconciliation, which makes the broker's subscriptions match the routes.
  */
 @NullMarked
 package io.gobridge.mqtt.reconcile;
