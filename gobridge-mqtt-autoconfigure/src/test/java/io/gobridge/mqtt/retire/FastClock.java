@@ -7,8 +7,9 @@ import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * A clock whose intervals pass faster than real time. As a bean, it shortens the delay
- * before a retirement and its waits for silence. Timeouts of the network, the delay after
- * a failed attempt and the time of day stay real.
+ * before an old session is retired, and the waits until the broker sends no more
+ * messages. Network timeouts, the delay after a failed attempt and the time of day stay
+ * real.
  */
 public final class FastClock implements SessionClock {
 
@@ -24,7 +25,7 @@ public final class FastClock implements SessionClock {
 
 	/**
 	 * Changes the speed. A wait that has begun keeps its length.
-	 * @param speed how many seconds pass in a real one
+	 * @param speed how many seconds pass on this clock in one real second
 	 */
 	public synchronized void setSpeed(int speed) {
 		this.readingAtChange = nanoTime();

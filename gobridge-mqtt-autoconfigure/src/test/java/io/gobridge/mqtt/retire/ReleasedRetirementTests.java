@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that the retirements recorded by a release are recognized.
+ * Tests that an earlier release's ledger records of retired and still used sessions are
+ * recognized.
  */
 @Tag("slow")
 @Tag("promise")
