@@ -33,7 +33,10 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What the converters of an application get besides ordinary payloads. */
+/**
+ * Tests when an application's converters are given empty payloads, or JSON that Jackson
+ * has refused.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class ApplicationConverterTests {
 
@@ -87,7 +90,8 @@ class ApplicationConverterTests {
 				.handle(EMPTY, new TestAcknowledgment());
 			assertThat(handlers.values).containsExactly(new Frame(0), new Frame(0), null, Optional.empty(),
 					List.of(new Frame(0)));
-			// Neither Jackson's converter nor the one from text makes a value of it.
+			// Neither the Jackson converter nor the String converter makes a Device of an
+			// empty payload.
 			assertThatExceptionOfType(MqttConversionException.class)
 				.isThrownBy(() -> application.read(Device.class, EMPTY))
 				.withMessageContaining("empty payload");
@@ -95,7 +99,7 @@ class ApplicationConverterTests {
 	}
 
 	@Test
-	void soDoesAFormatThatAcceptsItsContentType() throws Exception {
+	void aFormatReadsAnEmptyPayloadIfItAcceptsTheContentType() throws Exception {
 		PayloadReader reader = new PayloadReader(new DefaultConversionService(), List.of(), new FrameFormat());
 		assertThat(reader.read(EMPTY, Frame.class)).isEqualTo(new Frame(0));
 		assertThatExceptionOfType(MqttConversionException.class)

@@ -19,7 +19,9 @@ public final class Compressed {
 		return gzip(text.getBytes(StandardCharsets.UTF_8), 1);
 	}
 
-	/** Compresses some bytes, repeated. */
+	/**
+	 * Compresses {@code content}, repeated the given number of times, as one gzip stream.
+	 */
 	public static byte[] gzip(byte[] content, int times) {
 		ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 		try (OutputStream out = new GZIPOutputStream(bytes)) {

@@ -34,7 +34,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** The content type that a route assumes, and CBOR. */
+/**
+ * Tests the content type that a route assumes for messages without one, and CBOR
+ * payloads.
+ */
 class ContentTypeTests {
 
 	private static final String CBOR = "application/cbor";
@@ -76,7 +79,8 @@ class ContentTypeTests {
 	@ValueSource(
 			strings = { "text/plain;charset=GBK", " text/plain; charset=\"gbk\" ", "application/json;Charset=gb18030" })
 	void theCharsetOfTheRouteReadsTextAndJson(String assumed) throws Exception {
-		// These bytes are also valid UTF-8.
+		// These GBK bytes are also valid UTF-8, so only the route's charset can tell how
+		// to decode them.
 		assertThat(read(assumed, String.class, new Sent("模式".getBytes(GBK)))).isEqualTo("模式");
 		byte[] json = "{\"room_name\":\"客厅\",\"value\":21.5}".getBytes(GBK);
 		assertThat(read(assumed, Reading.class, new Sent(json))).isEqualTo(READING);
@@ -95,7 +99,7 @@ class ContentTypeTests {
 	}
 
 	@Test
-	void itChoosesTheMethodOfAClass() throws Exception {
+	void theContentTypeOfTheRouteChoosesTheHandlerMethod() throws Exception {
 		APPLICATION.handler("choosing").handle(new Sent("客厅".getBytes(GBK)), new TestAcknowledgment());
 		assertThat(Choosing.text).isEqualTo("客厅");
 	}

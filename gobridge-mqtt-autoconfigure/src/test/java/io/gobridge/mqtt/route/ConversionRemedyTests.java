@@ -19,7 +19,7 @@ import org.springframework.messaging.converter.MessageConverter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Conversion failures name what would help. */
+/** Tests that the message of a failed payload conversion names a remedy. */
 class ConversionRemedyTests {
 
 	private final PayloadReader reader = new PayloadReader(DefaultConversionService.getSharedInstance(),

@@ -62,7 +62,10 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** Payloads as devices send them. */
+/**
+ * Tests converting the untidy payloads that real devices send: bare values, padding,
+ * wrong content types and other charsets.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class DevicePayloadTests {
 
@@ -200,7 +203,8 @@ class DevicePayloadTests {
 				arguments(int.class, of("1 2"), "not one number"), arguments(double.class, of("21,5"), "decimal point"),
 				arguments(double.class, of("70F"), "unit"), arguments(byte.class, of("+300"), "out of range"),
 				arguments(int.class, of("null"), "empty payload"),
-				// The conversion service would accept any text for these.
+				// The next three must fail, although Spring's conversion service would
+				// accept any text for their types.
 				arguments(Command.class, of("secret"), "not JSON"), arguments(List.class, of("secret,b"), "not JSON"),
 				arguments(JsonNode.class, of("secret", "text/plain"), "not JSON"),
 				arguments(int.class, of("1", "application/cbor\nforged"), "'application/cbor\\u000Aforged'"));
@@ -308,7 +312,7 @@ class DevicePayloadTests {
 	}
 
 	@Test
-	void otherFailuresRemainFailuresOfTheHandler() throws Exception {
+	void failuresNotCausedByAnEmptyPayloadRemainFailuresOfTheHandler() throws Exception {
 		assertThatNullPointerException().isThrownBy(() -> call("careless", of("{\"celsius\":1}")));
 		assertThat(failure("unavailable", of(""))).isInstanceOf(IllegalStateException.class);
 		assertThat(this.handlers.value).isNull();

@@ -67,7 +67,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** Trees and annotations of other JSON libraries, in what is sent and received. */
+/**
+ * Tests sending and receiving payloads that use the tree types or annotations of JSON
+ * libraries other than Jackson 3.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class ForeignJsonTests {

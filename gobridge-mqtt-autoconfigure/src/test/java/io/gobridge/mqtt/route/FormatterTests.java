@@ -39,7 +39,10 @@ import org.springframework.util.function.SingletonSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Routes in an application that has formatters for its German web forms. */
+/**
+ * Tests that an application's formatters for German web forms do not change how routes
+ * read numbers, times and enums. Otherwise "21.5" would become 215.
+ */
 class FormatterTests {
 
 	private static final BigDecimal VALUE = new BigDecimal("21.5");
@@ -59,7 +62,7 @@ class FormatterTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void payloadsOfJdkTypesAndEnumsAreReadAsWithoutThem(Forms forms) throws Exception {
+	void payloadsOfJdkTypesAndEnumsIgnoreFormatters(Forms forms) throws Exception {
 		PayloadApplication application = forms.application();
 		assertThat(application.readAll(BigDecimal.class, payload("21.5"), payload("+21.5"), payload("\"21.5\""),
 				payload("21.5\0").withContentType("text/plain")))
@@ -72,7 +75,7 @@ class FormatterTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void soIsEveryKindOfPayloadParameter(Forms forms) throws Exception {
+	void everyKindOfPayloadParameterIgnoresFormatters(Forms forms) throws Exception {
 		assertThat(call(forms, "message", payload("21.5"))).isEqualTo(VALUE);
 		assertThat(call(forms, "optional", payload("21.5"))).isEqualTo(Optional.of(VALUE));
 		forms.application()
@@ -83,7 +86,7 @@ class FormatterTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void soAreVariablesUserPropertiesAndHeaders(Forms forms) throws Exception {
+	void variablesUserPropertiesAndHeadersIgnoreFormatters(Forms forms) throws Exception {
 		TestDelivery delivery = variable("21.5").with("limit", "21.5").with("limits", "21.5").with("limits", "21.5");
 		assertThat(call(forms, "named", delivery)).isEqualTo(List.of(VALUE, 21.5, VALUE, VALUE));
 		assertThat(call(forms, "elements", delivery)).isEqualTo(
@@ -174,7 +177,7 @@ class FormatterTests {
 		return new BigDecimal(text.replace(".", "").replace(',', '.'));
 	}
 
-	/** Where an application registers its formatters. */
+	/** The ways in which an application can register its formatters. */
 	enum Forms {
 
 		BEANS(Beans.class), CONVERSION_SERVICE(OwnService.class), CONVERSION_SERVICE_OF_BEANS(ServiceOfBeans.class),
@@ -272,7 +275,7 @@ class FormatterTests {
 
 	}
 
-	/** A formatter whose class does not tell its type. */
+	/** A generic formatter, whose target type cannot be resolved from its class. */
 	record Field<T>(Function<String, T> parser) implements Formatter<T> {
 
 		@Override
@@ -419,7 +422,10 @@ class FormatterTests {
 
 	}
 
-	/** Its {@code toString()} names a class of Spring. */
+	/**
+	 * An application's converter whose {@code toString()} names a Spring class. It must
+	 * not be mistaken for one of Spring's converters.
+	 */
 	record Switch(Class<?> owner) implements Converter<String, Power> {
 
 		@Override

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A lookup for each pair of routes would delay the start of 10,000 routes by minutes.
+ * Tests that a route's former ids are looked up only once. A lookup for each pair of
+ * routes would delay the start of 10,000 routes by minutes.
  */
 class FormerIdLookupTests {
 

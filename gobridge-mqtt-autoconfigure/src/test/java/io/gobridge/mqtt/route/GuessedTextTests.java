@@ -32,7 +32,11 @@ import static io.gobridge.mqtt.route.GuessedValueTests.warnings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** A guess in a user property or topic variable is announced like one in a payload. */
+/**
+ * Tests the warnings about guessed values in user properties and topic variables. A value
+ * is guessed if it converts, but perhaps not as the publisher meant, such as epoch
+ * seconds read as milliseconds.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class GuessedTextTests {
 
@@ -69,7 +73,7 @@ class GuessedTextTests {
 	}
 
 	@Test
-	void theValueStaysTheSame(CapturedOutput output) throws Exception {
+	void aGuessedValueReachesTheHandlerDespiteTheWarning(CapturedOutput output) throws Exception {
 		call(application, "instant", "1772359200");
 		Instant early = Instant.ofEpochMilli(1772359200);
 		assertThat(this.handled).containsOnly(early, Optional.of(early));
@@ -92,10 +96,13 @@ class GuessedTextTests {
 		assertThat(this.handled).isNotEmpty().doesNotContainNull();
 	}
 
-	/** Spring reads these in a payload only, or nowhere. */
+	/**
+	 * A JSON payload with these values converts with a warning, but Spring's conversion
+	 * from text refuses them.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "flag,2", "hex,21.9", "unit,1" })
-	void otherGuessesOfAPayloadAreRefused(String method, String text) {
+	void valuesThatOnlyAPayloadWouldGuessAreRefused(String method, String text) {
 		assertThatExceptionOfType(MqttConversionException.class).isThrownBy(() -> call(application, method, text));
 	}
 
@@ -114,7 +121,7 @@ class GuessedTextTests {
 	}
 
 	@Test
-	void soAreTheValuesOfAListABatchAndALambda(CapturedOutput output) {
+	void guessesInAListABatchAndALambdaAreAnnounced(CapturedOutput output) {
 		TestDelivery delivery = TestDelivery.of("dev/1772359200/state", "1")
 			.with("times", "1772359200000")
 			.with("times", "1772359200");
@@ -131,7 +138,7 @@ class GuessedTextTests {
 	}
 
 	@Test
-	void soIsABarePayloadWithoutJackson(CapturedOutput output) {
+	void aGuessInABarePayloadWithoutJacksonIsAnnounced(CapturedOutput output) {
 		PayloadReader reader = new PayloadReader(ApplicationConversionService.getSharedInstance(), List.of(), null);
 		assertThat(warnings(output, () -> reader.read(TestDelivery.of("a", "1772359200"), Instant.class)))
 			.singleElement(InstanceOfAssertFactories.STRING)

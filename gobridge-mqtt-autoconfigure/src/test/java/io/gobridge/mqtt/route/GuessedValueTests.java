@@ -53,7 +53,11 @@ import org.springframework.messaging.Message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** A guess in a payload keeps its result, and is announced once with its property. */
+/**
+ * Tests guessed values: payload values that convert, but perhaps not as the publisher
+ * meant, such as 21.5 read as a {@code long}. The handler still gets the value, and one
+ * warning names the property.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class GuessedValueTests {
@@ -133,14 +137,14 @@ class GuessedValueTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void soIsOneInAnOddPlace(Type type, String payload, String property, String problem, CapturedOutput output) {
+	void aGuessInAnUnusualPlaceIsAnnounced(Type type, String payload, String property, String problem, CapturedOutput output) {
 		assertThat(warnings(output, () -> application.read(type, text(payload))))
 			.singleElement(InstanceOfAssertFactories.STRING)
 			.contains("For " + property + " in the payload", problem)
 			.doesNotContain("s3cret", "2026");
 	}
 
-	static Stream<Arguments> soIsOneInAnOddPlace() {
+	static Stream<Arguments> aGuessInAnUnusualPlaceIsAnnounced() {
 		return Stream.of(arguments(boolean.class, "2", "boolean", NOT_A_BOOLEAN),
 				arguments(Date.class, "2026-07-01T07:17:52", "Date", NO_OFFSET),
 				arguments(Calendar.class, "'2026-07-01 07:17:52'\0", "Calendar", NO_OFFSET),

@@ -46,7 +46,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** A value is read as its publisher meant it, or the advice that it gets works. */
+/**
+ * Tests payloads that are easily misread. Each is either read as its publisher meant it,
+ * or causes a warning or error whose advice works.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class MisreadPayloadTests {
 
@@ -62,7 +65,7 @@ class MisreadPayloadTests {
 
 	private static PayloadApplication plain;
 
-	/** Has followed the advice. */
+	/** An application with the Jackson properties that the warnings and errors advise. */
 	private static PayloadApplication advised;
 
 	private final List<Object> handled = new ArrayList<>();
@@ -119,7 +122,7 @@ class MisreadPayloadTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void otherUnitsAreToldHowToConvert(Class<?> type, String payload, CapturedOutput output) throws Exception {
+	void aTimeInAnUnexpectedUnitGetsAdviceThatConvertsIt(Class<?> type, String payload, CapturedOutput output) throws Exception {
 		plain.read(type, of(payload));
 		Matcher advice = Pattern.compile("Declare a (long|double) .* ChronoUnit\\.(\\w+)").matcher(output.getAll());
 		assertThat(advice.find()).isTrue();
@@ -128,7 +131,7 @@ class MisreadPayloadTests {
 		assertThat(output.getAll()).doesNotContain(MILLIS_KEY, "17726193");
 	}
 
-	static Stream<Arguments> otherUnitsAreToldHowToConvert() {
+	static Stream<Arguments> aTimeInAnUnexpectedUnitGetsAdviceThatConvertsIt() {
 		return Stream.of(arguments(Instant.class, "1772619300000000"), arguments(Instant.class, "1772619300000.5"),
 				arguments(Date.class, "1772619300"), arguments(Timestamp.class, "1772619300000000"),
 				arguments(Calendar.class, "1772619300000000000"), arguments(LocalDate.class, "1772619300"));
@@ -178,7 +181,7 @@ class MisreadPayloadTests {
 	}
 
 	@Test
-	void soAreRepliesDocumentsForKeysAndWhatSpringsConverterReads() throws Exception {
+	void repliesKeyDocumentsAndSpringsConverterUseTheDeclaredCharset() throws Exception {
 		TestDelivery delivery = room("一楼", "GBK", "application/json; charset=GBK");
 		JsonPayloadFormat json = new JsonPayloadFormat(JsonMapper.shared());
 		PayloadReader reader = new PayloadReader(new DefaultConversionService(), List.of(), json);
@@ -217,9 +220,10 @@ class MisreadPayloadTests {
 	}
 
 	@Test
-	void aRequiredPropertyGetsThatAdviceOnlyInKotlin() {
+	void aRequiredPropertyGetsTheAdviceForPrimitivesOnlyInKotlin() {
 		assertThat(failure(plain, Required.class, "{}")).contains("missing or null").doesNotContain(PRIMITIVES_KEY);
-		// As the Kotlin module reports it, which must not be on this class path.
+		// Build the exception that Jackson's Kotlin module would throw, because that
+		// module must not be on the class path of these tests.
 		Exception missing = MismatchedInputException
 			.from((JsonParser) null, int.class, "Missing required creator property 'fCnt' (index 0)")
 			.prependPath(kotlin.Pair.class, "fCnt");
@@ -252,7 +256,7 @@ class MisreadPayloadTests {
 	}
 
 	@Test
-	void otherWordsAreNotRespelled() {
+	void aWordThatOnlyBeginsWithInfIsNotReadAsInfinity() {
 		assertThat(failure(advised, Reading.class, "{\"t\":info}")).contains("text without quotes");
 	}
 

@@ -18,7 +18,10 @@ import org.springframework.messaging.handler.annotation.Payload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** A device's way to say that it has no value. */
+/**
+ * Tests payloads by which a device says that it has no value, such as "None" or an empty
+ * enum name.
+ */
 class NoValueTests {
 
 	private static final String UNKNOWN_KEY = "spring.jackson.datatype.enum.read-unknown-enum-values-as-null=true";
@@ -49,7 +52,7 @@ class NoValueTests {
 	}
 
 	@Test
-	void alsoInAUserPropertyOrTheTopic() throws Exception {
+	void nullFromAConverterMakesAUserPropertyOrTopicVariableEmpty() throws Exception {
 		call(application, "named", TestDelivery.of("dev/None/state", "").with("celsius", "None"));
 		assertThat(this.handled).containsExactly(Optional.empty(), Optional.empty());
 	}
@@ -148,7 +151,7 @@ class NoValueTests {
 
 	}
 
-	/** Knows only whole numbers. */
+	/** Converts whole numbers, and returns {@code null} for any other text. */
 	static class Nones implements Converter<String, Double> {
 
 		@Override

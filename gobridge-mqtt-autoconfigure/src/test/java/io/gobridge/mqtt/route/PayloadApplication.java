@@ -48,7 +48,10 @@ final class PayloadApplication implements AutoCloseable {
 		return this.context.getBean(DefaultMqttRouteRegistry.class).find(id);
 	}
 
-	/** Returns what a new route for a type gets. */
+	/**
+	 * Passes the deliveries to a new route with the given payload type, and returns the
+	 * values that its handler gets.
+	 */
 	List<Object> readAll(Type type, MqttDelivery... deliveries) throws Exception {
 		List<Object> values = new ArrayList<>();
 		MqttRouteHandler handler = route((route) -> route.handler(ParameterizedTypeReference.forType(type),

@@ -29,7 +29,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
-/** The bound of what one payload may build. */
+/**
+ * Tests the limits on the tokens and nested CBOR tags of one payload, which keep a small
+ * message from using up the heap or the CPU.
+ */
 class PayloadItemLimitTests {
 
 	private static final String JSON = "application/json";
@@ -91,7 +94,7 @@ class PayloadItemLimitTests {
 	}
 
 	@Test
-	void theLimitOfTheMapperReplacesIt() throws Exception {
+	void theTokenLimitOfTheMapperReplacesTheDefault() throws Exception {
 		StreamReadConstraints higher = StreamReadConstraints.builder().maxTokenCount(1_000_000).build();
 		JsonMapper mapper = new JsonMapper(JsonFactory.builder().streamReadConstraints(higher).build());
 		assertThat((List<?>) new JsonPayloadFormat(mapper).decoder(List.class).decode(text(EMPTY_OBJECTS + "0]")))

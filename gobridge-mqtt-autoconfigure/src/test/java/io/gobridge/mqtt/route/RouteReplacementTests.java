@@ -19,7 +19,10 @@ import static io.gobridge.mqtt.route.RouteChangesTests.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What answers of providers and {@code replace} do to the registry. */
+/**
+ * Tests how the route registry applies {@code replace}, and an answer of the topology
+ * providers, which lists all routes that they want.
+ */
 class RouteReplacementTests {
 
 	private final DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default",

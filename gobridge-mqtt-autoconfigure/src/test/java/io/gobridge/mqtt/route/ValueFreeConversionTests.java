@@ -27,12 +27,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** Which conversion errors everybody may read. Each payload hides a 77 or "sesame". */
+/**
+ * Tests which conversion errors are marked as quoting no payload value, so that everybody
+ * may see them. Each payload contains 77 or "sesame" as the value that must not leak.
+ */
 class ValueFreeConversionTests {
 
 	private static final PayloadFormat JSON = new JsonPayloadFormat(JsonMapper.builder().build());
 
-	static Stream<Arguments> explained() {
+	static Stream<Arguments> anErrorNamesCauseAndPlaceButNoValue() {
 		return Stream.of(
 				arguments(Reading.class, "{\"value\": 77,5}", "decimal comma is not a valid double", "'value'"),
 				arguments(Reading.class, "{\"value\": \"77,5\"}", "not a valid double", "'value'"),
@@ -53,7 +56,7 @@ class ValueFreeConversionTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void explained(Class<?> type, String payload, String cause, String place) {
+	void anErrorNamesCauseAndPlaceButNoValue(Class<?> type, String payload, String cause, String place) {
 		MqttConversionException failure = failure(JSON, type, payload);
 		assertThat(failure.getMessage()).contains(cause, place).doesNotContain("77", "sesame");
 		assertThat(ValueFreeText.isMarked(failure)).isTrue();

@@ -64,7 +64,8 @@ class KeyExpressionTests {
 	void theSecondReadingForLongDecimalsIsBoundedToo() throws Exception {
 		String text = "{\"id\":0.12345678901234567890,\"rest\":[" + "{},".repeat(300_000) + "0]}";
 		TestDelivery large = TestDelivery.of("meters/7", text);
-		// As a MessageConverter might read it, which the bound does not apply to.
+		// The map stands for the result of a MessageConverter, to which the token limit
+		// does not apply.
 		assertThatExceptionOfType(MissingKeyException.class)
 			.isThrownBy(() -> expression("payload.id", null).key(large, Map.of("id", 0.12345678901234568)))
 			.withMessageContaining("too many tokens");

@@ -13,7 +13,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** For how long an obstacle ends sharing. */
+/**
+ * Tests for how long a route stops sharing transactions between messages after an
+ * obstacle such as a deadlock.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class TransactionSharingTests {
 
@@ -23,7 +26,8 @@ class TransactionSharingTests {
 
 	private long minutesAfterDeadlock() {
 		this.sharing.suspend(SharingObstacle.LOCK_CONFLICT);
-		// As another lane would.
+		// A second report of the same deadlock, as from a concurrent handler, must not
+		// lengthen the pause.
 		this.sharing.suspend(SharingObstacle.LOCK_CONFLICT);
 		long minutes = 0;
 		for (; !this.sharing.isActive() && minutes < 100; minutes++) {

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * Return values on a classpath without the optional libraries.
+ * Tests resolving a handler's return value on a class path without Kotlin or Reactor.
  */
 class OptionalReturnTypeTests {
 
