@@ -21,13 +21,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Batches whose converter or interceptor fails for a while. A text such as {@code aX1}
- * has the topic {@code a/a} and the group {@code X}.
+ * Tests batches whose converter or interceptor fails for a while. In a payload such as
+ * {@code aX1}, the first letter chooses the topic ({@code a/a}) and the second the
+ * interceptor's group ({@code X}).
  */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BatchOutageTests extends ConfiguredRouterFixture implements MqttHandlerInterceptor {
 
-	/** What each step throws the next time. */
+	/** The exception that a step, such as "convert aX2", throws the next time it runs. */
 	private final Map<String, Throwable> failures = new HashMap<>();
 
 	private final List<String> groups = new ArrayList<>();
@@ -105,7 +106,10 @@ class BatchOutageTests extends ConfiguredRouterFixture implements MqttHandlerInt
 		assertThat(this.degradations.current()).isEmpty();
 	}
 
-	/** Runs the lane, and holds back what would probe. */
+	/**
+	 * Delivers three messages, of which the second meets an outage in its converter. The
+	 * task that would try it again is queued, but does not run yet.
+	 */
 	private void waitWithTheSecondOfThree(boolean intercepted) {
 		start(intercepted, 3);
 		this.failures.put("convert aX2", outage());
@@ -113,7 +117,8 @@ class BatchOutageTests extends ConfiguredRouterFixture implements MqttHandlerInt
 		this.executor = (task) -> (this.degradations.current().isEmpty() ? this.lanes : probing).add(task);
 		accept("aX1", "aX2", "aX3");
 		assertThat(this.router.isIdle()).isFalse();
-		// The watching thread waits until the executor has ended its waiters.
+		// Run further tasks inline: the probe scheduler will run on the test's thread,
+		// and waits for the tasks that it submits.
 		this.executor = Runnable::run;
 		this.lanes.addAll(probing);
 	}

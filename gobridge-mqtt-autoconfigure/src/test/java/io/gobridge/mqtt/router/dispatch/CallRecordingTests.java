@@ -32,8 +32,9 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What the journal knows of interceptors, probes and redrives. A crash is a copy of the
- * inbox, with which the next process starts.
+ * Tests which messages the inbox's journal repeats or blames after a crash around an
+ * interceptor, a retry during an outage, or a redrive. A test imitates a crash by copying
+ * the inbox, and starts the next router on the copy.
  */
 class CallRecordingTests {
 
@@ -44,7 +45,7 @@ class CallRecordingTests {
 
 	private @Nullable Path remains;
 
-	/** The step that crashes each process. */
+	/** The step, such as "handle a2", at which every process crashes. */
 	private String fatal = "";
 
 	private boolean batch;
@@ -120,7 +121,10 @@ class CallRecordingTests {
 		return process;
 	}
 
-	/** Continues after its crash, with files that nobody reads. */
+	/**
+	 * A router that stands for one run of the application. It keeps running after its
+	 * simulated crash, but the next run sees only the files as they were at the crash.
+	 */
 	private final class Process extends ConfiguredRouterFixture implements MqttHandlerInterceptor {
 
 		private final HeldDeadLetters letters = new HeldDeadLetters();
@@ -181,7 +185,10 @@ class CallRecordingTests {
 			}
 		}
 
-		/** The messages reach their lane, which does not run yet. */
+		/**
+		 * Stores the messages in the inbox and queues them for the route, without running
+		 * its handler yet.
+		 */
 		void store(String... texts) {
 			accept(texts);
 			this.loop.runReady();

@@ -35,14 +35,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Interceptors around the handlers of a stepped router. A text such as {@code aX1} has
- * the topic {@code a/a} and the group {@code X}; the group {@code -} is skipped.
+ * Tests handler interceptors, on a router whose tasks and clock the test drives. In a
+ * payload such as {@code aX1}, the first letter chooses the topic ({@code a/a}) and the
+ * second the group ({@code X}). The interceptors skip the group {@code -}.
  */
 class InterceptorTests extends ConfiguredRouterFixture {
 
 	private final List<String> calls = new ArrayList<>();
 
-	/** What each step throws the next times. */
+	/**
+	 * The exceptions that a step, such as "handle aX1", throws on its next runs, one each
+	 * time.
+	 */
 	private final Map<String, Deque<Throwable>> failures = new HashMap<>();
 
 	private final List<MqttHandlerInterceptor> interceptors = new ArrayList<>(List.of(new Recorder("")));
@@ -293,7 +297,10 @@ class InterceptorTests extends ConfiguredRouterFixture {
 		return MqttRouteDefinition.builder("r").topic("a/#").handler((delivery) -> step("handle " + text(delivery)));
 	}
 
-	/** The first attempt returns the work, and later ones succeed. */
+	/**
+	 * Adds a route whose handler returns the given future. Once that future is done,
+	 * further attempts succeed at once.
+	 */
 	private void routeAsynchronously(CompletableFuture<Void> work) {
 		route(MqttRouteDefinition.builder("r").topic("a/#").asyncHandler((delivery, acknowledgment) -> {
 			step("handle " + text(delivery));

@@ -25,7 +25,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What is full or closed has not seen the message, which therefore waits. */
+/**
+ * Tests that a refusal by a full or closed executor, a bulkhead or a rate limiter counts
+ * as an outage. The message is not at fault, so it waits instead of becoming a dead
+ * letter.
+ */
 @Tag("slow")
 class BackPressureTests extends IsolatingRouterFixture {
 

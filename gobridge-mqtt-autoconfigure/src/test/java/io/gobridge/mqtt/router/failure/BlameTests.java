@@ -21,20 +21,30 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A test or an operator blames the cause of an inferred outage on the messages. */
+/**
+ * Tests how an inferred outage ends if the messages themselves are at fault. A route
+ * infers an outage when most of its keys (here, devices) fail with an exception that is
+ * not a known outage.
+ * <p>
+ * At intervals, the route runs a "test": it gives up a few messages of one key. If the
+ * next message succeeds, the route "blames" that cause on the messages, which become dead
+ * letters. An operator can also "request" that the failing messages be given up.
+ */
 @Tag("slow")
 class BlameTests extends IsolatingRouterFixture {
 
 	private static final Duration RETRIES = Duration.ofSeconds(4);
 
-	/** Until the next probe, and the retries behind it. */
+	/**
+	 * Enough time for the route's next probe of the outage, and the retries that follow.
+	 */
 	private static final Duration MARGIN = Duration.ofSeconds(15);
 
 	private static final Duration INTERVAL = Duration.ofMinutes(5);
 
 	@ParameterizedTest
 	@EnumSource(names = { "PLAIN", "BATCH" })
-	void everyDeviceSendsTheSameBadMessage(Style style) {
+	void aBadMessageFromEveryDeviceIsGivenUpAfterTheTestInterval(Style style) {
 		deploy(readings(style));
 		failOn((reading) -> reading.number() == 0);
 		sendRounds(10, 2);
@@ -129,7 +139,7 @@ class BlameTests extends IsolatingRouterFixture {
 
 	@ParameterizedTest
 	@ValueSource(ints = { 4, 5 })
-	void andIfOwnFaultsEndTheRunOfTheFirst(int more) {
+	void aTestContinuesWithAnotherKeyIfTheFirstAlsoViolatesConstraints(int more) {
 		deploy(readings(Style.PLAIN));
 		Predicate<Reading> isBad = (reading) -> reading.device() == 0 || reading.number() == 0;
 		this.fault = (reading) -> !isBad.test(reading) ? null : (reading.number() % 2 == 0) ? own() : foreignKey();
@@ -155,7 +165,7 @@ class BlameTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void runsOfMoreThanEightEndToo() {
+	void moreThanEightBadMessagesInARowAreGivenUpEventually() {
 		deploy(readings(Style.PLAIN));
 		failOn((reading) -> reading.number() < 12);
 		sendRounds(50, 13);
@@ -228,7 +238,7 @@ class BlameTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void norDoesAnOutageThatOutlastsTheBlamedMessages() {
+	void anOutageWithABlamedCauseDoesNotRenewBlame() {
 		blame();
 		pass(Duration.ofMinutes(50));
 		failOn((reading) -> true);
@@ -353,7 +363,8 @@ class BlameTests extends IsolatingRouterFixture {
 		pass(INTERVAL.plus(MARGIN));
 		assertThat(failures().inferredOutage()).isNull();
 		assertThat(failures().giveUp(FailureCause.of(databaseDown()))).isFalse();
-		// Nor has it used up the interval.
+		// The time of the recognized outage must not count towards the interval after
+		// which an inferred outage gives up messages.
 		failOn((reading) -> true);
 		pass(INTERVAL.minus(MARGIN).minus(MARGIN).minus(MARGIN).minus(MARGIN));
 		assertThat(this.letters).isEmpty();

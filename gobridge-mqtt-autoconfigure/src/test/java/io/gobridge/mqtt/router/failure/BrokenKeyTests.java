@@ -16,8 +16,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A key that gives up a message while others succeed is broken: its next messages get one
- * attempt each.
+ * Tests broken keys. An order key (here, a device) is broken if one of its messages is
+ * given up while other keys succeed. Its next messages then get no retries, until one
+ * succeeds.
  */
 class BrokenKeyTests extends IsolatingRouterFixture {
 
@@ -72,7 +73,7 @@ class BrokenKeyTests extends IsolatingRouterFixture {
 	@ParameterizedTest
 	@CsvSource({ "PLAIN,true,20", "PLAIN,false,20", "PLAIN,false,1", "BATCH,true,20", "BATCH,false,1",
 			"FUTURE,false,1" })
-	void fiftyOfAThousandDevicesFail(Style style, boolean constraint, int distance) {
+	void fiftyFailingDevicesOfAThousandDelayNoOther(Style style, boolean constraint, int distance) {
 		deploy(readings(style));
 		List<Integer> bad = IntStream.range(0, 50).mapToObj((i) -> 10 + i * distance).toList();
 		this.fault = (reading) -> !bad.contains(reading.device()) ? null

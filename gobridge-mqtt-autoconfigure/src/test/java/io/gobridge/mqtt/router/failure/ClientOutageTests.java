@@ -47,7 +47,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 /**
- * Real clients whose server is missing.
+ * Tests which exceptions of real HTTP, Kafka, MongoDB and RabbitMQ clients count as an
+ * outage when their server is unreachable.
  */
 @Tag("slow")
 class ClientOutageTests {
@@ -73,7 +74,8 @@ class ClientOutageTests {
 	void aConnectTimeoutCountsForEveryHttpClient() throws IOException {
 		List<Socket> queued = new ArrayList<>();
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			// Once its backlog is full, a server ignores further connections.
+			// Fill the server socket's accept queue, so that further connection attempts
+			// get no answer.
 			assertThat(catchThrowable(() -> {
 				while (queued.size() < 100) {
 					queued.add(new Socket());
@@ -143,7 +145,8 @@ class ClientOutageTests {
 		ReactorClientHttpRequestFactory reactor = new ReactorClientHttpRequestFactory();
 		reactor.setConnectTimeout(PATIENCE);
 		ClientHttpRequestFactory jdk = new JdkClientHttpRequestFactory(
-				// This timeout includes looking up the name.
+				// No connect timeout for an unknown host: the JDK's timeout includes the
+				// DNS lookup, and could expire first.
 				authority.endsWith(".invalid") ? HttpClient.newHttpClient()
 						: HttpClient.newBuilder().connectTimeout(PATIENCE).build());
 		ClientHttpRequestFactory apache = new HttpComponentsClientHttpRequestFactory(HttpClients.custom()

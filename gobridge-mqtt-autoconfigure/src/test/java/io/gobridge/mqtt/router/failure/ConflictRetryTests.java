@@ -12,7 +12,11 @@ import org.springframework.dao.OptimisticLockingFailureException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Losing against another transaction says nothing about a message or its key. */
+/**
+ * Tests retries after a deadlock or another conflict between transactions. A conflict is
+ * not the message's fault, so it must not mark the message's key as broken, which would
+ * deny that key further retries.
+ */
 class ConflictRetryTests extends IsolatingRouterFixture {
 
 	private static final Duration RETRIES = Duration.ofSeconds(4);
@@ -64,7 +68,8 @@ class ConflictRetryTests extends IsolatingRouterFixture {
 		deploy(readings(Style.PLAIN));
 		this.fault = (reading) -> recordChanged();
 		send(0);
-		// After 0.5, 1, 2, 4 and 8 s.
+		// Time for the first attempt and five retries, after pauses of 0.5, 1, 2, 4 and 8
+		// s.
 		pass(Duration.ofSeconds(20));
 		assertThat(this.failedCalls).isEqualTo(6);
 	}

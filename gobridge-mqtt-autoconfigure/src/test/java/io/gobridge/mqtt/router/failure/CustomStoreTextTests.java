@@ -10,11 +10,14 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A custom store of dead letters may quote the record that it fails to write. */
+/**
+ * Tests that the exception message of a custom dead-letter store is kept out of the
+ * session's problem text, because it may quote the payload.
+ */
 class CustomStoreTextTests extends InboxRouterFixture {
 
 	@Test
-	void staysOutOfTheSessionsProblem() {
+	void theStoresExceptionMessageStaysOutOfTheSessionsProblem() {
 		this.deadLetters = new HeldDeadLetters() {
 			@Override
 			public CompletableFuture<Void> write(DeadLetter letter) {

@@ -39,7 +39,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Real databases that run, and refuse everyone.
+ * Tests which errors of real databases count as an outage, such as a read-only server, a
+ * changed password or an exhausted pool.
  */
 @EnabledIfPostgreSql
 @Timeout(120)
@@ -167,12 +168,15 @@ class DatabaseOutageTests {
 		}
 	}
 
-	/** Without Spring's wrapper, as behind a query of Spring Data JPA. */
+	/**
+	 * Whether Hikari's timeout counts as an outage when no Spring exception wraps it, as
+	 * in a query of Spring Data JPA.
+	 */
 	private boolean poolTimeoutIsOutage(String url) {
 		try (HikariDataSource pool = new HikariDataSource()) {
 			pool.setJdbcUrl(url);
 			pool.setInitializationFailTimeout(-1);
-			// Instead of 30 s.
+			// Shorten Hikari's default timeout of 30 s.
 			pool.setConnectionTimeout(500);
 			return isOutage(pool::getConnection);
 		}

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A route is edited while its keys wait for retries and outages, on a stepped clock. */
+/**
+ * Tests replacing a route's definition while its messages wait for a retry or for the end
+ * of an outage.
+ */
 class EditedRouteTests extends IsolatingRouterFixture {
 
 	private final List<RouteRegistration> finishing = new ArrayList<>();
@@ -67,7 +70,8 @@ class EditedRouteTests extends IsolatingRouterFixture {
 	}
 
 	private void edit(Random random) {
-		// Returned futures keep no order when they fail.
+		// Style.FUTURE is left out, because a handler that returns futures does not keep
+		// the order of messages after a failure.
 		Style style = List.of(Style.PLAIN, Style.MANUAL, Style.BATCH).get(random.nextInt(3));
 		this.finishing
 			.add(replace(readings(style).concurrency(1 + random.nextInt(3)).topic("extra/" + random.nextInt())));

@@ -29,7 +29,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchException;
 
-/** A missing partition or a used-up sequence is weighed against the other keys. */
+/**
+ * Tests inserts that fail for a missing partition or a used-up sequence. If most devices
+ * fail, their messages wait as in an outage. If only one device fails, its messages
+ * become dead letters.
+ */
 @Tag("slow")
 class ExhaustedTableTests extends IsolatingRouterFixture {
 
@@ -110,7 +114,10 @@ class ExhaustedTableTests extends IsolatingRouterFixture {
 		}
 	}
 
-	/** A real PostgreSQL translates only if the machine has the locale. */
+	/**
+	 * The exception is built by hand, because a real PostgreSQL translates its errors
+	 * only if the machine has the locale.
+	 */
 	@Test
 	void aMissingPartitionIsRecognizedInGerman() {
 		assertThat(DatabaseFailures
@@ -122,7 +129,8 @@ class ExhaustedTableTests extends IsolatingRouterFixture {
 	private void connect(DatabaseKind kind) throws SQLException {
 		this.jdbc.setDataSource(new SingleConnectionDataSource(kind.createEmpty().getConnection(), true));
 		if (kind == DatabaseKind.MARIADB) {
-			// No rule may depend on the English text of an error.
+			// Use German errors, to check that their classification does not depend on
+			// the English text.
 			this.jdbc.execute("set lc_messages = 'de_DE'");
 		}
 	}

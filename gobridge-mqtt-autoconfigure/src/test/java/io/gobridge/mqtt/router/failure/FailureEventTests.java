@@ -20,8 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What becomes of the messages in the events that isolation is for, whichever rules
- * decide. No exception here is in the table of outages.
+ * Tests what becomes of the messages in realistic incidents with
+ * {@code route.isolate-failures}: outages, bad devices, and both together. No exception
+ * here is a known outage, so the route must infer an outage from how many devices fail.
  */
 @Tag("slow")
 class FailureEventTests extends IsolatingRouterFixture {
@@ -181,12 +182,12 @@ class FailureEventTests extends IsolatingRouterFixture {
 	}
 
 	/**
-	 * Their retries then fall due together, and soon all keys fail without a success
-	 * between.
+	 * On such a slow machine, the retries of the bad messages fall due together. All
+	 * devices then fail without a success in between, which resembles an outage.
 	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 32, 82 })
-	void soItDoesOnAMachineThatRunsOnlyOnceASecond(int seed) {
+	void aBacklogWithBadMessagesDrainsOnAMachineThatRunsOnlyOnceASecond(int seed) {
 		this.probes = false;
 		Random random = new Random(seed);
 		Set<Reading> bad = IntStream.range(0, 2000)
@@ -198,7 +199,8 @@ class FailureEventTests extends IsolatingRouterFixture {
 		pauseRoute(this.routes.get(0));
 		send(IntStream.range(0, 2000).map((i) -> i % 10));
 		resumeRoute(this.routes.get(0));
-		// Less than the interval between the tests of an outage.
+		// Stay below five minutes, after which a wrongly inferred outage would give up
+		// messages anyway.
 		for (int second = 0; second < 290 && !isAllSettled(); second++) {
 			this.loop.advance(Duration.ofSeconds(1));
 			work();

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class FailureEvidenceTests {
 
-	/** Runs over during the tests, as a monotonic clock may. */
+	/** A clock that overflows during the tests, as {@code System.nanoTime()} may. */
 	private final SteppedClock clock = new SteppedClock(Long.MAX_VALUE - 1000);
 
 	private final FailureEvidence evidence = new FailureEvidence(this.clock::nanoTime);

@@ -9,7 +9,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The time behind a bad message of the same key counts towards a message's back-off. */
+/**
+ * Tests that the time that a message has waited behind a failing message of the same
+ * order key is deducted from its own pauses between retries.
+ */
 class FailureRunsTests {
 
 	private static final String KEY = "meters/all";

@@ -22,14 +22,17 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * The messages of a held key stay in the inbox, in order, and leave the window to the
- * other keys.
+ * Tests held keys: order keys (here, devices) whose messages wait behind a failing
+ * message. Those messages stay in the inbox, in order, and must not delay other keys.
  */
 class HeldKeyTests extends IsolatingRouterFixture {
 
 	private static final Duration RETRIES = Duration.ofSeconds(4);
 
-	/** More than the window and the recalled messages together. */
+	/**
+	 * More messages than the route's window, plus those of held keys that it reads back
+	 * from the inbox at a time.
+	 */
 	private static final int BACKLOG = 400;
 
 	@ParameterizedTest

@@ -29,7 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What {@code dead-letter.hourly-limit-per-topic} drops, and what it never does. */
+/**
+ * Tests which failed messages {@code dead-letter.hourly-limit-per-topic} drops, and which
+ * it always keeps as dead letters.
+ */
 @Tag("slow")
 @Tag("promise")
 class HourlyLimitTests extends IsolatingRouterFixture {
@@ -163,7 +166,7 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void norDoesABugThatBeginsLaterWhileOnlyOneDeviceSends() {
+	void aBugThatBeginsWhileOnlyOneDeviceSendsLosesNothing() {
 		deploy(readings(Style.PLAIN));
 		this.fault = (reading) -> (reading.device() == 0 && reading.number() != 1) ? unreadable() : null;
 		send(0, 0);
@@ -217,7 +220,7 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void norDoHeartbeatsOnTheTopicsThatFail() {
+	void heartbeatsOnFailingTopicsDoNotMakeAFloodOfABugThatHitsTheFleet() {
 		deploy(readings(Style.PLAIN));
 		this.fault = (reading) -> (reading.number() % 2 == 0) ? unreadable() : null;
 		for (int round = 0; round < 20; round++) {
@@ -289,7 +292,7 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void rejectedMessagesCountToo() {
+	void rejectedMessagesCountTowardsTheLimit() {
 		deploy(MqttRouteDefinition.builder("readings")
 			.topic("meters/#")
 			.ackMode(AckMode.MANUAL)
@@ -307,7 +310,7 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void soDoStoredRetriesWhenTheyAreGivenUp() {
+	void storedRetriesCountTowardsTheLimitWhenTheyAreGivenUp() {
 		RetriesInMemory retries = new RetriesInMemory();
 		Duration delay = Duration.ofSeconds(30);
 		this.retryLater = new RetryLater(retries, new RouterSettings.Retry(1, delay, 1, delay), 1000);
@@ -322,7 +325,7 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 
 	@ParameterizedTest
 	@EnumSource(names = { "PAYLOAD", "MALFORMED" })
-	void andMessagesThatNoHandlerMayGet(ConnectionListener.Poison kind) {
+	void poisonMessagesOfARouteCountTowardsTheLimit(ConnectionListener.Poison kind) {
 		deploy(readings(Style.PLAIN));
 		for (int i = 0; i < 10; i++) {
 			for (String topic : List.of("meters/" + FLOODER, "without/route")) {
@@ -335,7 +338,10 @@ class HourlyLimitTests extends IsolatingRouterFixture {
 		assertThat(this.connection.written).hasSize(30);
 	}
 
-	/** Each step has a message of every flooding device, and then of a healthy one. */
+	/**
+	 * Sends, in each step, one message from every flooding device and then one from a
+	 * healthy device.
+	 */
 	private void flood(int flooders, int steps) {
 		for (int step = 0; step < steps; step++) {
 			send(IntStream.range(FLOODER, FLOODER + flooders));

@@ -48,8 +48,10 @@ import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A stepped router that isolates failures, with the default retries. The scheduler of
- * probes ticks with the stepped clock too.
+ * Base class for tests of {@code route.isolate-failures}, with an inbox and the default
+ * retries. Numbered devices send numbered readings, and by default each device has its
+ * own topic, and so its own order key. The test advances the clock, which also drives the
+ * probes: the handler calls that check whether an outage is over.
  */
 abstract class IsolatingRouterFixture extends InboxRouterFixture {
 
@@ -57,7 +59,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 
 	private static final int RECEIVE_MAXIMUM = 192;
 
-	/** The numbers that were sent, and those that were stored, by device. */
+	/**
+	 * The numbers of the readings that each device has sent. {@code stored} has those
+	 * that the handler has stored.
+	 */
 	final Map<Integer, List<Integer>> sent = new HashMap<>();
 
 	final Map<Integer, List<Integer>> stored = new HashMap<>();
@@ -140,7 +145,8 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 	public RouterContext context(AckOrder order, int receiveMaximum) {
 		RouterContext context = super.context(order, receiveMaximum);
 		RouterSettings plain = context.settings();
-		// The first router is made before the fields of this class are set.
+		// outageTimeout is still null when the superclass's constructor creates the first
+		// router.
 		RouterSettings.Outages outages = (this.outageTimeout != null)
 				? new RouterSettings.Outages(plain.outages().onOutage(), List.of(), this.outageTimeout,
 						plain.outages().testInterval(), false)
@@ -177,7 +183,9 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		}
 	}
 
-	/** Stores all or nothing. */
+	/**
+	 * Stores all readings, or none if {@code fault} returns an exception for one of them.
+	 */
 	private void store(List<Reading> readings) throws Exception {
 		for (Reading reading : readings) {
 			Exception failure = this.fault.apply(reading);
@@ -193,7 +201,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		return readings.computeIfAbsent(device, (any) -> new ArrayList<>());
 	}
 
-	/** Each of these devices sends its next reading, and the route does what it can. */
+	/**
+	 * Sends the next reading of each given device, and runs all tasks that are due
+	 * without advancing the clock.
+	 */
 	void send(IntStream devices) {
 		devices.forEach((device) -> {
 			receive(device);
@@ -204,14 +215,17 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		work();
 	}
 
-	/** The next reading of a device arrives, and nothing runs yet. */
+	/** Delivers a device's next reading to the router, without running any task yet. */
 	void receive(int device) {
 		List<Integer> numbers = numbers(this.sent, device);
 		receive(this.topics.apply(device), device + " " + numbers.size());
 		numbers.add(numbers.size());
 	}
 
-	/** With the time of its arrival, from which pauses overlap. */
+	/**
+	 * Delivers a message with the test clock's time as its arrival. The router needs that
+	 * time to deduct a message's earlier waiting from its pauses between retries.
+	 */
 	@Override
 	public void receive(String topic, String text) {
 		epoch().accept(arrival(topic, text), nextPacketId(), NONE);
@@ -246,7 +260,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		}
 	}
 
-	/** Lets the longest delay between probes pass, and checks that one has failed. */
+	/**
+	 * Lets the longest delay between probes pass, and checks that a probe has run and
+	 * failed.
+	 */
 	void awaitProbe() {
 		int before = this.failedCalls;
 		pass(Duration.ofSeconds(6));
@@ -331,7 +348,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 			Instant receivedAt) implements BareDelivery {
 	}
 
-	/** The test's thread waits in real time, since nobody else would move the clock. */
+	/**
+	 * The test's clock, on which the probe scheduler also waits. Only the test's own
+	 * thread waits in real time, since no other thread would advance the clock for it.
+	 */
 	private final class ProbeClock implements SessionClock {
 
 		private final Thread test;

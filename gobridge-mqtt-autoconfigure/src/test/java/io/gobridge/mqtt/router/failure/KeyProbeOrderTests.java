@@ -120,7 +120,10 @@ class KeyProbeOrderTests {
 		}
 	}
 
-	/** Lets every probe fail, and returns their keys. */
+	/**
+	 * Lets the given time pass while every probe fails after the duration {@code each},
+	 * and returns the probed keys.
+	 */
 	private List<String> probe(Duration time, Duration each, boolean othersSucceed) {
 		List<String> keys = new ArrayList<>();
 		long end = this.clock.nanoTime() + time.toNanos();

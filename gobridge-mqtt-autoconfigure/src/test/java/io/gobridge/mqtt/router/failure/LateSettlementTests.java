@@ -20,14 +20,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** As in a lane, the acknowledgment of any attempt settles a held message, once. */
+/**
+ * Tests manual settlement of a message that waits in the inbox for its retry. The
+ * {@link Acknowledgment} of any earlier attempt can still settle it, but only once.
+ */
 class LateSettlementTests extends IsolatingRouterFixture {
 
 	private static final Duration RETRIES = Duration.ofSeconds(4);
 
 	private static final Duration FIRST_RETRY = Duration.ofMillis(500);
 
-	/** Of the attempts with the first reading. */
+	/** The acknowledgment that the handler got in each attempt at the first reading. */
 	private final List<Acknowledgment> attempts = new ArrayList<>();
 
 	private Supplier<@Nullable Exception> outcome = IsolatingRouterFixture::own;

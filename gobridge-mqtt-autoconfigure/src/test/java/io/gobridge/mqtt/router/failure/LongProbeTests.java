@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One tenant's database is down, and each call for it takes its pool's timeout. */
+/**
+ * Tests an outage of one tenant's database, in which each handler call for that tenant
+ * blocks until its pool times out, and so delays the other tenant.
+ */
 class LongProbeTests extends IsolatingRouterFixture {
 
 	private static final int DEVICES = 20;
@@ -51,12 +54,15 @@ class LongProbeTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void anOutageOfAllKeysDoesNotNameIt() {
+	void anOutageOfAllKeysDoesNotNameThePoolsTimeout() {
 		run(Duration.ofSeconds(30), (reading) -> true);
 		assertThat(remedy()).doesNotContain("timeout");
 	}
 
-	/** Messages keep arriving during a call. */
+	/**
+	 * Sends readings for 150 simulated seconds, also while the handler blocks. A reading
+	 * that matches {@code isDown} fails after the given timeout.
+	 */
 	private void run(Duration timeout, Predicate<Reading> isDown) {
 		this.fault = (reading) -> {
 			if (isDown.test(reading)) {

@@ -31,8 +31,9 @@ import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The majority of keys decides whether a message that has used up its retries waits for
- * an outage. {@code -Dfleet.seed} chooses the bad messages of a burst.
+ * Tests the rule for a message that has used up its retries. If most order keys (here,
+ * devices) fail too, the route infers an outage and the message waits. Otherwise it
+ * becomes a dead letter. {@code -Dfleet.seed} chooses the bad messages of a burst.
  */
 class MajorityRuleTests extends IsolatingRouterFixture {
 
@@ -42,7 +43,10 @@ class MajorityRuleTests extends IsolatingRouterFixture {
 
 	private static final Duration RETRIES = Duration.ofSeconds(4);
 
-	/** A message that waited for an outage begins its retries anew. */
+	/**
+	 * Time for two series of retries, because a message that has waited out an outage
+	 * gets all its retries again.
+	 */
 	private static final Duration RETRIES_TWICE = Duration.ofSeconds(8);
 
 	private final Map<Reading, Supplier<Exception>> bad = new HashMap<>();
@@ -103,7 +107,10 @@ class MajorityRuleTests extends IsolatingRouterFixture {
 		assertThat(isDegraded()).isTrue();
 	}
 
-	/** Without retries, it takes four messages to infer the outage. */
+	/**
+	 * Without retries, four messages become dead letters before the fifth failing key
+	 * makes the route infer an outage.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "0,1,4", "0,7,4", "1,1,0", "1,9,0", "3,9,0", "3,10,20" })
 	void luckySuccessesEndAnOutageOnlyIfTheyAreAThirdOfTheKeys(int retries, int lucky, int lost) {
@@ -274,7 +281,8 @@ class MajorityRuleTests extends IsolatingRouterFixture {
 	void keysOfARecognizedOutageCountWhenItsExceptionChanges() {
 		deploy(readings(Style.PLAIN).retry(MqttRetry.DEFAULT.withMaxRetries(0)));
 		this.fault = (reading) -> (reading.device() < 8) ? databaseDown() : null;
-		// With a success since, a message that was given up would break its key.
+		// Device 8 succeeds. After that success, wrongly giving up a message would also
+		// mark its key as broken.
 		send(IntStream.range(0, 9));
 		pass(STEP);
 		this.fault = (reading) -> own();

@@ -159,7 +159,7 @@ class OutageFailuresTests {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setDataSource(database);
 		pool.setMaximumPoolSize(1);
-		// Instead of 30 s.
+		// Shorten Hikari's default timeout of 30 s.
 		pool.setConnectionTimeout(1000);
 		return pool;
 	}
@@ -180,8 +180,8 @@ class OutageFailuresTests {
 	}
 
 	/**
-	 * Runs statements of which one must fail, through Hibernate if the transaction is
-	 * JPA's.
+	 * Runs statements of which one must fail, and returns whether that failure counts as
+	 * an outage. In a JPA transaction, the statements go through Hibernate.
 	 */
 	private boolean isOutage(TransactionTemplate transaction, DataSource pool, String... statements) {
 		Throwable failure = catchThrowable(() -> transaction.executeWithoutResult((status) -> {

@@ -37,8 +37,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A route that waits for its dependency. Lanes have real threads; the timeout runs on the
- * stepped clock.
+ * Tests a route with {@code OnOutage.WAIT}, whose messages wait while a dependency is
+ * down. A probe is a repeated handler call that checks whether the outage is over.
+ * Handlers run on real threads, but the outage's timeout uses the test's clock.
  */
 class OutageTests extends RouterFixture {
 
@@ -93,7 +94,7 @@ class OutageTests extends RouterFixture {
 	}
 
 	@Test
-	void failsAsBeforeWithoutAnInbox() {
+	void withoutAnInboxARouteDoesNotWaitByDefault() {
 		start(waiting().onOutage(OnOutage.DEFAULT).onFailure(OnFailure.DEAD_LETTER).handler(this::handle), "1");
 		awaitIdle();
 		assertThat(this.calls).hasSize(3);
@@ -239,8 +240,8 @@ class OutageTests extends RouterFixture {
 			return MqttFailureDecision.DEFAULT;
 		}), "1");
 		awaitOutage();
-		// A route that begins to wait later shows that several probes would have been
-		// due.
+		// Use a second route as a timer: once it has probed twice, the paused route's
+		// probes would have been due too.
 		AtomicInteger probes = new AtomicInteger();
 		route(MqttRouteDefinition.builder("other").topic("b").onOutage(OnOutage.WAIT).handler((delivery) -> {
 			if (probes.incrementAndGet() < 3) {

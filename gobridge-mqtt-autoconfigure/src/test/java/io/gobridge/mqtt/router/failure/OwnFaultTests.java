@@ -11,7 +11,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A fault of the message makes no key wait, however slow its call is. */
+/**
+ * Tests "own faults", which clearly lie in the message, such as an unreadable payload.
+ * However slow the failing call is, the route must not suspect an outage and make
+ * messages wait.
+ */
 class OwnFaultTests extends IsolatingRouterFixture {
 
 	private static final int DEVICES = 300;

@@ -14,15 +14,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * While many keys fail, further ones wait for a turn to probe, and the branches of the
- * topic tree take turns. {@code -Dtenant.devices} sets the size of two large tenants
- * whose databases are down.
+ * Tests that while many order keys (here, devices) fail, further keys do not call the
+ * handler at once, but wait for their turn to probe the outage. The turns rotate between
+ * the branches of the topic tree, so that a small healthy tenant is found soon.
+ * {@code -Dtenant.devices} sets the size of two large tenants whose databases are down.
  */
 class ProbeTurnTests extends IsolatingRouterFixture {
 
 	private static final int LARGE = Integer.getInteger("tenant.devices", 200);
 
-	/** The devices of the tenant between the large ones. */
+	/** The number of devices of the small, healthy tenant. */
 	private static final int SMALL = 3;
 
 	@ParameterizedTest
@@ -72,7 +73,8 @@ class ProbeTurnTests extends IsolatingRouterFixture {
 		send(IntStream.range(0, 160).map((i) -> i % 80));
 		pass(STEP);
 		assertThat(IntStream.range(40, 80)).allMatch(this::isServed);
-		// Two keys, their batches, and a probe or two if the machine is slow.
+		// Far fewer failed calls than the 40 devices: those of the first two devices and
+		// their batches, and perhaps a probe or two.
 		assertThat(this.failedCalls).isLessThan(10);
 		this.fault = (reading) -> null;
 		awaitAllInOrder();

@@ -12,7 +12,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A key whose exception is in the table of outages waits alone, until its timeout. */
+/**
+ * Tests exceptions that are known to mean an outage, such as a refused connection. Only
+ * the order keys (here, devices) that get such an exception wait, each message up to the
+ * outage timeout.
+ */
 class RecognizedOutageTests extends IsolatingRouterFixture {
 
 	private static final Duration RETRIES = Duration.ofSeconds(4);

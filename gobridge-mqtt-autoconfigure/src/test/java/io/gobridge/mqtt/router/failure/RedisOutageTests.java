@@ -29,7 +29,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A real Redis, through Spring Data with Lettuce and through Jedis.
+ * Tests which failures of a real Redis count as an outage, through Spring Data with
+ * Lettuce and through Jedis.
  */
 @EnabledIf(value = "redisIsInstalled", disabledReason = "there is no /usr/bin/redis-server")
 @Timeout(120)
@@ -65,7 +66,8 @@ class RedisOutageTests {
 		StringRedisTemplate lettuce = lettuce("127.0.0.1");
 		await().ignoreExceptions().until(() -> lettuce.opsForValue().increment("count"), Objects::nonNull);
 		kill();
-		// The second call finds the client reconnecting.
+		// Call twice, to cover both the lost connection and a client that is already
+		// reconnecting.
 		assertThat(failuresOf(lettuce)).allMatch(this.failures::contains);
 		assertThat(failuresOf(lettuce)).allMatch(this.failures::contains);
 		assertThat(failuresOf(lettuce("127.0.0.1"))).allMatch(this.failures::contains);
@@ -79,7 +81,7 @@ class RedisOutageTests {
 			redis.save();
 		});
 		kill();
-		// Makes it load for longer than the test takes.
+		// These options keep Redis loading its data for longer than the test takes.
 		start("--key-load-delay", "50000", "--loading-process-events-interval-bytes", "1024");
 		StringRedisTemplate lettuce = lettuce("127.0.0.1");
 		await().untilAsserted(() -> assertThat(failuresOf(lettuce))
@@ -118,7 +120,7 @@ class RedisOutageTests {
 	}
 
 	private StringRedisTemplate lettuce(String host) {
-		// Instead of a minute.
+		// Shorten Lettuce's default command timeout of one minute.
 		LettuceConnectionFactory factory = new LettuceConnectionFactory(
 				new RedisStandaloneConfiguration(host, this.port),
 				LettuceClientConfiguration.builder().commandTimeout(Duration.ofMillis(500)).build());

@@ -28,7 +28,10 @@ class ReplyDeadLetterTests extends RouterFixture {
 
 	private final HeldDeadLetters store = new HeldDeadLetters();
 
-	/** The retries of a reply come from a timer thread. */
+	/**
+	 * The router's pending tasks. The queue is concurrent, because a timer thread submits
+	 * the retries of a reply.
+	 */
 	private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
 	ReplyDeadLetterTests() {

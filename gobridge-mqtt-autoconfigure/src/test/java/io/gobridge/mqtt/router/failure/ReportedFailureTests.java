@@ -33,7 +33,10 @@ import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 
-/** {@link Acknowledgment#fail} on a route that isolates failures. */
+/**
+ * Tests failures that a handler reports with {@link Acknowledgment#fail}, on a route with
+ * an inbox and {@code route.isolate-failures}.
+ */
 @Tag("slow")
 class ReportedFailureTests extends IsolatingRouterFixture {
 
@@ -64,7 +67,7 @@ class ReportedFailureTests extends IsolatingRouterFixture {
 
 	@ParameterizedTest
 	@CsvSource({ "MANUAL,false", "MANUAL,true", "AUTO,false" })
-	void itGetsTheRetriesAndBecomesTheCause(AckMode mode, boolean late) {
+	void aReportedFailureIsRetriedAndBecomesTheCauseOfTheDeadLetter(AckMode mode, boolean late) {
 		Consumer<Acknowledgment> report = (attempt) -> attempt.fail(new CompletionException(this.failure));
 		sendTo(route(late ? later(report) : report).ackMode(mode));
 		pass(RETRIES);
@@ -135,7 +138,7 @@ class ReportedFailureTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void itOutweighsTheSuccessOfAFuture() {
+	void aReportedFailureOutweighsTheSuccessOfAFuture() {
 		CompletableFuture<Void> work = new CompletableFuture<>();
 		sendTo(MqttRouteDefinition.builder("readings").topic("meters/#").asyncHandler((delivery, acknowledgment) -> {
 			this.attempts.add(new EarlyAcknowledgment(acknowledgment, "readings", mock()));
@@ -167,7 +170,7 @@ class ReportedFailureTests extends IsolatingRouterFixture {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void aRedriveFailsWithIt(boolean late) {
+	void aRedriveFailsWithTheReportedFailure(boolean late) {
 		Consumer<Acknowledgment> report = (attempt) -> attempt.fail(this.failure);
 		sendTo(route(late ? later(report) : report));
 		pass(RETRIES);

@@ -25,7 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * {@link Acknowledgment#fail} after the handler's return, where messages wait in place.
+ * Tests calling {@link Acknowledgment#fail} after the handler has returned, in a session
+ * without an inbox, where failed messages wait in memory.
  */
 @Tag("slow")
 class ReportedFailureWithoutInboxTests extends RouterFixture {
@@ -37,7 +38,10 @@ class ReportedFailureWithoutInboxTests extends RouterFixture {
 
 	private volatile @Nullable Exception failure = new ConnectException();
 
-	/** Whether the test answers, and no thread. */
+	/**
+	 * If set, the test settles each attempt itself. Otherwise a background thread does so
+	 * after 50 ms.
+	 */
 	private volatile boolean silent;
 
 	@AfterEach

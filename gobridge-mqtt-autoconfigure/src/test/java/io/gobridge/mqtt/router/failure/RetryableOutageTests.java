@@ -27,7 +27,7 @@ class RetryableOutageTests {
 	}
 
 	@Test
-	void unrelatedExceptionDoesNotEnableIt() {
+	void anUnrelatedRetryableExceptionDoesNotMakeAnOutageRetryable() {
 		assertThat(isRetried(Exception.class, IOException.class)).isFalse();
 	}
 

@@ -13,7 +13,9 @@ import io.gobridge.mqtt.router.support.HeldKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Gates end with their route or session, and take turns by interceptor group.
+ * Tests the gates at which the messages of a failing order key (here, a device) wait. A
+ * gate ends with its route or session. During an outage, the groups that an interceptor
+ * assigns take turns at probing.
  */
 class RouteSchedulerTests extends IsolatingRouterFixture {
 
@@ -38,7 +40,10 @@ class RouteSchedulerTests extends IsolatingRouterFixture {
 		awaitAllInOrder();
 	}
 
-	/** Three keys wait for a retry, three for an outage, and four are served. */
+	/**
+	 * Sends readings of ten devices, so that three wait for a retry, three wait out an
+	 * outage, and four succeed.
+	 */
 	private void closeGates(Style style) {
 		deploy(readings(style));
 		this.fault = (reading) -> switch (reading.device() / 3) {

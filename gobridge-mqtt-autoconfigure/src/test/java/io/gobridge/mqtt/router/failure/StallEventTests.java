@@ -19,8 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * How long good messages wait, and how many are given up, when bad messages look like an
- * outage or calls fail slowly. No exception here is in the table of outages.
+ * Tests how long good messages wait, and how many are given up, when bad messages look
+ * like an outage or handler calls fail slowly. No exception here is a known outage, so
+ * the route can only infer one from how many devices fail.
  */
 @Tag("slow")
 class StallEventTests extends IsolatingRouterFixture {
@@ -36,7 +37,10 @@ class StallEventTests extends IsolatingRouterFixture {
 	/** How long each reading waited for the call that stored it. */
 	private final Map<Reading, Duration> waits = new HashMap<>();
 
-	/** Sends the readings of a step of 100 ms. */
+	/**
+	 * The test's traffic: given the number of a 100 ms step, sends the readings that
+	 * arrive in it.
+	 */
 	private IntConsumer traffic = (step) -> {
 	};
 
@@ -216,7 +220,10 @@ class StallEventTests extends IsolatingRouterFixture {
 		return null;
 	}
 
-	/** Messages keep arriving during the call. */
+	/**
+	 * Imitates a handler call that fails after {@code TIMEOUT}, while further messages
+	 * arrive.
+	 */
 	private Exception timeOut() {
 		for (long left = TIMEOUT.dividedBy(STEP); left > 0 && this.step < this.lastStep; left--) {
 			nextStep();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A stored retry in an outage, while the time of day changes.
+ * Tests that a jump of the system clock does not shorten the time for which a
+ * {@code RETRY_LATER} message waits out an outage.
  */
 class StoredRetryClockTests extends RouterFixture {
 
@@ -27,7 +28,8 @@ class StoredRetryClockTests extends RouterFixture {
 		this.retryLater = new RetryLater(new RetriesInMemory(),
 				new RouterSettings.Retry(1, Duration.ofMinutes(1), 1, Duration.ofMinutes(1)), 2);
 		this.router = router(AckOrder.RECEIVED, 8);
-		// The test's deliveries say that they arrived at the epoch.
+		// Set the clock to 1970, because the fixture's messages have Instant.EPOCH as
+		// their arrival time.
 		Duration offset = Duration.between(this.clock.now(), Instant.EPOCH);
 		this.clock.setWrong(offset);
 		route(MqttRouteDefinition.builder("r")

@@ -23,7 +23,8 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
 
 /**
- * When stored retries are read, and how many at a time.
+ * Tests when the router reads {@code RETRY_LATER} messages from their store, how many at
+ * a time, and how a stop waits for them.
  */
 class StoredRetryPollingTests extends RouterFixture {
 

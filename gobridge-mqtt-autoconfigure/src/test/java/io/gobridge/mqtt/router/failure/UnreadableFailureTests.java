@@ -8,26 +8,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An exception may build its message from a field that is {@code null}. */
+/**
+ * Tests a handler's exception whose {@code getMessage()} itself throws, as when it builds
+ * its text from a field that is {@code null}.
+ */
 class UnreadableFailureTests extends IsolatingRouterFixture {
 
 	@ParameterizedTest
 	@EnumSource(Style.class)
-	void itsMessageBecomesADeadLetter(Style style) {
+	void anExceptionWhoseGetMessageThrowsStillMakesADeadLetter(Style style) {
 		failOneReading(style, new MeterException());
 		assertThat(this.letters.get(0).metadata().exceptionMessage()).contains(MeterException.class.getName());
 	}
 
 	@ParameterizedTest
 	@EnumSource(Style.class)
-	void soItDoesAsACause(Style style) {
+	void aCauseWhoseGetMessageThrowsStillMakesADeadLetter(Style style) {
 		failOneReading(style, new IllegalStateException("Not stored", new MeterException()));
 		assertThat(this.letters.get(0).metadata().exceptionMessage()).contains("Not stored");
 	}
 
 	@ParameterizedTest
 	@EnumSource(Style.class)
-	void anOutageBehindItIsStillWaitedOut(Style style) {
+	void anOutageBehindAnUnreadableExceptionIsStillWaitedOut(Style style) {
 		this.fault = (reading) -> (Exception) new MeterException().initCause(databaseDown());
 		deploy(readings(style));
 		send(0, 0);

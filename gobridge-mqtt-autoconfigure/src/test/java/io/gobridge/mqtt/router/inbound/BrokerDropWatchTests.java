@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When a gap in the packet identifiers becomes a loss. */
+/**
+ * Tests when a gap in the incoming packet identifiers is counted as messages that the
+ * broker has dropped.
+ */
 class BrokerDropWatchTests extends RouterFixture {
 
 	private final Losses losses = Losses.unobserved();

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What counts as messages that have queued for five seconds.
+ * Tests the warning that unacknowledged messages have queued for five seconds, so that
+ * the broker's queue may be filling up.
  */
 class BrokerQueueWatchTests extends RouterFixture {
 
@@ -91,7 +92,10 @@ class BrokerQueueWatchTests extends RouterFixture {
 		acknowledge(1);
 	}
 
-	/** Leaves the window open, so that no check finds it full. */
+	/**
+	 * Fills the Receive Maximum, and at once acknowledges the given number of messages,
+	 * so that the periodic check never finds the window full.
+	 */
 	private void refill(int acknowledged) {
 		receive("a", WINDOW - this.acknowledgments.size());
 		runLanes();

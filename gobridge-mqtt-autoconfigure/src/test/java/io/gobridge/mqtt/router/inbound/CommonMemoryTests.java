@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One of 200 provided sessions, and what it leaves to another. */
+/**
+ * Tests how one of 200 sessions borrows from the memory that they share for incoming
+ * messages, and gives it back.
+ */
 class CommonMemoryTests extends RouterFixture {
 
 	private final InboundMemory application = new InboundMemory(0, 200);
@@ -89,7 +92,10 @@ class CommonMemoryTests extends RouterFixture {
 			.isNotSameAs(this.application.forSession(false).failover(1_000L));
 	}
 
-	/** Returns the number of its messages. */
+	/**
+	 * Sends five times as many bytes as a session's even share of the memory, and returns
+	 * the number of messages.
+	 */
 	private int burst() {
 		MqttDelivery large = delivered("a", "x".repeat(100_000), 1);
 		int messages = (int) (5 * this.application.unacknowledged().evenPart() / InboundMemory.weight(large));

@@ -18,7 +18,10 @@ import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.jspecify.annotations.Nullable;
 
-/** A stepped router whose routes have the configuration of an application. */
+/**
+ * A {@link RouterFixture} whose routes get the subclass's {@link RouteConfiguration}, for
+ * example its interceptors.
+ */
 public abstract class ConfiguredRouterFixture extends RouterFixture {
 
 	public static final Duration BATCH_TIMEOUT = Duration.ofSeconds(5);
@@ -65,7 +68,10 @@ public abstract class ConfiguredRouterFixture extends RouterFixture {
 	public void converts(String text) {
 	}
 
-	/** Delivers each text on the topic of its first letter. */
+	/**
+	 * Delivers each text on the topic {@code a/} plus its first letter, and runs the
+	 * handlers.
+	 */
 	public void accept(String... texts) {
 		if (this.epoch == null) {
 			this.epoch = open(1, false);

@@ -8,7 +8,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Messages are numbered from 1, and their identifiers wrap as Mosquitto's do. */
+/**
+ * Tests counting the messages that Mosquitto has dropped, from gaps in its packet
+ * identifiers. The tests number messages from 1. Their identifiers wrap after 65,535,
+ * which is one "lap".
+ */
 @ParameterizedClass
 @ValueSource(ints = { 192, 60_000 })
 class IdentifierGapsTests {

@@ -24,10 +24,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The warning of a full window with an inbox. The routes never get to run. */
+/**
+ * Tests the warning about queuing messages in a session with an inbox, where a slow disk
+ * delays the acknowledgements. No handler runs in these tests.
+ */
 class InboxQueueWatchTests extends RouterFixture {
 
-	/** That of a broker, far below our Receive Maximum. */
+	/**
+	 * The broker's own limit of unacknowledged messages, far below our Receive Maximum.
+	 */
 	private static final int BROKER_WINDOW = 20;
 
 	private static final int STEP_MILLIS = 10;
@@ -123,7 +128,10 @@ class InboxQueueWatchTests extends RouterFixture {
 		}
 	}
 
-	/** Sends 100 messages a second, as far as the broker's window allows. */
+	/**
+	 * Sends 100 messages a second, as far as the broker's window allows, while the disk
+	 * syncs at the given interval. Returns the first warning, or {@code null}.
+	 */
 	private Degradation warningWithin(int seconds, int syncMillis) {
 		for (int millis = STEP_MILLIS; millis <= 1000 * seconds; millis += STEP_MILLIS) {
 			if (millis % syncMillis == 0) {

@@ -12,7 +12,11 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link MessageCopies}. A filter's identifier is its index. */
+/**
+ * Tests for {@link MessageCopies}, which recognizes the copies of one message that
+ * overlapping subscriptions cause. A filter's subscription identifier is its index in
+ * {@code filters}.
+ */
 class MessageCopiesTests {
 
 	private final MessageCopies copies = new MessageCopies();
@@ -45,7 +49,8 @@ class MessageCopiesTests {
 	@Test
 	void messageOfARemovedFilterIsNoCopyOfALaterOne() {
 		this.filters = this.filters.subList(0, 2);
-		// Both answers have passed a message in the broker's queue.
+		// The SUBACK of the new filter and the UNSUBACK of the old one both overtake a
+		// message that the broker has queued for the old filter.
 		this.copies.subscriptionChanged(this.filters.get(1), true);
 		this.copies.subscriptionChanged(this.filters.get(0), false);
 		arrive("on", 1, 0);

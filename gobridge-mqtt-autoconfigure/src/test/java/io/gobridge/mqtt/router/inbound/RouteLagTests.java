@@ -82,7 +82,7 @@ class RouteLagTests extends InboxRouterFixture {
 	}
 
 	@Test
-	void aStepBackDoesNotHideIt() {
+	void aStepBackOfTheClockDoesNotHideTheLag() {
 		deploy(paused("slow", "t"));
 		arrive();
 		this.clock.setWrong(Duration.ofHours(-1));

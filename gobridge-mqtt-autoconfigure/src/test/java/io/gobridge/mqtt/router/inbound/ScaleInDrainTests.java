@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When a session that drains takes the broker's queue for empty. */
+/**
+ * Tests when a session that is being scaled in considers its queue at the broker to be
+ * empty.
+ */
 class ScaleInDrainTests extends InboxQos0Fixture {
 
 	private static final String REPLIES = "replies";
@@ -37,19 +40,19 @@ class ScaleInDrainTests extends InboxQos0Fixture {
 	}
 
 	@Test
-	void queuedQos0MessagesDelayIt() {
+	void queuedQos0MessagesDelayTheEndOfTheDrain() {
 		everySecond(() -> receiveQos0("a", "1"));
 		assertQuietOnlyAfterAPause();
 	}
 
 	@Test
-	void queuedQos1MessagesDelayIt() {
+	void queuedQos1MessagesDelayTheEndOfTheDrain() {
 		everySecond(() -> receive("a", "1"));
 		assertQuietOnlyAfterAPause();
 	}
 
 	@Test
-	void repliesToOurRequestsDoNotDelayIt() {
+	void repliesToOurRequestsDoNotDelayTheEndOfTheDrain() {
 		everySecond(() -> receive(REPLIES, "1"));
 		assertThat(this.router.scaleIn().isBrokerQuiet()).isTrue();
 	}

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When skipped packet identifiers cost a reconnect, and when they count as dropped. */
+/**
+ * Tests gaps in Mosquitto's packet identifiers: when the session reconnects to fetch the
+ * skipped messages, and when it counts them as dropped.
+ */
 class SkippedMessagesTests extends RouterFixture {
 
 	private static final int WIDE = 60_000;
@@ -162,7 +165,10 @@ class SkippedMessagesTests extends RouterFixture {
 		this.watch = this.skipped.of(this.tracker, this.drops::add);
 	}
 
-	/** Some messages arrive, and then one behind a gap. */
+	/**
+	 * Delivers {@code before} messages, skips {@code gap} packet identifiers, delivers
+	 * one more message, and lets the traffic pause.
+	 */
 	private void skip(int before, int gap) {
 		arrive(this.fresh, 1, before);
 		this.watch.arrived(this.fresh, before + gap + 1);

@@ -12,7 +12,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The level at which a stop logs its backlog. */
+/**
+ * Tests the log level at which a stopping session reports the messages left in its inbox.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class StopLogTests extends InboxRouterFixture {
 

@@ -17,12 +17,12 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-/** What a stop says about the messages that it leaves to the broker. */
+/** Tests what a stopping session logs about the messages that it has not acknowledged. */
 @ExtendWith(OutputCaptureExtension.class)
 class UnacknowledgedAtStopTests extends RouterFixture {
 
 	@Test
-	void countsThoseThatWaitedAndThoseThatCameDuringTheStop(CapturedOutput log) {
+	void theWarningCountsWaitingMessagesAndArrivalsDuringTheStop(CapturedOutput log) {
 		InboundFlow.OfEpoch epoch = connectWithOneUnacknowledged();
 		epoch.accept(delivered("a", "queued", 2), 2, NONE);
 		this.router.quiesce();
@@ -36,7 +36,7 @@ class UnacknowledgedAtStopTests extends RouterFixture {
 	}
 
 	@Test
-	void anEphemeralSessionSaysThatTheyAreLost(CapturedOutput log) {
+	void anEphemeralSessionSaysThatUnacknowledgedMessagesAreLost(CapturedOutput log) {
 		this.durable = false;
 		this.router = router(AckOrder.RECEIVED, 8);
 		InboundFlow.OfEpoch epoch = connectWithOneUnacknowledged();

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A crash before the inbox's timer has stored which provided routes there are. */
+/**
+ * Tests a crash just after a topology provider has added a route, before the inbox's
+ * periodic checkpoint. The next start must still keep that route's messages for it.
+ */
 class AddedRouteCrashTests extends InboxRouterFixture {
 
 	private AwaitedRoutes awaited = AwaitedRoutes.NONE;

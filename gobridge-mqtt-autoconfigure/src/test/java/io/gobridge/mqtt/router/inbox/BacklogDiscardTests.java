@@ -20,7 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Discards of the backlogs of paused, running and missing routes. */
+/**
+ * Tests how an operator discards the backlog that a paused, running or removed route has
+ * in the inbox.
+ */
 @Tag("slow")
 class BacklogDiscardTests extends BacklogFixture {
 

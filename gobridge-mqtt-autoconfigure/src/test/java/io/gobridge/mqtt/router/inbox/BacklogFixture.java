@@ -14,10 +14,17 @@ import io.gobridge.mqtt.topic.TopicFilter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An operator's requests to a stepped router. */
+/**
+ * Base class for tests that count, list, discard or move a route's backlog in the inbox,
+ * as an operator does. A discard or move is stored as a {@link BacklogOrder}, and then
+ * carried out.
+ */
 abstract class BacklogFixture extends KeyHoldFixture {
 
-	/** Makes a few hundred messages fill several segments. */
+	/**
+	 * Pads the payloads, so that a few hundred messages fill several of the inbox's
+	 * segment files.
+	 */
 	static final String PADDING = " ".repeat(1000);
 
 	@Override
@@ -81,7 +88,10 @@ abstract class BacklogFixture extends KeyHoldFixture {
 		settle();
 	}
 
-	/** Resumes a route at the moment when an operator would get the answer. */
+	/**
+	 * Resumes a route as soon as the discard or move is stored, which is when an operator
+	 * gets the response. The order may not have been carried out yet.
+	 */
 	void resumeOnceStored(BacklogOrder order, String route) {
 		order.stored().thenRun(() -> {
 			resumeRoute(this.registry.find(route));

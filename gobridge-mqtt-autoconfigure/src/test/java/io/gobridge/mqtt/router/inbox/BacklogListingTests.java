@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Pages of a backlog, while the inbox changes. */
+/** Tests listing a route's backlog page by page, while the inbox changes. */
 class BacklogListingTests extends BacklogFixture {
 
 	@Test

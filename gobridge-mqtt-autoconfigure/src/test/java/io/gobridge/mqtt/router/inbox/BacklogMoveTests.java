@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Moves of stranded backlogs. */
+/**
+ * Tests moving a stranded backlog, the stored messages of a route that no longer exists,
+ * to another route.
+ */
 @Tag("slow")
 class BacklogMoveTests extends BacklogFixture {
 

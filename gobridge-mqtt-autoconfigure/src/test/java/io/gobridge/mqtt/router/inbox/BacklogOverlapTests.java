@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Requests about a backlog that meet each other, an import, or the measure of its age.
+ * Tests how discards, moves and skips of a route's backlog interact with each other, with
+ * an import of the inbox, and with the backlog's reported age.
  */
 @Tag("slow")
 class BacklogOverlapTests extends BacklogFixture {
@@ -125,7 +126,10 @@ class BacklogOverlapTests extends BacklogFixture {
 		assertThat(count(BacklogSelection.of("route", null, before)).messages()).isZero();
 	}
 
-	/** What stays has arrived before the count, or after it. */
+	/**
+	 * The newer messages survive the discard either because it selects by age, or because
+	 * they arrived after it counted its messages.
+	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void aStrandedBacklogIsAsOldAsWhatADiscardLeaves(boolean byAge) {
@@ -171,7 +175,10 @@ class BacklogOverlapTests extends BacklogFixture {
 		assertThat(reported(Reason.ROUTE_LAG)).isEmpty();
 	}
 
-	/** That makes a move pause after its first segment. */
+	/**
+	 * Has a message arrive during the inbox's next step, which makes a running move pause
+	 * after its first segment file.
+	 */
 	private void receiveDuringNextStep() {
 		control().scanner().count(new BacklogCursor(selection("live", null), 0)).thenRun(() -> receive("b", "live"));
 	}

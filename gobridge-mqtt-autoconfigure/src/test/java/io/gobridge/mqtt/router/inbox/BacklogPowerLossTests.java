@@ -23,7 +23,10 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-/** Starts from what the disk holds at each moment of a discard or a move. */
+/**
+ * Tests a power loss at every moment of discarding or moving a backlog, by restarting
+ * from the files that would have survived.
+ */
 @Tag("slow")
 class BacklogPowerLossTests extends BacklogFixture {
 
@@ -31,7 +34,10 @@ class BacklogPowerLossTests extends BacklogFixture {
 
 	private static final Path FIXTURE = Path.of("src/test/resources/released-data/inbox-orders-1");
 
-	/** What a power loss leaves at each moment after the order was stored. */
+	/**
+	 * The files that a power loss would leave, for each moment after the discard or move
+	 * was stored.
+	 */
 	private final List<Map<String, byte[]>> remains = new ArrayList<>();
 
 	private PowerLossDisk disk;
@@ -53,7 +59,8 @@ class BacklogPowerLossTests extends BacklogFixture {
 			return;
 		}
 		Map<String, byte[]> now = this.disk.remains();
-		// The arrays of unchanged files are the same objects.
+		// Skip states without a change. Map.equals works here, because an unchanged file
+		// keeps the same byte array.
 		if (this.remains.isEmpty() || !this.remains.get(this.remains.size() - 1).equals(now)) {
 			this.remains.add(now);
 		}

@@ -26,7 +26,11 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Which route gets a backlog after the routes have changed. */
+/**
+ * Tests which route inherits stored messages when routes are renamed, split or merged. A
+ * "peer" is another route that received the same messages, and must not get them twice. A
+ * backlog that no route may take is "stranded".
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class BacklogTakeoverTests extends InboxRouterFixture {
 
@@ -80,7 +84,7 @@ class BacklogTakeoverTests extends InboxRouterFixture {
 	}
 
 	@Test
-	void peerThatIsRenamedInALaterDeploymentGetsNothingEither() {
+	void peerThatIsRenamedInALaterDeploymentInheritsNothing() {
 		leaveMailBehind("s/+");
 		deploy(running("store", "s/+"));
 		deploy(running("archive", "s/+"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Discards in an inbox that is full, or whose volume is. */
+/** Tests discarding and skipping messages when the inbox or its volume is full. */
 @Tag("slow")
 class BacklogWithoutRoomTests extends BacklogFixture {
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The messages of a topic that an edit has dropped, with an inbox and without. */
+/**
+ * Tests late and waiting messages of a topic filter that was removed from a running
+ * route, with and without an inbox.
+ */
 @ParameterizedClass
 @ValueSource(booleans = { true, false })
 class DroppedTopicTests extends InboxRouterFixture {
@@ -117,7 +120,10 @@ class DroppedTopicTests extends InboxRouterFixture {
 		assertThat(this.registry.find("a").backlogFilters()).hasSize(10);
 	}
 
-	/** Its handler notes the messages whose topic variables it could read. */
+	/**
+	 * Returns a paused version of the route, with a topic of its own. Its handler records
+	 * a message only if the route still knows the filter that matches it.
+	 */
 	private MqttRouteDefinitionBuilder reading(int version) {
 		return paused("a", version + "/{id}").handler((delivery) -> {
 			if (this.registry.find("a")
@@ -129,7 +135,10 @@ class DroppedTopicTests extends InboxRouterFixture {
 		});
 	}
 
-	/** Edits the route, and continues as the session does after the UNSUBACK. */
+	/**
+	 * Replaces route "a", and then does what the session does at the UNSUBACK for the
+	 * dropped filter.
+	 */
 	private void edit(MqttRouteDefinitionBuilder edited, String dropped) {
 		RouteRegistration previous = this.registry.find("a");
 		this.registry.replace(edited.build());

@@ -16,7 +16,11 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Many held messages beside live traffic. {@code -Dhold.messages} sets their number. */
+/**
+ * Tests a large number of messages that wait in the inbox behind failing messages of
+ * their topics, while another topic keeps flowing. {@code -Dhold.messages} sets their
+ * number.
+ */
 @Tag("slow")
 class HeldBacklogTests extends KeyHoldFixture {
 
@@ -32,7 +36,10 @@ class HeldBacklogTests extends KeyHoldFixture {
 
 	private int misordered;
 
-	/** How many held messages were drained before the last live one. */
+	/**
+	 * How many held messages had been handled when the last message on the topic "live"
+	 * was handled.
+	 */
 	private int drainedBeforeLive;
 
 	@Override
@@ -52,7 +59,8 @@ class HeldBacklogTests extends KeyHoldFixture {
 			receive("live", Integer.toString(i));
 			if (i % 250 == 0) {
 				work();
-				// These lists are copied for each acknowledgement.
+				// Keep these copy-on-write lists short, or each acknowledgement would get
+				// slower.
 				this.connection.written.clear();
 				this.connection.attempts.clear();
 			}

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The batches that a route forms from a backlog, with a window of eight. */
+/**
+ * Tests the size of the batches that a route forms from its backlog, if it takes at most
+ * eight messages from the inbox at a time.
+ */
 class InboxBatchTests extends InboxRouterFixture {
 
 	@ParameterizedTest

@@ -37,8 +37,9 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What routes get from an inbox after a crash. A crash is a copy of the directory, with
- * which the next process starts; no checkpoint is due in between.
+ * Tests which messages routes get again after a crash. A test imitates a crash by copying
+ * the inbox's directory before the next checkpoint, and starts the next router on the
+ * copy. A "suspect" is a message that was in a handler at a crash.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class InboxCrashTests {
@@ -80,7 +81,7 @@ class InboxCrashTests {
 				throw new MqttBatchException(2, new IllegalStateException("bad"));
 			}
 		}).failureHandler((failure) -> {
-			// A wait for a retry would begin here.
+			// Crash at the point where the route would begin to wait for a retry.
 			process.crash();
 			return MqttFailureDecision.DROP;
 		})).receive("1", "2", "3", "4");
@@ -131,7 +132,8 @@ class InboxCrashTests {
 		Process next = start((process) -> route().ackMode(AckMode.MANUAL)
 			.handler((delivery, acknowledgment) -> calls.add(text(delivery))));
 		assertThat(calls).containsExactly("1", "2", "3", "fatal");
-		// They have returned, so further crashes are not theirs.
+		// The handler has returned for all four messages, so the next two crashes must
+		// not count against them.
 		next.crash();
 		start((process) -> route().autoStartup(false).handler((delivery) -> calls.clear())).crash();
 		assertThat(start(Process::single).handled).startsWith("1", "2", "3", "fatal");
@@ -190,7 +192,10 @@ class InboxCrashTests {
 		return new String(delivery.payload(), StandardCharsets.UTF_8);
 	}
 
-	/** Continues after its crash, with files that nobody reads. */
+	/**
+	 * A router that stands for one run of the application. It keeps running after its
+	 * simulated crash, but the next run sees only the files as they were at the crash.
+	 */
 	private final class Process extends RouterFixture {
 
 		final HeldDeadLetters letters = new HeldDeadLetters();
@@ -233,7 +238,7 @@ class InboxCrashTests {
 			return run();
 		}
 
-		/** The messages reach the inbox, and no lane runs. */
+		/** Stores the messages in the inbox, without running a handler yet. */
 		void store(Duration expiry, String... texts) {
 			for (String text : texts) {
 				this.epoch.accept(
@@ -251,7 +256,10 @@ class InboxCrashTests {
 			return this;
 		}
 
-		/** Also hands over a batch that is not full. */
+		/**
+		 * Runs all handlers, and lets the batch timeout pass so that a partial batch is
+		 * handled too.
+		 */
 		Process finish() {
 			run();
 			this.loop.advance(Duration.ofMillis(20));

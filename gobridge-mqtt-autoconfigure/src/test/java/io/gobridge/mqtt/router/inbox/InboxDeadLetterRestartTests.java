@@ -16,7 +16,10 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Dead letters that are on their way through the inbox when the process ends. */
+/**
+ * Tests a crash or restart while dead letters wait in the inbox to be written to the
+ * dead-letter store.
+ */
 class InboxDeadLetterRestartTests extends InboxRouterFixture {
 
 	private final HeldDeadLetters store = new HeldDeadLetters();

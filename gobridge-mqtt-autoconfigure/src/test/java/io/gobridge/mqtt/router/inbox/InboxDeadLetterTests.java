@@ -42,7 +42,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
-/** Dead letters wait in the inbox for their store, and every one is logged. */
+/**
+ * Tests that dead letters wait in the inbox while their store is full or down, without
+ * stopping the routes, and that they are logged.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class InboxDeadLetterTests extends InboxRouterFixture {
 
@@ -55,7 +58,8 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 	private int capacity = 2;
 
 	/**
-	 * Completed by the next caller that wakes the inbox, before that caller continues.
+	 * Completed when the next task is submitted to the inbox's thread. A test can thus
+	 * run code in the middle of the submitter's operation.
 	 */
 	private CompletableFuture<Void> woken = new CompletableFuture<>();
 
@@ -217,7 +221,7 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 	@Test
 	void replyThatCannotBeSentWaitsInTheInbox() {
 		this.capacity = 0;
-		// The retries of a reply come from a timer thread.
+		// The queue is concurrent, because a timer thread submits the retries of a reply.
 		Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 		this.executor = tasks::add;
 		MqttTemplate unusable = mock();
@@ -290,7 +294,7 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 	private void publishBadAndGood() {
 		for (int i = 0; i < BAD; i++) {
 			publish("a", "bad", "good");
-			// The retries in place.
+			// Let the two immediate retries of the bad message run.
 			for (int retry = 0; retry < 2; retry++) {
 				this.loop.advance(this.retryInterval);
 				work();

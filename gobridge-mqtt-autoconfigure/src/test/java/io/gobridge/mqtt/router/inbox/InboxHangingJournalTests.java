@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A lane that waits for the journal, on a disk that hangs. */
+/**
+ * Tests a handler thread that blocks while it writes the inbox's journal to a hanging
+ * disk.
+ */
 @Timeout(30)
 class InboxHangingJournalTests extends InboxRouterFixture {
 

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A burst that needs more heap than unacknowledged messages may take. */
+/** Tests a burst that exceeds the memory limit for unacknowledged messages. */
 @Timeout(60)
 class InboxMemoryBoundTests extends InboxRouterFixture {
 
-	/** Two such messages reach the bound. */
+	/** A payload so large that two messages reach the memory limit. */
 	private static final String LARGE = "x".repeat(100_000);
 
 	private final List<Runnable> hangingWork = new ArrayList<>();

@@ -7,12 +7,15 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A stepped router whose inbox takes QoS 0. A lane holds four live messages. */
+/**
+ * Base class for tests with an inbox that also stores QoS 0 messages. A "live" route gets
+ * them without the inbox, and queues at most four.
+ */
 public abstract class InboxQos0Fixture extends InboxRouterFixture {
 
 	static final int SIZE = 1 << 20;
 
-	/** The settings of the next deployment. */
+	/** The inbox settings that the next {@code deploy} or {@code start} uses. */
 	public RouterSettings.Inbox settings;
 
 	@BeforeEach
@@ -22,11 +25,11 @@ public abstract class InboxQos0Fixture extends InboxRouterFixture {
 
 	@Override
 	RouterSettings.Inbox inboxSettings() {
-		// The constructor of the superclass asks too.
+		// The field is still null when the superclass's constructor calls this method.
 		return (this.settings != null) ? this.settings : super.inboxSettings();
 	}
 
-	/** Messages arrive at QoS 0, and nothing runs yet. */
+	/** Delivers messages at QoS 0, without running the inbox or a handler yet. */
 	public void receiveQos0(String topic, String... texts) {
 		for (String text : texts) {
 			epoch().accept(delivered(topic, text, 0), 0, NONE);

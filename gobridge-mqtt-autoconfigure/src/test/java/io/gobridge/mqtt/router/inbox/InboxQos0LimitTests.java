@@ -20,7 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What QoS 0 messages may take of the inbox and the heap, and how drops are reported. */
+/**
+ * Tests how much of the inbox and the heap QoS 0 messages may use, and how drops are
+ * reported.
+ */
 @Tag("slow")
 class InboxQos0LimitTests extends InboxQos0Fixture {
 
@@ -156,7 +159,10 @@ class InboxQos0LimitTests extends InboxQos0Fixture {
 		assertThat(shed(Shed.INBOX_QUEUE_FULL)).as("after the heap was given back").isEqualTo(before);
 	}
 
-	/** Returns how many were sent, of which the last are dropped. */
+	/**
+	 * Sends QoS 0 messages until the inbox drops them, and returns how many were sent in
+	 * all.
+	 */
 	private int fillWithQos0(String text) {
 		int sent = 0;
 		for (int round = 0; round < 3 || shed(Shed.INBOX_FULL) == 0; round++) {
@@ -165,7 +171,8 @@ class InboxQos0LimitTests extends InboxQos0Fixture {
 			}
 			work();
 		}
-		// The estimate of a batch leaves some room.
+		// Fill the rest with single messages, because the inbox overestimates the size of
+		// a batch and so leaves some room.
 		for (int i = 0; i < 1000; i++, sent++) {
 			receiveQos0("a", text);
 			work();
@@ -177,7 +184,7 @@ class InboxQos0LimitTests extends InboxQos0Fixture {
 		return Objects.requireNonNull(this.router.inbox()).bytes();
 	}
 
-	/** Weighs much without taking the heap of the test. */
+	/** A message that reports a large size without allocating it. */
 	private record Heavy(int estimatedSize) implements BareDelivery {
 
 		@Override

@@ -27,7 +27,10 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** QoS 0 messages that go through the inbox are treated like any other. */
+/**
+ * Tests that QoS 0 messages in the inbox are treated like QoS 1 messages. A "live" route
+ * is one whose QoS 0 messages bypass the inbox.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class InboxQos0Tests extends InboxQos0Fixture {
 
@@ -183,7 +186,8 @@ class InboxQos0Tests extends InboxQos0Fixture {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void stopOrRemovalDuringAnOutageLeavesTheMessageInTheInbox(boolean stops) {
-		// A lane keeps its thread until the first probe.
+		// Use real threads, because the wait for an outage blocks a thread between
+		// probes.
 		List<Thread> threads = new CopyOnWriteArrayList<>();
 		this.executor = (lane) -> {
 			Thread thread = new Thread(lane);

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Finished work is not repeated where a deployment meets another change or a fault. */
+/**
+ * Tests that handled messages are not repeated after routes are merged or renamed, or
+ * after a stop on a full volume.
+ */
 class InboxRepeatTests extends InboxRouterFixture {
 
 	private @Nullable PowerLossDisk disk;
@@ -50,7 +53,8 @@ class InboxRepeatTests extends InboxRouterFixture {
 		this.disk = new PowerLossDisk(this.directory);
 		this.disk.faults().limitTo(1 << 20);
 		start(paused("route", "a"), paused("behind", "a"));
-		// More settlements than the last block of the journal has room for.
+		// Enough messages that recording their progress needs more than the journal's
+		// last disk block.
 		for (int i = 0; i < 100; i++) {
 			publish("a", Integer.toString(i));
 		}

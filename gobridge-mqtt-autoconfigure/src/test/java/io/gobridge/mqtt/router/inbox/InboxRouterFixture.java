@@ -34,12 +34,18 @@ import io.gobridge.mqtt.session.InboundFlow;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-/** A stepped router with an inbox, which lives through several deployments. */
+/**
+ * Base class for tests of a router with an inbox, whose tasks and clock the test drives.
+ * Each "deployment" starts a new router with new routes on the same inbox files.
+ */
 public abstract class InboxRouterFixture extends RouterFixture {
 
 	static final int WINDOW = 8;
 
-	/** The value of {@code formerly} by route, from the next deployment on. */
+	/**
+	 * Each route's {@code formerly} setting, which lists its earlier ids. Takes effect at
+	 * the next deployment.
+	 */
 	final Map<String, List<String>> formerly = new HashMap<>();
 
 	/** The value of {@code inbox-min-qos} by route. */
@@ -80,7 +86,7 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		return 16 << 20;
 	}
 
-	/** Works on the files of the inbox. */
+	/** Returns the executor on which the inbox does its file work. */
 	Executor inboxThread() {
 		return this.loop;
 	}
@@ -89,13 +95,19 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		return this.directory.resolve("inbox-" + this.copies);
 	}
 
-	/** Stops what runs, starts these routes, and lets them handle what they get. */
+	/**
+	 * Stops the current router, starts a new one with the given routes, and lets them
+	 * handle their backlog.
+	 */
 	public void deploy(MqttRouteDefinitionBuilder... declared) {
 		start(declared);
 		settle();
 	}
 
-	/** The same, before the inbox has done any work. */
+	/**
+	 * Stops the current router and starts a new one with the given routes, without
+	 * running the inbox or a handler yet.
+	 */
 	public void start(MqttRouteDefinitionBuilder... declared) {
 		stop();
 		this.registry = newRegistry();
@@ -140,7 +152,7 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		});
 	}
 
-	/** Tells the router what the registry has now. */
+	/** Gives the registry's current routes to the router. */
 	void applyRoutes() {
 		List<RouteRegistration> before = List.copyOf(this.routes);
 		this.routes.clear();
@@ -161,7 +173,10 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		}
 	}
 
-	/** Stops the router and starts the same one again, as in a living process. */
+	/**
+	 * Stops and starts the same router, as when a session restarts inside a running
+	 * application.
+	 */
 	public void startAgain() {
 		this.router.stop();
 		work();
@@ -191,7 +206,10 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		return previous;
 	}
 
-	/** The next deployment finds the files as they are now. */
+	/**
+	 * Imitates a crash: the next deployment gets a copy of the inbox's files from before
+	 * the router stops.
+	 */
 	public void crash() throws IOException {
 		Path running = inbox();
 		this.copies++;
@@ -207,13 +225,13 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		}
 	}
 
-	/** A message arrives, and nothing runs yet. */
+	/** Delivers a QoS 1 message, without running the inbox or a handler yet. */
 	public void receive(String topic, String text) {
 		this.packetId = this.packetId % 65_535 + 1;
 		Objects.requireNonNull(this.epoch).accept(delivered(topic, text, 1), this.packetId, NONE);
 	}
 
-	/** The current connection. */
+	/** Returns the router's side of the current broker connection. */
 	public InboundFlow.OfEpoch epoch() {
 		return Objects.requireNonNull(this.epoch);
 	}
@@ -227,7 +245,10 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		while (!this.lanes.isEmpty());
 	}
 
-	/** Lets the time of a checkpoint pass. */
+	/**
+	 * Runs the inbox and the handlers for one simulated second, long enough for the inbox
+	 * to write a checkpoint.
+	 */
 	public void settle() {
 		pass(Duration.ofSeconds(1));
 	}
@@ -250,7 +271,10 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		return running(id, filters).autoStartup(false);
 	}
 
-	/** The subjects of the problems of one kind. */
+	/**
+	 * Returns the subjects, such as route ids, of the session's current problems with the
+	 * given reason.
+	 */
 	public List<String> reported(Reason reason) {
 		List<String> subjects = new ArrayList<>();
 		for (Degradation problem : this.degradations.current()) {

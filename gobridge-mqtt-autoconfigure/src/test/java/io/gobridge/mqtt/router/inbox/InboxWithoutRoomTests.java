@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Bad messages in an inbox that is full, or whose volume is. */
+/**
+ * Tests that failing messages can still become dead letters when the inbox or its volume
+ * is full.
+ */
 @Tag("slow")
 class InboxWithoutRoomTests extends InboxRouterFixture {
 
@@ -144,12 +147,16 @@ class InboxWithoutRoomTests extends InboxRouterFixture {
 	}
 
 	private void restart() {
-		// The broker would send the others again.
+		// Count only the acknowledged messages as sent. A real broker would resend the
+		// rest, but this test does not.
 		this.sent = this.connection.written.size();
 		start(picky());
 	}
 
-	/** Sends until the window stays full, while no handler runs. */
+	/**
+	 * Sends up to {@code count} messages without running a handler, and stops early if
+	 * the inbox no longer acknowledges them.
+	 */
 	private void fill(int count) {
 		while (this.sent < count && this.sent - this.connection.written.size() < WINDOW) {
 			receive("a", ((this.sent++ % this.badEvery == 0) ? "bad" : "good") + PADDING);
@@ -178,7 +185,10 @@ class InboxWithoutRoomTests extends InboxRouterFixture {
 			.orElseThrow();
 	}
 
-	/** Keeps the store's thread out of the stepped router. */
+	/**
+	 * Waits for the write, so that its callbacks run on the test's thread and not on the
+	 * store's.
+	 */
 	private static CompletableFuture<Void> finished(CompletableFuture<Void> write) {
 		write.exceptionally((failure) -> null).join();
 		return write;

@@ -23,10 +23,13 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Renames and their rollbacks, killed while the backlog is rewritten. */
+/**
+ * Tests renaming a route and rolling that back, if the process is killed while the inbox
+ * rewrites the backlog for the new id.
+ */
 class InterruptedRenameTests extends BacklogFixture {
 
-	/** Three segments. */
+	/** Enough messages for three of the inbox's segment files. */
 	private static final int MESSAGES = 130;
 
 	private final Queue<Runnable> inboxTasks = new ArrayDeque<>();
@@ -61,7 +64,10 @@ class InterruptedRenameTests extends BacklogFixture {
 		};
 	}
 
-	/** An empty column stands for a deployment without {@code formerly}. */
+	/**
+	 * The parameters are the route's {@code formerly} setting in three successive
+	 * deployments. An empty value leaves it unset.
+	 */
 	@ParameterizedTest
 	@Tag("slow")
 	@CsvSource({ "r, r2, r", "r, , r", ", , " })
@@ -119,7 +125,8 @@ class InterruptedRenameTests extends BacklogFixture {
 	/**
 	 * Starts a route on a copy of an inbox, with a checkpoint after each rewritten
 	 * segment. No handler runs.
-	 * @return the folders with what a kill leaves before each sync and at the end
+	 * @return copies of the inbox, as a kill would leave it before each sync and at the
+	 * end
 	 */
 	private List<String> killAtEachStep(String from, String route, String formerId) {
 		stop();

@@ -22,7 +22,11 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Routes whose handlers hold keys themselves, in the place of failure handling. */
+/**
+ * Base class for tests of held keys. Holding a message leaves it in the inbox, with all
+ * later messages of its order key (here, its topic), until the hold is resumed. Normally
+ * the failure handling does that, but these handlers do it directly.
+ */
 abstract class KeyHoldFixture extends InboxRouterFixture {
 
 	/** The topics whose messages are held. */
@@ -31,7 +35,10 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 	/** The last hold of each topic. */
 	final Map<String, ParkedMessages> holds = new HashMap<>();
 
-	/** Like the two below, from the next deployment on. */
+	/**
+	 * How many messages a route takes from the inbox at a time. Like {@code sessions} and
+	 * {@code isolate}, it takes effect at the next deployment.
+	 */
 	int window = WINDOW;
 
 	/** How many sessions share the memory. */
@@ -43,7 +50,8 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 	public RouterContext context(AckOrder order, int receiveMaximum) {
 		RouterContext context = super.context(order, receiveMaximum);
 		if (this.sessions == 0) {
-			// Called by the constructor of a superclass.
+			// A superclass's constructor is calling, so the fields of this class are not
+			// set yet.
 			return context;
 		}
 		RouterSettings plain = context.settings();
@@ -55,7 +63,10 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 				context.ports(), context.statistics(), this.loop, this.clock);
 	}
 
-	/** Holds the messages of the failing topics, and handles the others. */
+	/**
+	 * Returns a route that holds the messages of the {@code failing} topics, and handles
+	 * all other messages.
+	 */
 	MqttRouteDefinitionBuilder holding(String id) {
 		return deciding(id, (delivery) -> {
 			if (this.failing.contains(delivery.delivery().topic())) {
@@ -82,7 +93,7 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 		return hold;
 	}
 
-	/** The failures of a topic end. */
+	/** Lets a failing topic succeed again, and resumes its held messages. */
 	void recover(String topic) {
 		this.failing.remove(topic);
 		this.holds.get(topic).resume();

@@ -26,7 +26,10 @@ import io.gobridge.mqtt.session.Degradation.Reason;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The messages of a held key stay in the inbox, and come back in order. */
+/**
+ * Tests held keys: order keys (here, topics) whose messages wait behind a failed message.
+ * Those messages stay in the inbox, and come back in order.
+ */
 class KeyHoldTests extends KeyHoldFixture {
 
 	private final List<RoutedDelivery> calls = new ArrayList<>();
@@ -216,7 +219,8 @@ class KeyHoldTests extends KeyHoldFixture {
 
 	@Test
 	void wholeRouteWaitsAtTheBoundAndSaysSo() {
-		// Leaves a route 4 KB, which is less than 100 messages take.
+		// So many sessions that a route gets only 4 KB to track held messages, too little
+		// for 100.
 		this.sessions = (int) (Runtime.getRuntime().maxMemory() / 8 / 4096);
 		deploy(holding("route"));
 		publish("bad", numbers(100));

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The work for a route does not grow with the number of routes. All of it is done on the
- * test's thread, and counted in the bytes that it allocates.
+ * Tests that the inbox's work per route does not grow with the number of routes. All work
+ * runs on the test's thread, and is measured in allocated bytes.
  */
 @Tag("slow")
 class ManyInboxRoutesTests extends InboxRouterFixture {
@@ -25,7 +25,10 @@ class ManyInboxRoutesTests extends InboxRouterFixture {
 
 	private static final int MANY = 480;
 
-	/** The session's thread applies together what was registered while it was busy. */
+	/**
+	 * The number of batches in which the routes reach the router, as a busy session also
+	 * applies several registrations together.
+	 */
 	private static final int CHANGES = 4;
 
 	private int routes;
@@ -134,7 +137,7 @@ class ManyInboxRoutesTests extends InboxRouterFixture {
 	}
 
 	private void assertLinear(IntToLongFunction scenario) {
-		// Loading classes allocates too.
+		// Warm up first, because loading classes allocates memory too.
 		workPerRoute(CHANGES * 2, scenario);
 		long few = workPerRoute(FEW, scenario);
 		assertThat(workPerRoute(MANY, scenario)).isLessThan(3 * few / 2);
@@ -177,7 +180,10 @@ class ManyInboxRoutesTests extends InboxRouterFixture {
 		assertThat(this.handled).hasSize(routes).doesNotHaveDuplicates();
 	}
 
-	/** The ledger covers the topics of routes that have yet to be registered. */
+	/**
+	 * Treats the topics of all routes as subscribed, so that their messages are kept even
+	 * before the routes are registered.
+	 */
 	@Override
 	public void wanted(String... filters) {
 		super.wanted(topics());

@@ -25,16 +25,16 @@ import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Random holds, late outcomes, redeliveries, restarts and crashes. A handler gets a
- * message only if every older one of its key is finished or in a handler, and never a
- * finished one. {@code -Dhold.runs} sets the number of seeds.
+ * Randomly holds messages in the inbox, settles them late, redelivers, restarts and
+ * crashes. A handler must never get a finished message, nor one that overtakes a waiting
+ * message of its topic. {@code -Dhold.runs} sets the number of seeds.
  */
 @Tag("slow")
 class RandomHoldTests extends KeyHoldFixture {
 
 	private final Map<String, NavigableSet<Integer>> unfinished = new HashMap<>();
 
-	/** The handlers that have returned, and whose outcome comes later. */
+	/** The deliveries whose handler has returned without settling or holding them yet. */
 	private final List<RoutedDelivery> undecided = new ArrayList<>();
 
 	private final Deque<ParkedMessages> waiting = new ArrayDeque<>();
@@ -61,7 +61,8 @@ class RandomHoldTests extends KeyHoldFixture {
 	void orderHoldsAndNothingIsLostOrRepeated(long seed) throws IOException {
 		this.random = new Random(seed);
 		if (seed % 3 == 0) {
-			// Little memory for reading, and a low bound.
+			// So many sessions that the route gets little memory for reading ahead and
+			// for tracking held messages.
 			this.sessions = (int) (Runtime.getRuntime().maxMemory() / 8 / 4096);
 		}
 		restart();
@@ -110,7 +111,8 @@ class RandomHoldTests extends KeyHoldFixture {
 		else {
 			work();
 			if (choice == 99) {
-				// Stores what was settled beside the lanes.
+				// Let a checkpoint store the settlements made outside a handler, which
+				// the crash could otherwise repeat.
 				settle();
 				crash();
 			}

@@ -16,7 +16,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-/** Continues the inboxes that a release left behind when it was killed. */
+/** Tests opening inboxes that earlier releases left behind when they were killed. */
 @ParameterizedClass
 @ValueSource(strings = { "c798cb40", "c43941ba", "2658347e", "5448114b" })
 class ReleasedBacklogTests extends BacklogFixture {

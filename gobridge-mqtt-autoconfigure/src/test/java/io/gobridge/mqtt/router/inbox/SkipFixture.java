@@ -24,9 +24,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A router whose lanes have threads, virtual ones from Java 21 on. Its time stands still
- * unless a test lets it pass, so only a skip ends a wait. The messages of a test have the
- * ids 1, 2, 3 and so on.
+ * Base class for tests of a skip, by which an operator makes a dead letter of one waiting
+ * or hanging message. Handlers run on real threads, virtual ones from Java 21 on. The
+ * clock stands still unless a test advances it, so only a skip ends a wait. The messages
+ * of a test have the ids 1, 2, 3 and so on.
  */
 abstract class SkipFixture extends InboxRouterFixture {
 
@@ -58,7 +59,7 @@ abstract class SkipFixture extends InboxRouterFixture {
 		return new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate, false);
 	}
 
-	/** Ignores interrupts until {@link #endHangs()}. */
+	/** Blocks until {@link #endHangs()} is called, ignoring interrupts. */
 	void hang() {
 		this.release.acquireUninterruptibly();
 		this.release.release();
@@ -73,7 +74,10 @@ abstract class SkipFixture extends InboxRouterFixture {
 		return MqttRouteDefinition.builder("r").topic("#").onFailure(OnFailure.DEAD_LETTER);
 	}
 
-	/** A route that does something special with the text "bad". */
+	/**
+	 * Returns a route that records its calls, and runs {@code onBad} for the payload
+	 * "bad".
+	 */
 	MqttRouteDefinitionBuilder route(Misbehaviour onBad) {
 		return route().handler((delivery) -> {
 			if (called(delivery).equals("bad")) {
@@ -119,7 +123,7 @@ abstract class SkipFixture extends InboxRouterFixture {
 		return letter;
 	}
 
-	/** Lets time pass until neither inbox nor lanes have anything left. */
+	/** Advances the clock until the inbox has no backlog and all handlers are idle. */
 	void awaitIdle() {
 		until(() -> {
 			this.loop.advance(Duration.ofMillis(100));

@@ -30,7 +30,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-/** Skips of a message that a handler has. */
+/**
+ * Tests an operator's skip of a message whose handler is running. The message becomes a
+ * dead letter, and the route continues.
+ */
 class SkipRunningTests extends SkipFixture {
 
 	@Test
@@ -176,7 +179,7 @@ class SkipRunningTests extends SkipFixture {
 	}
 
 	@Test
-	void soIsTheRestOfABatchWhoseFutureNeverCompletes() {
+	void theRestOfABatchWhoseFutureNeverCompletesIsHandledAgain() {
 		deploy(batches(3, (texts) -> texts.contains("bad") ? new CompletableFuture<>() : null));
 		receiveAll("a", "bad", "c");
 		awaitCalls("a bad c");
@@ -230,7 +233,11 @@ class SkipRunningTests extends SkipFixture {
 		awaitCalls("bad", "next");
 	}
 
-	/** After a crash, the messages that were in handlers run one at a time. */
+	/**
+	 * After a crash, the "suspects", the messages that were in handlers, run one at a
+	 * time. A skip must work whether its suspect is running or still waiting for its
+	 * turn.
+	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
 	void aSuspectGivesUpItsTurnOrItsWaitForOne(boolean waiting) throws IOException {
@@ -267,7 +274,10 @@ class SkipRunningTests extends SkipFixture {
 		resumeRoute(this.registry.find(route));
 	}
 
-	/** It holds up no stop, but the redrive. */
+	/**
+	 * Asserts that the skipped message's call is reported as still running. Such a call
+	 * does not delay a stop, but prevents a redrive of its dead letter.
+	 */
 	private void assertStillRuns(DeadLetter letter) {
 		awaitIdle();
 		assertThat(reported(Reason.ABANDONED_CALL)).containsExactly("r");

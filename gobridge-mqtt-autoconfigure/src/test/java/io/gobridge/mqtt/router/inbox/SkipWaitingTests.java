@@ -24,16 +24,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Skips of a message that no handler has, wherever it waits. */
+/**
+ * Tests an operator's skip of a message that is not in a handler, wherever it waits. The
+ * message becomes a dead letter.
+ */
 @Tag("slow")
 class SkipWaitingTests extends SkipFixture {
 
 	private static final int BACKLOG = 100;
 
-	/** In the lane, read ahead, and only on disk. */
+	/**
+	 * The three ids are those of a message that is queued for the handler, one that is
+	 * read ahead into memory, and one that is only on disk.
+	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 2, 20, BACKLOG })
-	void behindACallThatTakesLong(int id) {
+	void skipsAMessageBehindALongCall(int id) {
 		deploy(route(this::hang));
 		publish("a", "bad");
 		publish("a", numbers(2, 0));
@@ -50,7 +56,7 @@ class SkipWaitingTests extends SkipFixture {
 
 	@ParameterizedTest
 	@CsvSource({ "1, false", "100, false", "1, true", "100, true" })
-	void inAPausedOrMissingRouteWhileAnotherKeepsItsShare(int id, boolean missing) throws IOException {
+	void skipsAMessageOfAPausedOrMissingRouteOnlyForThatRoute(int id, boolean missing) throws IOException {
 		deploy(paused("r", "a"), paused("other", "#"));
 		publish("a", numbers(1, 0));
 		if (missing) {
@@ -69,7 +75,7 @@ class SkipWaitingTests extends SkipFixture {
 
 	@ParameterizedTest
 	@CsvSource({ "false, false", "false, true", "true, false", "true, true" })
-	void inTheWaitForARetryOrAnOutage(boolean isolated, boolean outage) {
+	void skipsAMessageThatWaitsForARetryOrAnOutage(boolean isolated, boolean outage) {
 		this.isolate = isolated;
 		deploy(route(() -> {
 			throw outage ? new SQLException("Connection refused", "08001") : new IllegalStateException("A bug");
@@ -89,7 +95,7 @@ class SkipWaitingTests extends SkipFixture {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { false, true })
-	void inTheWaitForARedelivery(boolean isolated) {
+	void skipsAMessageThatWaitsForARedelivery(boolean isolated) {
 		this.isolate = isolated;
 		deploy(route().ackMode(AckMode.MANUAL).handler((delivery, acknowledgment) -> {
 			if (called(delivery).equals("bad")) {
@@ -110,7 +116,7 @@ class SkipWaitingTests extends SkipFixture {
 	}
 
 	@Test
-	void inABatchThatIsBeingCollected() {
+	void skipsAMessageInABatchThatIsBeingCollected() {
 		deploy(route().batch(new MqttBatch(3, Duration.ofHours(1))).asyncHandler(new BatchRouteHandler() {
 			@Override
 			public Object read(MqttDelivery delivery) {
@@ -159,7 +165,7 @@ class SkipWaitingTests extends SkipFixture {
 	}
 
 	@Test
-	void withoutAStoreItNamesDiscardAndTheKey() {
+	void withoutADeadLetterStoreTheRefusalNamesDiscardAndTheProperty() {
 		this.deadLetters = null;
 		deploy(paused("r", "#"));
 		publish("a", "only");

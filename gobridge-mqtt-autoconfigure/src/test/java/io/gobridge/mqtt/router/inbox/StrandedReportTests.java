@@ -14,10 +14,16 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A backlog is reported as stranded only when no route is about to take it. */
+/**
+ * Tests that a backlog is reported as stranded, meaning that it has no route, only when
+ * no route is about to take it.
+ */
 class StrandedReportTests extends InboxRouterFixture {
 
-	/** The subject of each report, also if that has ended. */
+	/**
+	 * The route id of every report of a stranded backlog, including reports that have
+	 * ended.
+	 */
 	private final List<String> reports = new ArrayList<>();
 
 	private PowerLossDisk disk;
@@ -52,7 +58,7 @@ class StrandedReportTests extends InboxRouterFixture {
 		publish("a", "m");
 		stop();
 		this.routesAreLate = true;
-		// So that the timer repeats the checkpoint of the start.
+		// Fail the checkpoint at the start, so that the inbox's timer has to repeat it.
 		this.disk.faults().failWhen((operation) -> operation == Operation.WRITE);
 		start(running("route", "a"));
 		this.disk.faults().failWhen((operation) -> {

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One copy of a message waits in the inbox for the routes of all its subscriptions. */
+/**
+ * Tests a message that arrives once for each of two overlapping subscriptions, before
+ * their routes are active. The inbox keeps one copy, which must reach both routes.
+ */
 class UnroutedCopyTests extends InboxRouterFixture {
 
 	@Test

@@ -26,7 +26,8 @@ class DeliveryStateTests {
 			.matcher(Files.readString(Path.of("../docs/architecture.md")))
 			.results()
 			.forEach((arrow) -> documented.add(DeliveryState.valueOf(arrow.group(1))));
-		// The text below the diagram names these two.
+		// The diagram leaves out the moves to SETTLING and WITHDRAWN, which the text
+		// below it describes.
 		if (OPEN.contains(from)) {
 			documented.add(DeliveryState.SETTLING);
 		}

@@ -12,8 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A stop disconnects as soon as the connection is idle. That must not be the case while
- * another thread, such as that of a store, is about to write an acknowledgement.
+ * Tests that a connection does not count as idle while an acknowledgement is about to be
+ * written. A stop disconnects as soon as the connection is idle, and would lose that
+ * acknowledgement.
  */
 class LastAcknowledgmentTests extends RouterFixture {
 
@@ -31,7 +32,7 @@ class LastAcknowledgmentTests extends RouterFixture {
 	}
 
 	@Test
-	void itIsBusyWhileAMessageThatIsLeftReleasesThoseBehindIt() {
+	void theConnectionIsBusyWhileALeftMessageReleasesLaterAcknowledgements() {
 		track(AckOrder.RECEIVED);
 		Receipt first = claimed(1, 1);
 		claimed(2, 1).settledByRoute();

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Azure Event Grid ends the connection over a PUBACK with a failure code.
+ * Tests that a malformed message is acknowledged with success, because Azure Event Grid
+ * closes the connection at a PUBACK with a failure code.
  */
 class PoisonAcknowledgmentTests extends RouterFixture {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A broker sends a message again on a live connection.
+ * Tests a broker that retransmits a message on the same connection.
  */
 class RetransmissionTests extends RouterFixture {
 

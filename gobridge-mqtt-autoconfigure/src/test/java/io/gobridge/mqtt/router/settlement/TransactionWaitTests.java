@@ -25,7 +25,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A transaction that waits for the result of its own acknowledgement.
+ * Tests code that acknowledges a message inside a transaction, and waits there for the
+ * result. The acknowledgement is only sent after the commit, so the waiting code gets a
+ * predicted result instead of blocking forever.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TransactionWaitTests extends RouterFixture {
@@ -52,11 +54,15 @@ class TransactionWaitTests extends RouterFixture {
 		assertThat(this.connection.written).isEmpty();
 	}
 
-	/** Waiting a second in each transaction would fill the broker's queue. */
+	/**
+	 * Any result is predicted after a second at the latest, but a blocking wait must get
+	 * it sooner. A delay of a second in each transaction would fill the broker's queue.
+	 */
 	@ParameterizedTest
 	@MethodSource("waits")
 	void aWaitEndsBeforeAnEarlierResultIsOverdue(Consumer<CompletableFuture<?>> wait) {
-		// Loads the classes of the wait.
+		// Run the wait once beforehand, so that class loading does not slow it down
+		// inside the transaction.
 		wait.accept(CompletableFuture.completedFuture(SettlementResult.WRITTEN));
 		inTransaction((status) -> {
 			CompletableFuture<SettlementResult> unawaited = this.first.acknowledge();
@@ -78,11 +84,15 @@ class TransactionWaitTests extends RouterFixture {
 				}));
 	}
 
-	/** To the future, this is the same as {@code block()}. */
+	/**
+	 * Reactor's {@code subscribe()} uses the future just as {@code block()} does, but
+	 * must get the real result and not a prediction.
+	 */
 	@Test
 	void aSubscriberThatDoesNotWaitLearnsOfTheRollback() {
 		List<SettlementResult> results = new CopyOnWriteArrayList<>();
-		// Loading these classes inside the transaction could take its second.
+		// Load Reactor's classes first. Inside the transaction, that could take the one
+		// second after which the result is predicted.
 		Mono.fromFuture(CompletableFuture.completedFuture(SettlementResult.WRITTEN)).subscribe(String::valueOf);
 		inTransaction((status) -> {
 			Mono.fromFuture(this.first.acknowledge()).subscribe(results::add);

@@ -1,5 +1,5 @@
 /**
- * What is recorded of the traffic of routes.
+ * Tests of the record of each route's recent messages and topics.
  */
 @NullMarked
 package io.gobridge.mqtt.router.traffic;
