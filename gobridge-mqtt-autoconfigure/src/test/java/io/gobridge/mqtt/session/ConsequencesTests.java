@@ -12,7 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class ConsequencesTests {
 
-	/** A problem is written as its reason, subject and remedy. */
+	/**
+	 * Each row has the reported problems, and those that are still shown. A problem is
+	 * written as {@code REASON:subject:remedy}.
+	 */
 	@ParameterizedTest
 	@CsvSource(delimiter = '|',
 			textBlock = """

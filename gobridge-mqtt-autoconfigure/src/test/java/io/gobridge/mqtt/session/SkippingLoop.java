@@ -13,14 +13,14 @@ public final class SkippingLoop implements SessionLoop {
 
 	private final SessionLoop loop;
 
-	/** Guarded by the monitor of this loop, like the fields of the timers. */
+	/** The pending timers. The set and the timers' fields are guarded by {@code this}. */
 	private final Set<Timer> timers = new HashSet<>();
 
 	public SkippingLoop(SessionLoop loop) {
 		this.loop = loop;
 	}
 
-	/** Makes every timer as much closer to its end as if the time had passed. */
+	/** Brings every pending timer forward by the given time. */
 	public synchronized void skip(Duration time) {
 		for (Timer timer : this.timers) {
 			timer.scheduled.cancel();

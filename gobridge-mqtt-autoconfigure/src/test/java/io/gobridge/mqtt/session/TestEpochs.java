@@ -4,13 +4,16 @@ import java.time.Instant;
 
 import io.gobridge.mqtt.runtime.Tenure;
 
-/** Creates the epochs of a session that is not exclusive. */
+/**
+ * Creates a {@link ConnectionEpoch}, which represents one broker connection, for tests of
+ * sessions without leader election.
+ */
 public final class TestEpochs {
 
 	private TestEpochs() {
 	}
 
-	/** Returns an epoch that resumes the session if the broker has kept it. */
+	/** Returns an epoch that counts as resumed if the CONNACK has Session Present. */
 	public static ConnectionEpoch of(long number, ConnAck ack, BrokerConnection connection) {
 		return new ConnectionEpoch(number, ack, connection, Instant.EPOCH, Tenure.UNBOUNDED, ack.sessionPresent());
 	}

@@ -1,5 +1,6 @@
 /**
- * Tests of the session, and the stepped loop and clock for the tests of its neighbours.
+ * Tests of the session, and the manually advanced loop and clock that tests of other
+ * packages use too.
  */
 @NullMarked
 package io.gobridge.mqtt.session;

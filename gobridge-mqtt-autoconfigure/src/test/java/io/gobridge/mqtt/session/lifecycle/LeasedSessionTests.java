@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One of the 200 sessions of a replica. */
+/**
+ * Tests connecting and stopping a session that runs under a replica's leadership lease,
+ * as one of that replica's 200 sessions.
+ */
 class LeasedSessionTests {
 
 	private final Lease lease = new Lease();
