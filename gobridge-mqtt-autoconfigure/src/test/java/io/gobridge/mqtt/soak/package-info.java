@@ -1,6 +1,6 @@
 /**
- * An application under load for a long time, and with much to do: what it costs, and that
- * it does not cost more and more.
+ * Soak and scale tests, which check that an application's use of resources does not keep
+ * growing under load.
  */
 @NullMarked
 package io.gobridge.mqtt.soak;
