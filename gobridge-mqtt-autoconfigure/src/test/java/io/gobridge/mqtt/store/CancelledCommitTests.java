@@ -154,7 +154,8 @@ class CancelledCommitTests {
 		Future<?> stored;
 		try (WriteBlock block = WriteBlock.byAbsentStandby(this.database)) {
 			stored = inBackground(Executors.callable(tenure::writeBack));
-			// The later attempts find the row of the first.
+			// Cancel three commits, to cover the retries that find the row which the
+			// first attempt has committed locally.
 			for (int attempt = 0; attempt < 3; attempt++) {
 				cancelCommit(block, stored);
 			}

@@ -131,7 +131,8 @@ class DatabaseBehaviorTests {
 		DefaultLockRepository leader = lockRepository(database, "INSERT IGNORE");
 		DefaultLockRepository standby = lockRepository(database, "INSERT IGNORE");
 		Duration timeToLive = Duration.ofHours(1);
-		// The driver of Boot 4.2 logs at DEBUG what earlier ones log as a warning.
+		// With Spring Boot 4.2, the MariaDB driver logs server errors at DEBUG, and no
+		// longer as warnings.
 		Logger errors = (Logger) LoggerFactory.getLogger(ErrorPacket.class);
 		errors.setLevel(Level.DEBUG);
 		try {

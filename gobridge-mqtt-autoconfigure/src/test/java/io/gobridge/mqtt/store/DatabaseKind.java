@@ -72,9 +72,10 @@ public enum DatabaseKind {
 	}
 
 	/**
-	 * Returns a script of a release. MySQL gets that of MariaDB, without the one clause
-	 * that it lacks.
-	 * @param name the path below {@code released-data}, up to the platform
+	 * Returns an SQL script of a release. MySQL gets MariaDB's script, without the
+	 * {@code IF NOT EXISTS} of {@code ADD COLUMN}, which it lacks.
+	 * @param name the path below {@code released-data}, without the database's suffix
+	 * such as {@code -h2.sql}
 	 * @return the script
 	 */
 	public Resource released(String name) {

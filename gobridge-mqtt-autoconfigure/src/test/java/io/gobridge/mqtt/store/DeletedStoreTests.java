@@ -46,7 +46,10 @@ class DeletedStoreTests {
 		Files.createFile(file);
 	}
 
-	/** Renames it first, since Windows may keep the name of a deleted, open file. */
+	/**
+	 * Renames a file and then deletes it, because on Windows a deleted file may keep its
+	 * name while it is open.
+	 */
 	private static void remove(Path file) throws IOException {
 		Files.delete(Files.move(file, file.resolveSibling(file.getFileName() + ".old")));
 	}

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
- * What goes wrong on a {@link PowerLossDisk} while it has power. At first nothing does.
- * Safe for any thread.
+ * Injects faults other than a power loss into a {@link PowerLossDisk}: limited space, I/O
+ * errors and hanging operations. No fault is active at first. Thread-safe.
  */
 public final class DiskFaults {
 
@@ -63,34 +63,37 @@ public final class DiskFaults {
 		this.keys = keys;
 	}
 
-	/** Makes it a volume of this size. Files take whole blocks of 4 KB. */
+	/** Limits the disk to the given size. Files take whole blocks of 4 KB. */
 	public void limitTo(long bytes) {
 		this.size = bytes;
 		this.sizeHidden = false;
 	}
 
-	/** The same as a quota, which the usable space does not show. */
+	/**
+	 * Limits the disk as a quota does: writes beyond the limit fail, but the reported
+	 * usable space stays unlimited.
+	 */
 	public void limitByQuotaTo(long bytes) {
 		this.size = bytes;
 		this.sizeHidden = true;
 	}
 
-	/** Something else takes all the room that is left now. */
+	/** Uses up all remaining space, as another process might. */
 	public void fillUp() {
 		this.occupied += free();
 	}
 
-	/** Gives back what {@link #fillUp()} took. */
+	/** Frees the space that {@link #fillUp()} has used up. */
 	public void makeRoom() {
 		this.occupied = 0;
 	}
 
-	/** The bytes that files can still take. */
+	/** Returns the free space in bytes. */
 	public long free() {
 		if (this.size == UNLIMITED) {
 			return UNLIMITED;
 		}
-		// By key, since a file may have two names.
+		// Collect the sizes by file key, so that a file with two hard links counts once.
 		Map<Object, Long> sizes = new HashMap<>();
 		try {
 			Files.walkFileTree(this.root, new SimpleFileVisitor<>() {
@@ -103,7 +106,7 @@ public final class DiskFaults {
 
 				@Override
 				public FileVisitResult visitFileFailed(Path file, IOException failure) {
-					// Another thread has deleted it.
+					// Another thread has deleted the file during the walk.
 					return FileVisitResult.CONTINUE;
 				}
 
@@ -126,17 +129,23 @@ public final class DiskFaults {
 		this.readsFailing = true;
 	}
 
-	/** Every operation fails, including the question whether a file exists. */
+	/** Makes every operation fail, including the check whether a file exists. */
 	public void failEverything() {
 		this.failing = true;
 	}
 
-	/** The sync of a directory fails with the text of an error number. */
+	/**
+	 * Makes the sync of a directory fail with the given message, such as "Input/output
+	 * error".
+	 */
 	public void failDirectorySyncs(String error) {
 		this.directorySyncError = error;
 	}
 
-	/** Ends all failures. The size stays. */
+	/**
+	 * Ends the injected failures, except those of {@link #failWhen}. Size limits and
+	 * hangs stay.
+	 */
 	public void heal() {
 		this.badRanges.clear();
 		this.failing = false;
@@ -144,18 +153,24 @@ public final class DiskFaults {
 		this.directorySyncError = null;
 	}
 
-	/** Operations of one kind block their thread until the result is closed. */
+	/** Makes operations of one kind block until the returned {@link Hang} is closed. */
 	public Hang hang(Operation operation) {
 		this.hang = new Hang(operation, new CompletableFuture<>(), new CompletableFuture<>());
 		return this.hang;
 	}
 
-	/** Asked before each operation, also after {@link #heal()}. */
+	/**
+	 * Makes each operation fail for which the condition is true. {@link #heal()} does not
+	 * reset the condition.
+	 */
 	public void failWhen(Predicate<Operation> condition) {
 		this.failsNext = condition;
 	}
 
-	/** How many reads met a bad range, or {@link #failAllReads()}. */
+	/**
+	 * How many reads have failed because of {@link #failReads} or
+	 * {@link #failAllReads()}.
+	 */
 	public long failedReads() {
 		return this.failedReads.get();
 	}
@@ -203,7 +218,7 @@ public final class DiskFaults {
 		this.bytesRead.addAndGet(length);
 	}
 
-	/** Ends the bad ranges of a file that is deleted or replaced. */
+	/** Removes the unreadable byte ranges of a file that is deleted or replaced. */
 	void forget(Object file) {
 		this.badRanges.removeIf((range) -> range.file().equals(file));
 	}
@@ -225,7 +240,7 @@ public final class DiskFaults {
 		return new Volume();
 	}
 
-	/** The kinds of operation. */
+	/** The kinds of file operation that can fail or hang. */
 	public enum Operation {
 
 		READ, WRITE, SYNC, OPEN, RENAME, DELETE, INSPECT
@@ -233,11 +248,11 @@ public final class DiskFaults {
 	}
 
 	/**
-	 * Operations that hang.
+	 * A hang of file operations, which lasts until it is closed.
 	 *
-	 * @param operation their kind
-	 * @param reached completes when a thread hangs
-	 * @param over completes when they continue
+	 * @param operation the kind of operation that blocks
+	 * @param reached completes when the first thread blocks
+	 * @param over completes when the blocked threads may continue
 	 */
 	public record Hang(Operation operation, CompletableFuture<Void> reached,
 			CompletableFuture<Void> over) implements AutoCloseable {

@@ -15,7 +15,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class FailedRollbackTests {
 
-	/** The idle timeout can end a connection while the driver builds a huge statement. */
+	/**
+	 * Imitates a connection that is closed before the rollback, as by an idle timeout
+	 * that expires while the driver builds a huge statement.
+	 */
 	@Test
 	void aRefusalIsNotTakenForAnOutageWhenItsRollbackFails() {
 		DataSource database = DatabaseKind.H2.createEmpty();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.condition.OS;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Skips a test that needs what the file system cannot do, after trying it out. */
+/** File operations that skip the test if the file system does not support them. */
 public final class FileAssumptions {
 
 	private FileAssumptions() {

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The identities of the files on a {@link PowerLossDisk}, which outlast a rename. The
- * system's own file keys will not do: Windows has none, and Linux reuses them.
+ * Gives each file on a {@link PowerLossDisk} an identity that survives a rename. The
+ * operating system's file keys cannot be used: Windows has none, and Linux reuses them.
  */
 final class FileKeys {
 

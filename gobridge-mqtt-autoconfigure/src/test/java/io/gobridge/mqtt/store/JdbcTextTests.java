@@ -21,7 +21,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How often a text asks for the encoding of its column. */
+/** Tests how often {@link JdbcText} queries the database for a column's character set. */
 @Tag("slow")
 class JdbcTextTests {
 

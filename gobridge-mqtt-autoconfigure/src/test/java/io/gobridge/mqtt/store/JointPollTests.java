@@ -26,7 +26,10 @@ class JointPollTests {
 		this.poll.join("b");
 	}
 
-	/** Returns the number of the question that the answer belongs to. */
+	/**
+	 * Polls as the given member, and returns the number of the query whose result it got,
+	 * counting from 1.
+	 */
 	private int next(String member) {
 		return this.poll.next(member, INTERVAL, (all) -> {
 			this.questions.add(all);

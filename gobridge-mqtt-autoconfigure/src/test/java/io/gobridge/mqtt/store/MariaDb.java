@@ -90,7 +90,7 @@ public final class MariaDb implements AutoCloseable {
 		this.server.kill();
 	}
 
-	/** Stops the server in order, as a restart by its operator does. */
+	/** Shuts the server down cleanly, as for a planned restart. */
 	public void shutDown() {
 		this.server.process.destroy();
 		this.server.process.onExit().join();
@@ -210,7 +210,8 @@ public final class MariaDb implements AutoCloseable {
 		private Process launchServer(String... arguments) {
 			List<String> all = new ArrayList<>(List.of("--user=" + System.getProperty("user.name")));
 			if (isMySql()) {
-				// Its second protocol would listen on a fixed port, on every interface.
+				// Disable MySQL's X Protocol, which would listen on a fixed port on every
+				// interface.
 				all.add("--mysqlx=OFF");
 			}
 			all.addAll(this.options);
@@ -219,7 +220,8 @@ public final class MariaDb implements AutoCloseable {
 		}
 
 		private Process launch(Path program, List<String> arguments) {
-			// A starting server deletes the temporary tables that it finds in its tmpdir.
+			// Each server needs its own tmpdir, because a starting server deletes all
+			// temporary tables that it finds there.
 			List<String> command = new ArrayList<>(List.of(program.toString(), "--no-defaults",
 					"--datadir=" + this.directory.resolve("data"), "--tmpdir=" + this.directory));
 			command.addAll(arguments);

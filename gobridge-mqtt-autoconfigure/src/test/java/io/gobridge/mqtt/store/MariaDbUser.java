@@ -8,7 +8,10 @@ import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** A user of its own on a MariaDB database with the current tables. */
+/**
+ * A MariaDB database with the current tables and a dedicated user, whose privileges and
+ * connections a test can restrict.
+ */
 public final class MariaDbUser implements AutoCloseable {
 
 	private final MariaDb database = MariaDb.start();
@@ -25,7 +28,7 @@ public final class MariaDbUser implements AutoCloseable {
 		allowDatabase(true);
 	}
 
-	/** Has no pool. */
+	/** Returns a data source without a pool that connects as this user. */
 	public DataSource dataSource() {
 		return new DriverManagerDataSource(this.database.url().replace("user=root", "user=" + this.name));
 	}
@@ -34,7 +37,7 @@ public final class MariaDbUser implements AutoCloseable {
 		this.root.execute((allowed ? "GRANT ALL ON * TO " : "REVOKE ALL ON * FROM ") + this.account);
 	}
 
-	/** Sets its {@code max_user_connections}, where 0 means no limit. */
+	/** Sets the user's {@code max_user_connections}, where 0 means no limit. */
 	public void limitConnections(int limit) {
 		this.root.execute("ALTER USER " + this.account + " WITH MAX_USER_CONNECTIONS " + limit);
 	}
@@ -49,11 +52,14 @@ public final class MariaDbUser implements AutoCloseable {
 			this.root.execute("KILL " + connection);
 		}
 		catch (UncategorizedSQLException ex) {
-			// Its client has closed it meanwhile.
+			// The client has closed the connection in the meantime.
 		}
 	}
 
-	/** The same database, without this user's limits. */
+	/**
+	 * Returns a template that accesses the same database as root, without this user's
+	 * limits.
+	 */
 	public JdbcTemplate root() {
 		return this.root;
 	}

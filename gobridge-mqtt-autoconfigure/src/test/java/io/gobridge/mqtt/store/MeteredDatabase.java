@@ -19,7 +19,10 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  */
 public final class MeteredDatabase implements AutoCloseable {
 
-	/** Opens further connections. */
+	/**
+	 * A data source for further connections to the same database, besides the metered
+	 * connection.
+	 */
 	public final DataSource source;
 
 	public final DataSource metered;
@@ -47,7 +50,7 @@ public final class MeteredDatabase implements AutoCloseable {
 		this.connection = this.source.getConnection();
 		this.sql = new JdbcTemplate(new SingleConnectionDataSource(this.connection, true));
 		if (kind == DatabaseKind.POSTGRESQL) {
-			// The reads of autovacuum would be counted too.
+			// Disable autovacuum, whose reads would be counted too.
 			this.sql.execute("ALTER TABLE " + table + " SET (autovacuum_enabled = false)");
 		}
 		Connection metered = (Connection) Proxy.newProxyInstance(getClass().getClassLoader(),
@@ -72,7 +75,10 @@ public final class MeteredDatabase implements AutoCloseable {
 		this.timingOut = text;
 	}
 
-	/** The rows and index entries that each transaction of some work has read. */
+	/**
+	 * Runs the work, and returns statistics on how many rows and index entries each of
+	 * its transactions has read.
+	 */
 	public LongSummaryStatistics rowsReadBy(Runnable work) {
 		this.transactions.clear();
 		this.rowsBefore = rowsRead();
@@ -90,12 +96,18 @@ public final class MeteredDatabase implements AutoCloseable {
 			.sum();
 	}
 
-	/** Only on PostgreSQL. Includes the pages of deleted rows. */
+	/**
+	 * Returns how many pages of the table and its indexes were read, including pages of
+	 * deleted rows. Works only on PostgreSQL.
+	 */
 	public long pagesRead() {
 		return statistic("blocks_fetched");
 	}
 
-	/** Adds what the backend has yet to report, for the table and its indexes. */
+	/**
+	 * Sums a PostgreSQL counter over the table and its indexes, including the counts that
+	 * this connection has not flushed yet.
+	 */
 	private long statistic(String name) {
 		return this.sql.queryForObject("SELECT SUM(pg_stat_get_" + name + "(id) + pg_stat_get_xact_" + name + "(id)) "
 				+ "FROM (SELECT DISTINCT UNNEST(ARRAY[indrelid, indexrelid]) id FROM pg_index "

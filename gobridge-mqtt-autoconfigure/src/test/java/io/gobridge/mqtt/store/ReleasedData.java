@@ -31,12 +31,16 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * A fresh copy of what a release stored, opened with the current code on first use. See
+ * A fresh copy of the embedded store or database that an earlier release wrote, opened
+ * with the current code on first use. Releases are named by their commit. See
  * {@code released-data/README.md}.
  */
 public final class ReleasedData implements AutoCloseable {
 
-	/** Part of the ledger keys; nothing connects to it. */
+	/**
+	 * The broker URL from which the stored ledger keys are derived. No test connects to
+	 * it.
+	 */
 	public static final String BROKER = "mqtt://127.0.0.1";
 
 	public static final Instant TIME = Instant.parse("2020-05-01T10:15:30.123Z");
@@ -56,7 +60,7 @@ public final class ReleasedData implements AutoCloseable {
 	private HikariDataSource database;
 
 	/**
-	 * Describes a copy.
+	 * Selects the data of a release, without copying it yet.
 	 * @param release the directory below {@code released-data}
 	 * @param kind the database, or {@code null} for the embedded store
 	 * @param migrated whether to apply the migrations after loading the rows
@@ -73,7 +77,7 @@ public final class ReleasedData implements AutoCloseable {
 				second());
 	}
 
-	/** From the second release on. */
+	/** Returns the data of the second and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> second() {
 		return Stream.concat(Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b")
 			.map((release) -> new ReleasedData(release, null, false)), secondInDatabases());
@@ -85,7 +89,7 @@ public final class ReleasedData implements AutoCloseable {
 					.flatMap((release) -> databases(release, true)));
 	}
 
-	/** From the third release on. */
+	/** Returns the data of the third and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> third() {
 		return Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b").flatMap(ReleasedData::stores);
 	}
@@ -94,12 +98,14 @@ public final class ReleasedData implements AutoCloseable {
 		return stores("c798cb40");
 	}
 
-	/** From the fifth release on. */
+	/** Returns the data of the fifth and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> fifth() {
 		return Stream.of("c43941ba", "2658347e", "5448114b").flatMap(ReleasedData::stores);
 	}
 
-	/** From the sixth release on. */
+	/**
+	 * Returns the data of the sixth and all later releases, in every kind of database.
+	 */
 	public static Stream<ReleasedData> sixthInDatabases() {
 		return Stream.of("2658347e", "5448114b").flatMap((release) -> databases(release, true));
 	}

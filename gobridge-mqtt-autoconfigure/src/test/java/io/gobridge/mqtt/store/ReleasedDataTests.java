@@ -37,7 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * Tests that ledgers, dead letters, retries and leases of the releases open whole.
+ * Tests that the ledgers, dead letters, retries and leases that earlier releases stored
+ * are read completely.
  */
 @Tag("slow")
 @Tag("promise")
@@ -47,7 +48,7 @@ class ReleasedDataTests {
 
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#all")
-	void ledger(ReleasedData data) {
+	void releasedLedgersAreReadable(ReleasedData data) {
 		SubscriptionLedger ledger = data.ledger();
 		assertThat(ledger.read(identity("billing")).join()).contains(new LedgerHistory(
 				List.of(entry("plant/ä/#", 268_435_455, null), entry("$share/g/a/+", 0, null)), null, 5));
@@ -63,7 +64,7 @@ class ReleasedDataTests {
 					new LastSeen(TIME, 4_294_967_295L), 4));
 			assertThat(ledger.read(identity("unseen")).join()).contains(new LedgerHistory(List.of(), null, 4));
 		}
-		// Removal finds the row by the stored hash of its filter.
+		// Removing a filter also checks its stored hash, by which the row is found.
 		ledger.forget(identity("billing"), List.of(TopicFilter.of("plant/ä/#"))).join();
 		assertThat(ledger.read(identity("billing")).join().orElseThrow().entries())
 			.containsExactly(entry("$share/g/a/+", 0, null));
@@ -71,7 +72,7 @@ class ReleasedDataTests {
 
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#all")
-	void deadLetters(ReleasedData data) {
+	void releasedDeadLettersAreReadable(ReleasedData data) {
 		List<String> codes = new ArrayList<>(List.of("HANDLER_FAILED", "CONVERSION_FAILED", "VALIDATION_FAILED",
 				"REJECTED", "SUBSCRIPTION_REMOVED", "UNKNOWN"));
 		List<DeadLetterMetadata> expected = new ArrayList<>();
@@ -96,7 +97,8 @@ class ReleasedDataTests {
 		expected.add(new DeadLetterMetadata("bare", "other", null, "t", null, 1, false, 0, DeadLetterCode.REJECTED,
 				null, null, 0, TIME, TIME.plusSeconds(1), DeadLetterDirection.IN));
 		if (fromFourth) {
-			// Their identifiers are generated. ReleasedRedrivesTests checks their fields.
+			// The dead letters of the route "meters" have generated identifiers, so
+			// accept them as they are. ReleasedRedrivesTests checks their fields.
 			expected
 				.addAll(store.list(null, 100).stream().filter((letter) -> "meters".equals(letter.route())).toList());
 		}
@@ -109,7 +111,7 @@ class ReleasedDataTests {
 
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#second")
-	void retries(ReleasedData data) {
+	void releasedRetriesAreReadable(ReleasedData data) {
 		RetryStore store = data.retries();
 		Instant later = TIME.plusSeconds(3600);
 		assertThat(store.take(TIME, later, later, 10).join())
@@ -126,7 +128,7 @@ class ReleasedDataTests {
 
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#secondInDatabases")
-	void leasesAndFences(ReleasedData data) {
+	void releasedLeasesAndFencesStillApply(ReleasedData data) {
 		assertThat(data.outbox().hold().join()).as("a released lease").isTrue();
 		assertThat(data.deadLetters().hold()).as("a held lease").isFalse();
 		for (String name : List.of("billing/held", "gobridge:dead-letters", "retired/" + identity("in-use").key())) {
@@ -144,7 +146,7 @@ class ReleasedDataTests {
 
 	@ParameterizedTest
 	@MethodSource("io.gobridge.mqtt.store.ReleasedData#third")
-	void clustersAndOwners(ReleasedData data) {
+	void releasedClustersAndOwnersAreRecognized(ReleasedData data) {
 		assertThat(data.ledger().read(LedgerIdentity.ofCluster("plant", "member")).join().orElseThrow().entries())
 			.containsExactly(entry("orders/#", 1, null));
 		SubscriptionLedger withoutCluster = new ClusterLedger(data.ledger(), List.of(), "member");

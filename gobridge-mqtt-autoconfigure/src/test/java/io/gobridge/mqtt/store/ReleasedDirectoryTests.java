@@ -26,7 +26,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Takes over the whole directory of a release that was killed while it had the preset.
+ * Tests starting on the store directory of an earlier release that was killed while
+ * running with {@code preset=resilient}.
  */
 @ParameterizedClass
 @ValueSource(strings = { "c798cb40", "c43941ba", "2658347e", "5448114b" })

@@ -32,8 +32,9 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests that an application finishes the inbox of a release. The fixture has records of
- * every kind, and each kind has an outcome that no other has.
+ * Tests that an application works off the inbox that an earlier release left. That inbox
+ * has records of every kind, each with a different outcome, so a misread kind fails the
+ * test.
  */
 class ReleasedInboxTests {
 
@@ -107,7 +108,8 @@ class ReleasedInboxTests {
 		}
 
 		/**
-		 * The release knew it as a peer of the route {@code old}, so it inherits nothing.
+		 * The inbox records that this route ran beside the former route {@code old} and
+		 * got the same messages, so it must not inherit that route's backlog.
 		 */
 		@MqttRoute(id = "peer", topic = "old/#")
 		void peer(MqttDelivery delivery) {

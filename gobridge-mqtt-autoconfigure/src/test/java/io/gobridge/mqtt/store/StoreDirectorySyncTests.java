@@ -9,7 +9,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The embedded store commits only to a file whose name is durable. */
+/**
+ * Tests that the embedded store commits to a new file only after syncing its directory.
+ * Otherwise a power loss could lose the whole file.
+ */
 class StoreDirectorySyncTests {
 
 	private static final String ERROR = "Input/output error";

@@ -13,7 +13,8 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Blocks writes on a private database server until it is closed. It has a connection of
- * its own, so it can count the others even if the server takes no more.
+ * its own, so it can list the server's other connections even if the server takes no
+ * more.
  */
 public final class WriteBlock implements AutoCloseable {
 
@@ -39,7 +40,9 @@ public final class WriteBlock implements AutoCloseable {
 		}
 	}
 
-	/** Holds the locks of a statement. */
+	/**
+	 * Blocks writes by running a statement in an open transaction, which keeps its locks.
+	 */
 	public static WriteBlock byLock(DataSource server, String statement) {
 		WriteBlock block = new WriteBlock(server);
 		block.jdbc.execute("BEGIN");
@@ -52,7 +55,8 @@ public final class WriteBlock implements AutoCloseable {
 		WriteBlock block = new WriteBlock(server);
 		block.awaitsStandby = true;
 		nameStandby(block.jdbc, "absent");
-		// The setting applies only once the checkpointer has read it.
+		// Force a checkpoint, because synchronous_standby_names applies only once
+		// PostgreSQL's checkpointer has read it.
 		block.jdbc.execute("CHECKPOINT");
 		return block;
 	}
@@ -65,17 +69,17 @@ public final class WriteBlock implements AutoCloseable {
 			.until(() -> jdbc.queryForObject("SHOW synchronous_standby_names", String.class).equals(name));
 	}
 
-	/** The numbers of the server's other connections. */
+	/** Returns the ids of the server's other client connections. */
 	public List<Long> connections() {
 		return list("TRUE", "TRUE");
 	}
 
-	/** Those that are in a statement. */
+	/** Returns the ids of the other connections that are running a statement. */
 	public List<Long> busyConnections() {
 		return list("state = 'active'", "COMMAND <> 'Sleep'");
 	}
 
-	/** Those whose commit waits for PostgreSQL's standby. */
+	/** Returns the ids of the connections whose commit waits for PostgreSQL's standby. */
 	public List<Long> waitingCommits() {
 		return list("wait_event = 'SyncRep'", "FALSE");
 	}
