@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Providers that throw or hang, and entries that are invalid. */
+/** Tests topology providers that throw, hang, or declare invalid routes. */
 @Tag("slow")
 class ProviderFailureTests extends ProviderFixture {
 
@@ -71,7 +71,8 @@ class ProviderFailureTests extends ProviderFixture {
 		CompletableFuture<Thread> hanging = new CompletableFuture<>();
 		this.answer = (topology) -> {
 			hanging.complete(Thread.currentThread());
-			// Ignores interrupts, like a read from a socket.
+			// join() ignores interrupts, like a provider that is blocked reading from a
+			// socket.
 			this.gate.join();
 			routes("late").provide(topology);
 		};

@@ -50,7 +50,10 @@ import org.springframework.context.support.GenericApplicationContext;
 
 import static org.awaitility.Awaitility.await;
 
-/** Starts applications whose provider a test can change, beside a scripted broker. */
+/**
+ * Base class that starts applications against a scripted broker. A test changes the
+ * result of their {@link MqttTopologyProvider} by setting {@code answer}.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(180)
 abstract class ProviderFixture {
@@ -61,7 +64,10 @@ abstract class ProviderFixture {
 
 	final AtomicInteger calls = new AtomicInteger();
 
-	/** Blocks providers and callbacks, at most until the test has ended. */
+	/**
+	 * A future on which a test's providers and callbacks can block. It is completed after
+	 * the test at the latest.
+	 */
 	final CompletableFuture<Void> gate = new CompletableFuture<>();
 
 	volatile MqttTopologyProvider answer = routes("a");
@@ -83,7 +89,10 @@ abstract class ProviderFixture {
 		this.broker.close();
 	}
 
-	/** Each route takes the topics below its id. */
+	/**
+	 * Returns a provider with one route for each id, whose topic filter is the id plus
+	 * {@code /#}.
+	 */
 	MqttTopologyProvider routes(String... ids) {
 		return (topology) -> Stream.of(ids).forEach((id) -> topology.route(id, on(id + "/#")));
 	}
@@ -92,7 +101,10 @@ abstract class ProviderFixture {
 		return (route) -> route.topic(filter).handler((delivery) -> this.handled.add(delivery.topic()));
 	}
 
-	/** Only a test that shortens the interval is asked because of it. */
+	/**
+	 * Returns an application without a provider bean. Its refresh interval is an hour, so
+	 * no periodic refresh happens unless a test shortens it.
+	 */
 	SpringApplicationBuilder withoutProvider(Class<?>... beans) {
 		Path store = this.directory.resolve(this.volume);
 		return new SpringApplicationBuilder(Application.class).sources(beans)
@@ -163,7 +175,9 @@ abstract class ProviderFixture {
 			return bean(MqttTopologyManager.class).refresh();
 		}
 
-		/** Waits until the calls of the start are over, and their routes subscribed. */
+		/**
+		 * Refreshes the topology, and waits until the resulting routes are subscribed.
+		 */
 		Instance settled() {
 			refresh().join();
 			await().until(() -> parts().session().reconcile().handle((outcome, failure) -> failure == null).join());

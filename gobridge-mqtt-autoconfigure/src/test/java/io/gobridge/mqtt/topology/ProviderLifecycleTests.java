@@ -27,7 +27,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** When an application's providers are asked. */
+/**
+ * Tests when an application calls its topology providers: at the start, periodically, and
+ * after a restart.
+ */
 @Tag("slow")
 class ProviderLifecycleTests extends ProviderFixture {
 

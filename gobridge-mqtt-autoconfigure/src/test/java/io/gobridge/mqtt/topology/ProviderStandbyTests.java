@@ -44,7 +44,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** An instance beside a running one, with each way of taking turns. */
+/**
+ * Tests topology providers in an instance that stands by for a running one, with each
+ * kind of election: the presets {@code resilient} and {@code replicated}, and an
+ * exclusive session.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class ProviderStandbyTests extends ProviderFixture {

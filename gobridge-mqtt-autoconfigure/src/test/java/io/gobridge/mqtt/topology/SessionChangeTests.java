@@ -39,7 +39,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Provided sessions that are added, changed and removed at a real broker. */
+/**
+ * Tests sessions that a topology provider adds, changes and removes, against a real
+ * broker.
+ */
 @EnabledIfMosquitto
 @Tag("slow")
 class SessionChangeTests extends SiteFixture {
@@ -173,7 +176,8 @@ class SessionChangeTests extends SiteFixture {
 		assertThatThrownBy(instance.refresh()::join).hasCauseInstanceOf(SQLException.class);
 		assertThat(sessions(instance)).isEmpty();
 		assertThatThrownBy(() -> manager(instance).template("a")).hasMessageContaining("have not answered yet");
-		// A replica cannot know whether it would replace a running one.
+		// Only a replica stays unready without the provider's answer, because it cannot
+		// know whether it is about to replace a working replica.
 		assertThat(instance.isReady()).isEqualTo(!preset.equals("replicated"));
 
 		this.answer = this::provideSites;
@@ -321,7 +325,8 @@ class SessionChangeTests extends SiteFixture {
 		Instance leader = subscribed(start(with("replicated"), "publish.own-connection=false"), "a");
 		site("a", this.broker.url());
 		subscribed(start(with("replicated"), "publish.own-connection=false"));
-		// That wait would take all of its ten seconds.
+		// If the leader waited for the standby to take over its connection, the refresh
+		// would take more than ten seconds.
 		assertThat(leader.refresh()).succeedsWithin(Duration.ofSeconds(10));
 	}
 

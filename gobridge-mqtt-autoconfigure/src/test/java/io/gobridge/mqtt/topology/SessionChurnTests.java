@@ -42,7 +42,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Months of uptime: sessions of ever new users come, handle a message, publish, and go.
+ * Tests that sessions leak nothing over a long uptime: again and again, a provider adds a
+ * new session, which publishes and handles a message, and removes it.
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
@@ -75,7 +76,7 @@ class SessionChurnTests extends SiteFixture {
 		Instance instance = start(
 				with(preset, Observed.class).properties("management.endpoints.web.exposure.include=*"),
 				"publish.outbox.store=" + outbox, "dead-letter.retention=30d", "jdbc.initialize-schema=always");
-		// The captured log would count as growth.
+		// Log less, because the captured output would count as heap growth.
 		LoggingSystem logging = instance.bean(LoggingSystem.class);
 		logging.setLogLevel("io.gobridge", LogLevel.WARN);
 		try {
@@ -83,7 +84,8 @@ class SessionChurnTests extends SiteFixture {
 			Usage after = churn(instance, "site-", ROUNDS);
 			System.out.println(preset + ", " + ROUNDS + " rounds: " + before + " before, " + after + " after");
 			assertThat(after.meters()).isEqualTo(before.meters());
-			// Shared pools keep idle threads and connections for a while.
+			// Allow some slack, because shared pools keep idle threads and connections
+			// for a while.
 			assertThat(after.threads()).isLessThanOrEqualTo(before.threads() + 10);
 			assertThat(after.descriptors()).isLessThanOrEqualTo(before.descriptors() + 10);
 			assertThat(after.heapKiB()).isLessThanOrEqualTo(before.heapKiB() + 3072);

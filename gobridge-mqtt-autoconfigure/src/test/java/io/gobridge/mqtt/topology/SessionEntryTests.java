@@ -42,7 +42,10 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.mock;
 
-/** What users enter as a session, and which of the application's settings reach it. */
+/**
+ * Tests how the user-entered settings of a session from a topology provider are
+ * validated, and which of the application's own settings and beans apply to it.
+ */
 class SessionEntryTests extends SiteFixture {
 
 	private static final String SECRET = "s3cr3t";

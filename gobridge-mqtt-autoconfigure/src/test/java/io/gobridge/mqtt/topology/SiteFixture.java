@@ -19,10 +19,16 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An application without a configured session, whose provider reads a table of sites. */
+/**
+ * Base class for tests of an application without a configured session. Its topology
+ * provider declares a session and a route for each entry of {@code sites}.
+ */
 abstract class SiteFixture extends ProviderFixture {
 
-	/** The keys of each session. Its route has the same name. */
+	/**
+	 * The properties of each session, by its name. Each session has one route with that
+	 * name.
+	 */
 	final Map<String, Map<String, Object>> sites = new ConcurrentSkipListMap<>();
 
 	volatile String topic = "t/#";
@@ -80,7 +86,10 @@ abstract class SiteFixture extends ProviderFixture {
 		return instance.bean(SessionEngines.class).all().stream().map((engine) -> engine.session().name()).toList();
 	}
 
-	/** Applies the table, and waits until these sessions have subscribed. */
+	/**
+	 * Refreshes the topology from {@code sites}, and waits until the named sessions have
+	 * subscribed.
+	 */
 	static Instance subscribed(Instance instance, String... names) {
 		instance.refresh().join();
 		for (String name : names) {
@@ -92,7 +101,10 @@ abstract class SiteFixture extends ProviderFixture {
 		return instance;
 	}
 
-	/** Applies the table, and returns why entries are refused. */
+	/**
+	 * Refreshes the topology from {@code sites}, and returns the reason for each refused
+	 * session or route, by its name.
+	 */
 	static Map<String, String> refused(Instance instance, TopologyStatus.Kind kind) {
 		instance.refresh().join();
 		return instance.bean(ProviderPoll.class)

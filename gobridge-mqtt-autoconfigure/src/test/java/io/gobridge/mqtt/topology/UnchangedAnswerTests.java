@@ -33,7 +33,10 @@ import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Providers are asked all the time, so an unchanged answer must disturb nothing. */
+/**
+ * Tests that a topology provider that returns the same routes again disturbs nothing,
+ * since providers are called periodically.
+ */
 @Tag("slow")
 class UnchangedAnswerTests extends ProviderFixture {
 
@@ -70,7 +73,8 @@ class UnchangedAnswerTests extends ProviderFixture {
 		instance.bean(MqttRouteRegistry.class).pause("paused").join();
 		instance.parts().pauses().pausePersistently(instance.parts().registry().find("held")).join();
 		deliver("times/0", "bad");
-		// Seconds that are read as milliseconds give the route a warning.
+		// Give the route a warning that must survive: this topic has epoch seconds, which
+		// are read as milliseconds.
 		assertHandles("times/1772359200");
 		JsonNode routes = await().until(() -> instance.endpoint(Show.ALWAYS).path("routes"),
 				(all) -> all.at("/2/heldKeyCount").asInt() == 1 && all.at("/2/handled").asInt() == 1);
