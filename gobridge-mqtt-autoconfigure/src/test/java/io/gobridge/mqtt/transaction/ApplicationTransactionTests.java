@@ -74,7 +74,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An application on PostgreSQL, with each transaction manager and auto-commit setting.
+ * Tests durable publishes, batches and manual acknowledgements inside the application's
+ * own transactions. Runs on PostgreSQL, with each transaction manager and auto-commit
+ * setting.
  */
 @ParameterizedClass(name = "jpa={0}, autoCommit={1}")
 @CsvSource({ "false, false", "false, true", "true, false", "true, true" })
@@ -270,7 +272,8 @@ class ApplicationTransactionTests {
 
 	@Test
 	void nestedRollbackTakesBackPublishAndRefusal() {
-		// Hibernate's dialect has no savepoints.
+		// Under JPA, use a JDBC transaction manager, because Spring's HibernateJpaDialect
+		// does not support savepoints.
 		TransactionTemplate nested = this.jpa ? unmanaged() : transaction(Propagation.NESTED);
 		nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
 		nested.executeWithoutResult((outer) -> {
@@ -609,7 +612,8 @@ class ApplicationTransactionTests {
 		handle("waiting", (ack) -> {
 			insert(calls.incrementAndGet());
 			if (calls.get() == 1) {
-				// Ends the connection as a shutdown does.
+				// End the handler's connection with the same error as a database
+				// shutdown.
 				jdbc.execute("select pg_terminate_backend(pg_backend_pid())");
 			}
 		});
@@ -637,7 +641,11 @@ class ApplicationTransactionTests {
 		send(route, 1);
 	}
 
-	/** Returns the first attempts. A further attempt inserts 2 and acknowledges. */
+	/**
+	 * Publishes messages that the handler does not settle, and returns their
+	 * acknowledgments. If a message is handled again, the handler inserts a row with the
+	 * value 2 and acknowledges.
+	 */
 	private List<Acknowledgment> receiveUnsettled(int count) {
 		List<Acknowledgment> acks = new CopyOnWriteArrayList<>();
 		TransactionalRoutes.single = acks::add;

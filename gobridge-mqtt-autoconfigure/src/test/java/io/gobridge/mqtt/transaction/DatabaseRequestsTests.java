@@ -40,8 +40,8 @@ import static org.springframework.test.util.ReflectionTestUtils.getField;
 import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
 
 /**
- * What each kind of database is sent, at each place where they differ. The expected
- * requests are in {@code database-requests.txt}.
+ * Pins the SQL and JDBC calls that each database product gets, wherever our code treats
+ * products differently. The expected requests are in {@code database-requests.txt}.
  */
 class DatabaseRequestsTests {
 
@@ -157,7 +157,10 @@ class DatabaseRequestsTests {
 		list(title, ".*", work);
 	}
 
-	/** Lists the matching requests, once for all servers that get the same ones. */
+	/**
+	 * Runs the work against each fake server, and appends the requests that match
+	 * {@code wanted} to the report. Servers with equal requests are listed together.
+	 */
 	private void list(String title, String wanted, ThrowingConsumer<RecordingDatabase> work) {
 		Map<List<String>, List<String>> servers = new LinkedHashMap<>();
 		for (Server server : SERVERS) {
@@ -184,7 +187,10 @@ class DatabaseRequestsTests {
 		});
 	}
 
-	/** Most of these places are private to their packages. */
+	/**
+	 * Loads a class by name, because most classes under test are private to other
+	 * packages.
+	 */
 	private static Class<?> type(String name) {
 		return ClassUtils.resolveClassName("io.gobridge.mqtt." + name, null);
 	}

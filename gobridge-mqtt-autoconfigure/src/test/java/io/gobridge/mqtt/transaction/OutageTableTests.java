@@ -21,7 +21,8 @@ import org.springframework.dao.RecoverableDataAccessException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The states and codes of databases, including those that no test can start.
+ * Tests which SQL states and vendor codes count as an outage, also for databases that the
+ * tests cannot start, such as Oracle and SQL Server.
  */
 class OutageTableTests {
 
@@ -77,7 +78,10 @@ class OutageTableTests {
 				.isOutage(new DataAccessResourceFailureException("failed", cause)) == outage);
 	}
 
-	/** {@code SQLServerError.TransientError} of mssql-jdbc 13.2. */
+	/**
+	 * The error codes are those in {@code SQLServerError.TransientError} of mssql-jdbc
+	 * 13.2.
+	 */
 	@ParameterizedTest
 	@ValueSource(ints = { 64, 233, 4060, 4221, 10053, 10054, 10928, 10929, 40020, 40143, 40166, 40197, 40501, 40540,
 			40613, 42108, 42109, 49918, 49919, 49920 })
@@ -85,7 +89,10 @@ class OutageTableTests {
 		jdbcAndR2dbcAgree("S0001", code, "transient", true);
 	}
 
-	/** The states with which {@code errorMap.xml} of ojdbc11 23.9 has that class. */
+	/**
+	 * The SQL states are those for which Oracle's driver throws
+	 * {@link SQLRecoverableException}, according to {@code errorMap.xml} of ojdbc11 23.9.
+	 */
 	@ParameterizedTest
 	@CsvSource({ "61000, 21, true", "60000, 376, true", "64000, 1115, true", "99999, 17830, true", "08006, 3113, true",
 			"22000, 17824, false", "0A000, 18903, false", "72000, 17089, false" })

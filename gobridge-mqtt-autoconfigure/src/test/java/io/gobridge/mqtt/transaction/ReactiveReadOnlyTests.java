@@ -34,7 +34,10 @@ import io.gobridge.mqtt.store.PostgreSql;
 
 import static org.awaitility.Awaitility.await;
 
-/** Reactive handlers whose writes PostgreSQL refuses with the SQL state 25006. */
+/**
+ * Tests reactive handlers whose writes PostgreSQL refuses as read-only (SQL state 25006).
+ * That counts as an outage, unless the handler itself declares a read-only transaction.
+ */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
 @Timeout(120)

@@ -8,7 +8,10 @@ import java.util.List;
 
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
-/** A database of any name that accepts every statement, and lists what it is sent. */
+/**
+ * A fake data source that reports the given product, driver and version, accepts every
+ * statement, and records the requests.
+ */
 final class RecordingDatabase extends AbstractDataSource {
 
 	final List<String> requests = new ArrayList<>();
@@ -40,12 +43,14 @@ final class RecordingDatabase extends AbstractDataSource {
 	}
 
 	/**
-	 * Makes an object of the driver.
-	 * @param owner the connection, or {@code null} if this is one
-	 * @param sql the statement that has led to the object
+	 * Creates a proxy for a JDBC interface, such as a statement or result set.
+	 * @param owner the proxy's connection, or {@code null} if the proxy is itself a
+	 * connection
+	 * @param sql the statement from which the proxy results
 	 */
 	private <T> T fake(Class<T> type, Object owner, String sql) {
-		// The tables are empty. Counts and questions about settings have one row.
+		// Queries of our tables return no row. Counts and queries of server settings
+		// return one.
 		int[] rows = { (sql.contains("GOBRIDGE_") && !sql.startsWith("SELECT COUNT")) ? 0 : 1 };
 		return type.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] { type },
 				(proxy, method, arguments) -> method.getName().equals("next") ? (Object) (rows[0]-- > 0)

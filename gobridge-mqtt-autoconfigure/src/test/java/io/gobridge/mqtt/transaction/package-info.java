@@ -1,5 +1,5 @@
 /**
- * Tests of the transaction.
+ * Tests of how the application's transactions and database errors are handled.
  */
 @NullMarked
 package io.gobridge.mqtt.transaction;
