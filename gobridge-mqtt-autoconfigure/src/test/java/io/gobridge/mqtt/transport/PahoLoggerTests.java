@@ -25,7 +25,10 @@ class PahoLoggerTests {
 	private static final Map<Class<?>, Object> ARGUMENTS = Map.of(int.class, Logger.FINE, String.class, "sent {0}",
 			Object[].class, new Object[] { "secret" }, Throwable.class, new IllegalStateException());
 
-	/** A method that reached java.util.logging would throw for lack of a logger. */
+	/**
+	 * Calls every logging method. Any that fell through to Paho's java.util.logging
+	 * implementation would throw, because that has no logger here.
+	 */
 	@Test
 	void onlySevereAndWarningAreLoggedAtDebugAndWithoutArguments() throws Exception {
 		ListAppender<ILoggingEvent> events = new ListAppender<>();

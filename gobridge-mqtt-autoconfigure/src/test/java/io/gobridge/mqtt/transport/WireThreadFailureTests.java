@@ -21,7 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * An {@link Error} on a wire thread never leaves a connection that appears to be up.
+ * Tests that an {@link Error} on a connection's reader or timer thread never leaves a
+ * dead connection that appears to be up.
  */
 class WireThreadFailureTests {
 

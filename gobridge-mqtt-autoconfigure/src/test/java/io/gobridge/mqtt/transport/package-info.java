@@ -1,5 +1,5 @@
 /**
- * Tests of the wire, against bytes, a scripted broker and real ones.
+ * Tests of the MQTT transport, against raw bytes, a scripted broker and real brokers.
  */
 @NullMarked
 package io.gobridge.mqtt.transport;
