@@ -11,8 +11,9 @@ import org.slf4j.LoggerFactory;
 import io.gobridge.mqtt.transaction.Database;
 
 /**
- * One of the {@link SharedConnections}, and what is known of its state. Only its borrower
- * may call it, unless a method says otherwise.
+ * A JDBC connection of the {@link SharedConnections}, with its cached timeout and
+ * isolation level. Only the thread that has borrowed the connection may use it, unless a
+ * method says otherwise.
  */
 final class PhysicalConnection {
 
@@ -20,10 +21,14 @@ final class PhysicalConnection {
 
 	final Connection jdbc;
 
-	/** Rises with {@link SharedConnections#distrust}, which discards all earlier ones. */
+	/**
+	 * The generation in which the connection was opened.
+	 * {@link SharedConnections#distrust} begins a new generation, and discards the
+	 * connections of earlier generations.
+	 */
 	final long generation;
 
-	/** When it was last given back. */
+	/** When the connection was last given back, in monotonic nanoseconds. */
 	long idleSince;
 
 	private volatile boolean spoiled;
@@ -37,7 +42,7 @@ final class PhysicalConnection {
 		this.generation = generation;
 	}
 
-	/** Sets how long the database may be silent. */
+	/** Sets the network timeout, unless the connection already has this value. */
 	void setTimeout(Duration timeout) throws SQLException {
 		if (!timeout.equals(this.timeout)) {
 			this.jdbc.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
@@ -46,10 +51,11 @@ final class PhysicalConnection {
 	}
 
 	/**
-	 * Makes read committed its isolation, at which a statement that has waited for a row
-	 * continues. On PostgreSQL it changes nothing, since PgBouncer would hand the setting
-	 * to others, and our next statement to another connection.
-	 * @return {@code false} if each transaction has to ask for it
+	 * Sets the isolation level to read committed, at which a statement that has waited
+	 * for a row lock continues instead of failing. Changes nothing on PostgreSQL, since
+	 * PgBouncer would pass the setting to other clients, and run our next statement on
+	 * another connection.
+	 * @return {@code false} if each transaction has to set the level itself
 	 */
 	boolean isolate() throws SQLException {
 		if (this.isolated == null) {
@@ -67,7 +73,7 @@ final class PhysicalConnection {
 		return Boolean.TRUE.equals(this.isolated);
 	}
 
-	/** Marks it to be closed when it is given back. Any thread. */
+	/** Marks the connection to be closed when it is given back. Any thread. */
 	void spoil() {
 		this.spoiled = true;
 	}
@@ -81,7 +87,9 @@ final class PhysicalConnection {
 		}
 	}
 
-	/** Any thread. May block. */
+	/**
+	 * Aborts the connection, so that its running statement fails. Any thread. May block.
+	 */
 	void abort() {
 		try {
 			this.jdbc.abort(Runnable::run);

@@ -6,19 +6,25 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose lease and inbox a replica asks for.
+ * Identifies the lease and the inbox that the replicas of one session share in the
+ * database.
  *
- * @param clientId identifies the lease and the inbox. Application and session would not,
- * since the members of a shared subscription have the same. A provided session has a
- * {@linkplain #ofProvided key} in its place
+ * @param clientId the MQTT client identifier. The names of application and session would
+ * not be unique, since the members of a shared subscription have the same names. A
+ * session that a provider declares at run time has a {@linkplain #ofProvided key} instead
  * @param application the name of the application, or empty
  */
 public record ReplicaIdentity(String clientId, String application) {
 
-	/** Has the number of the format. */
+	/**
+	 * The prefix of a provided session's key. The 1 is the version of the stored format.
+	 */
 	private static final String PROVIDED = "gobridge:session-1:";
 
-	/** MQTT forbids U+0000, so no client identifier ends like this. */
+	/**
+	 * The suffix of a provided session's key. MQTT forbids U+0000, so no key equals a
+	 * real client identifier.
+	 */
 	private static final String END = ":\0";
 
 	/**
@@ -39,12 +45,15 @@ public record ReplicaIdentity(String clientId, String application) {
 		return isProvided() ? name().substring(name().lastIndexOf('/') + 1) : null;
 	}
 
-	/** Names it in messages and in {@code store.import-from}. */
+	/** The name of the inbox in log messages and in {@code store.import-from}. */
 	public String name() {
 		return isProvided() ? this.clientId.substring(0, this.clientId.length() - END.length()) : this.clientId;
 	}
 
-	/** The key of the rows of lease and inbox: short, since each frame repeats it. */
+	/**
+	 * The {@code INBOX_ID} of the lease and the inbox in the database. It is a short
+	 * hash, since every row of the inbox repeats it.
+	 */
 	public long inbox() {
 		return UUID.nameUUIDFromBytes(this.clientId.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
 	}

@@ -28,23 +28,26 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.SmartDataSource;
 
 /**
- * The few connections outside the pool that the sessions of a replica share. One is for
- * the renewals alone. The others are lent for a statement at a time, and the stores,
- * which get theirs from {@link #getConnection()}, never have more than half of those. The
- * one that was idle longest is lent first, so a standby's looks keep all in use.
- * Thread-safe.
+ * The few database connections, outside the application's pool, that the sessions of a
+ * replica share. One connection is reserved for renewing the leases. The rest are lent
+ * for one statement at a time, and the stores, which call {@link #getConnection()}, never
+ * hold more than half of the rest. The connection that was idle longest is lent first, so
+ * a standby's polling keeps all connections in use. Thread-safe.
  */
 public final class SharedConnections extends AbstractDataSource implements SmartDataSource, AutoCloseable {
 
 	/**
-	 * How long the database may usually be silent. A lease lasts just as long, so a later
-	 * answer about one would prove nothing.
+	 * The default network timeout. It equals the duration of a lease, since a later
+	 * answer about a lease would already be outdated.
 	 */
 	public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
 	private static final Logger logger = LoggerFactory.getLogger(SharedConnections.class);
 
-	/** How many the first, second and third session add to the renewals' connection. */
+	/**
+	 * How many lendable connections the first, second and third session add. Further
+	 * sessions add none.
+	 */
 	private static final int[] LENT_PER_SESSION = { 2, 2, 1 };
 
 	private static final int MAX_FOR_STORES = 2;
@@ -53,10 +56,13 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 
 	private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(1);
 
-	/** A connection that nobody has used is tested after this. */
+	/** A connection that has been idle for this long is tested. */
 	private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
 
-	/** Never a stepped one, since the waits for a connection take real time. */
+	/**
+	 * Always the system clock, also in tests, since waiting for a connection takes real
+	 * time.
+	 */
 	private static final SessionClock CLOCK = SessionClock.SYSTEM;
 
 	final DataSource source;
@@ -73,19 +79,22 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 
 	private int sessions;
 
-	/** The most sessions that there have been at one time. Their connections stay. */
+	/**
+	 * The highest number of sessions so far. The number of connections does not shrink
+	 * when sessions are removed.
+	 */
 	private int peak;
 
 	private int size = 1 + LENT_PER_SESSION[0];
 
-	/** Idle, lent, or being opened. */
+	/** The number of connections that are idle, lent, or being opened. */
 	private int open;
 
 	private long generation;
 
 	private int users;
 
-	/** Whether a thread keeps all of them open. */
+	/** Whether {@link #hold} has started the thread that keeps all connections open. */
 	private volatile boolean held;
 
 	private volatile boolean readCommitted;
@@ -93,19 +102,19 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	private boolean closed;
 
 	/**
-	 * Opens no connection.
-	 * @param source makes connections that no pool limits
+	 * Opens no connection yet.
+	 * @param source opens connections outside any pool
 	 */
 	public SharedConnections(DataSource source) {
 		this.source = source;
 	}
 
-	/** Returns the source itself if it is shared, and otherwise connections from it. */
+	/** Wraps a data source, unless it already is a {@code SharedConnections}. */
 	public static SharedConnections of(DataSource source) {
 		return (source instanceof SharedConnections shared) ? shared : new SharedConnections(source);
 	}
 
-	/** Makes room for a session. */
+	/** Registers a session, which may raise the number of connections. */
 	public void addSession() {
 		this.lock.run(() -> {
 			if (this.sessions == this.peak && this.sessions > 0 && this.sessions < LENT_PER_SESSION.length) {
@@ -118,7 +127,9 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		});
 	}
 
-	/** Leaves the room of a session to the next one. */
+	/**
+	 * Unregisters a session. Its connections stay, for the next session that is added.
+	 */
 	public void removeSession() {
 		this.lock.run(() -> this.sessions--);
 	}
@@ -141,8 +152,10 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	}
 
 	/**
-	 * Opens all that its sessions need, and keeps them usable until it is closed.
-	 * @throws SQLException also if too few are left to renew a lease and use its inbox
+	 * Opens all connections that the sessions need, and keeps them usable until
+	 * {@link #close}.
+	 * @throws SQLException if a connection cannot be opened. After the first success,
+	 * only if too few are left to renew a lease and use its inbox
 	 */
 	public void hold() throws SQLException {
 		if (this.lock.get(() -> this.peak == 0 || (this.held && this.open > 1))) {
@@ -161,12 +174,18 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		return this.held;
 	}
 
-	/** Whether the connections are at read committed without a transaction asking. */
+	/**
+	 * Whether the connections are at read committed, so that a transaction need not set
+	 * that level.
+	 */
 	public boolean isReadCommitted() {
 		return this.readCommitted;
 	}
 
-	/** The connection has to be {@link #giveBack given back}. Keeps an interrupt. */
+	/**
+	 * Lends a connection, which must be {@link #giveBack given back}. An interrupt does
+	 * not end the wait, and the thread's interrupt status is kept.
+	 */
 	PhysicalConnection borrow(Use use, Duration timeout) throws SQLException {
 		if (use != Use.RENEWAL) {
 			acquire(this.lendable, timeout);
@@ -207,7 +226,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		}
 	}
 
-	/** The caller has already counted the connection as open. */
+	/** Opens a connection, which the caller has already counted in {@link #open}. */
 	private PhysicalConnection connect() throws SQLException {
 		PhysicalConnection own = null;
 		boolean usable = false;
@@ -215,7 +234,8 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 			long current = this.lock.get(() -> this.generation);
 			own = new PhysicalConnection(this.source.getConnection(), current);
 			own.jdbc.setAutoCommit(true);
-			// Without a session, the source may be a pool whose settings must stay.
+			// Without a registered session, the source may be the application's pool,
+			// whose connections must keep their settings.
 			if (this.lock.get(() -> this.peak > 0)) {
 				own.setTimeout(TIMEOUT);
 				this.readCommitted = own.isolate();
@@ -283,7 +303,8 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 
 	private synchronized void fill() throws SQLException {
 		while (this.lock.get(this::lacksOne)) {
-			// Takes a permit, so that a borrower who finds none idle may always open one.
+			// Take a permit, since a borrower that finds no idle connection opens one
+			// too, and together they could exceed the limit.
 			acquire(this.lendable, TIMEOUT);
 			try {
 				if (this.lock.get(this::reserveLacking)) {
@@ -316,12 +337,15 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 				logger.debug("A connection could not be replaced: {}", StatementRunner.describe(ex));
 			}
 			LockSupport.parkNanos(UPKEEP_INTERVAL.toNanos());
-			// An interrupt would end every later pause at once.
+			// Clear an interrupt, which would end every later pause at once.
 			Thread.interrupted();
 		}
 	}
 
-	/** A firewall may drop a quiet connection without a word. */
+	/**
+	 * Tests the connection that has been idle longest, since a firewall may silently drop
+	 * idle connections.
+	 */
 	private void testOldest() throws SQLException {
 		if (this.lock
 			.get(() -> !this.idle.isEmpty() && CLOCK.nanoTime() - this.idle.element().idleSince >= IDLE_NANOS)) {
@@ -342,7 +366,10 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		}
 	}
 
-	/** Lends a connection to a store, which must release it as Spring's classes do. */
+	/**
+	 * Lends a connection to a store. The store must return it through
+	 * {@link #shouldClose}, as Spring's {@code DataSourceUtils} does.
+	 */
 	@Override
 	public Connection getConnection() throws SQLException {
 		acquire(this.forStores, STORE_TIMEOUT);
@@ -383,7 +410,9 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		throw new SQLFeatureNotSupportedException("The credentials are those of the original DataSource");
 	}
 
-	/** Closes the idle ones, and the others when they are given back. */
+	/**
+	 * Closes the idle connections now, and the lent connections when they are given back.
+	 */
 	@Override
 	public void close() {
 		this.lock.run(() -> this.closed = true);
@@ -393,10 +422,16 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	/** What a connection is borrowed for. */
 	public enum Use {
 
-		/** The renewals, which wait for no other borrower and keep their connection. */
+		/**
+		 * Renewing the leases, which never waits for another borrower and keeps its
+		 * connection between statements.
+		 */
 		RENEWAL,
 
-		/** Another statement on a lease. As with a renewal, a failure replaces all. */
+		/**
+		 * Any other statement on a lease. As with a renewal, a failure replaces all
+		 * connections.
+		 */
 		LEASE,
 
 		/** Any other statement. */

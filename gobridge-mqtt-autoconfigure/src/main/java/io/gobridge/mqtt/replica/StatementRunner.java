@@ -44,7 +44,7 @@ public final class StatementRunner implements AutoCloseable {
 
 	/**
 	 * Connects at the first statement.
-	 * @param timeout how long the database may be silent during a statement
+	 * @param timeout the network timeout of each statement
 	 */
 	public StatementRunner(DataSource source, Duration timeout, Use use) {
 		this.connections = SharedConnections.of(source);
@@ -52,7 +52,7 @@ public final class StatementRunner implements AutoCloseable {
 		this.use = use;
 	}
 
-	/** Runs ordinary statements with a runner of their own, so any thread may call it. */
+	/** Runs statements with a temporary runner, so any thread may call this method. */
 	public static <T> T once(DataSource source, Reader<StatementRunner, T> statements) throws SQLException {
 		try (StatementRunner runner = new StatementRunner(source, SharedConnections.TIMEOUT, Use.STATEMENT)) {
 			return statements.read(runner);
@@ -77,7 +77,10 @@ public final class StatementRunner implements AutoCloseable {
 		return update((connection) -> sql, arguments);
 	}
 
-	/** The same, for a statement that depends on the kind of database. */
+	/**
+	 * Runs an update whose SQL depends on the kind of database, and returns the number of
+	 * changed rows.
+	 */
 	public int update(Reader<Connection, String> statement, @Nullable Object... arguments) throws SQLException {
 		return run((own) -> {
 			String sql = statement.read(own.jdbc);
@@ -118,7 +121,7 @@ public final class StatementRunner implements AutoCloseable {
 		}
 	}
 
-	/** Sends no request. */
+	/** Returns the kind of database, without running a statement. */
 	public Database database() throws SQLException {
 		return run((own) -> Database.of(own.jdbc));
 	}
@@ -148,7 +151,8 @@ public final class StatementRunner implements AutoCloseable {
 		}
 		finally {
 			if (!usable) {
-				// Even one that works may lead to a server that has become read-only.
+				// Discard the connection even if it still works: its server may have
+				// become read-only.
 				own.spoil();
 			}
 			if (!usable || this.use != Use.RENEWAL) {
@@ -188,8 +192,8 @@ public final class StatementRunner implements AutoCloseable {
 	}
 
 	/**
-	 * Makes a statement that another thread waits for fail, and all later ones. May
-	 * block.
+	 * Makes the running statement fail, and all later statements of this runner. Called
+	 * from another thread. May block.
 	 */
 	public void abort() {
 		PhysicalConnection inUse = this.lock.<@Nullable PhysicalConnection>get(() -> {
@@ -204,7 +208,10 @@ public final class StatementRunner implements AutoCloseable {
 		}
 	}
 
-	/** Lets go of the connections until the next statement. */
+	/**
+	 * Releases the shared connections. The runner stays usable: its next statement
+	 * borrows a connection again.
+	 */
 	@Override
 	public void close() {
 		giveBack();

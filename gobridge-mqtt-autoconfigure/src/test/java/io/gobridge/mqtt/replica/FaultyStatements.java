@@ -54,7 +54,7 @@ public final class FaultyStatements {
 		this.percent = percent;
 	}
 
-	/** The next statement that changes rows fails. */
+	/** Makes the next statement that changes rows fail. */
 	public void failNext(Fault fault) {
 		this.planned.add(fault);
 	}
@@ -64,14 +64,14 @@ public final class FaultyStatements {
 		this.atStatement = action;
 	}
 
-	/** The statements that are still under way reach the database. */
+	/** Runs all statements that {@link Fault#LATE} has delayed. */
 	public void deliverAll() {
 		while (!this.underWay.isEmpty()) {
 			deliver(0);
 		}
 	}
 
-	/** The statements that are still under way went to a server that is gone. */
+	/** Discards all delayed statements, as if their server had gone. */
 	public void dropAll() {
 		this.underWay.clear();
 	}
@@ -93,8 +93,8 @@ public final class FaultyStatements {
 	}
 
 	/**
-	 * Returns the database as a leader sees it.
-	 * @param changed told how many rows each of its statements has changed
+	 * Returns a data source whose statements get the faults.
+	 * @param changed told how many rows each statement has changed
 	 */
 	public DataSource source(IntConsumer changed) {
 		return new DelegatingDataSource(this.database) {
@@ -183,7 +183,10 @@ public final class FaultyStatements {
 
 		ANSWER_LOST,
 
-		/** It takes effect after its repeat, and perhaps after many others. */
+		/**
+		 * The statement takes effect after its retry, and perhaps after many other
+		 * statements.
+		 */
 		LATE
 
 	}

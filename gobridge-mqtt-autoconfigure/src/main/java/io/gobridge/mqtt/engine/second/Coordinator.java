@@ -18,15 +18,22 @@ import io.gobridge.mqtt.session.SessionSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the {@link Facts} of one session, and shows the problems that follow from them.
- * Events replace them one at a time, in the order in which they were reported. So whoever
- * reports or asks later sees the effect of all earlier events. A caller that waits
- * applies the events itself, and the coordinator's thread does so for the others. No
- * event waits for the broker, the database or the session.
+ * Holds the {@link ElectionFacts} of one session, which decide whether this instance is
+ * ready, may lead, and may open its second connection (the connection for publishing).
+ * Also reports the resulting problems as degradations of the session.
+ * <p>
+ * An event is a function from the old facts to the new facts. Events are applied one at a
+ * time, in the order in which they were reported, so a later caller sees the effect of
+ * all earlier events. A caller that waits for the result applies the queued events
+ * itself; otherwise the coordinator's thread does. No event waits for the broker, the
+ * database or the session.
  */
 public final class Coordinator implements AutoCloseable {
 
-	/** {@code null} unless {@code publish.own-connection} is set. */
+	/**
+	 * The connection for publishing, or {@code null} unless
+	 * {@code publish.own-connection} is set.
+	 */
 	public final @Nullable SecondConnection second;
 
 	/** The settings of the durable session. */
@@ -45,8 +52,9 @@ public final class Coordinator implements AutoCloseable {
 	private volatile Facts facts;
 
 	/**
-	 * Creates it, and does not use the port yet.
-	 * @param connector dials both connections, or is {@code null} if there is no second
+	 * Does not call the port yet, so the session may still be under construction.
+	 * @param connector opens both the session's connection and the second connection, or
+	 * is {@code null} if there is no second connection
 	 */
 	public Coordinator(SessionSettings session, @Nullable BrokerConnector connector, SessionPort port,
 			SessionClock clock) {
@@ -56,17 +64,24 @@ public final class Coordinator implements AutoCloseable {
 		this.facts = Facts.initial(connector != null, clock.nanoTime());
 		this.thread = Threads.pool(1, Duration.ofSeconds(10),
 				(task) -> Threads.daemon("gobridge-mqtt-" + session.name() + "-coordinator", null, task));
-		// Whoever reports after the close must not wait forever.
+		// After close(), the caller applies its own event, or it would wait forever for
+		// the result.
 		this.thread.setRejectedExecutionHandler((task, closed) -> task.run());
 		this.second = (connector != null) ? new SecondConnection(this, connector) : null;
 	}
 
-	/** Whether the instance could take over from the one that it is to replace. */
+	/**
+	 * Whether this instance counts as ready, so that a deployment may stop the instance
+	 * that it replaces.
+	 */
 	public boolean isReady() {
 		return this.second == null || decide().ready();
 	}
 
-	/** Does not wait, so the threads of a session and of the wire may call it. */
+	/**
+	 * Queues an event. Does not wait, so the threads of a session and of the transport
+	 * may call this method.
+	 */
 	public void report(UnaryOperator<Facts> event) {
 		enqueue(() -> apply(event));
 	}
@@ -84,19 +99,19 @@ public final class Coordinator implements AutoCloseable {
 		});
 	}
 
-	/** Completes with the facts after the event. */
+	/** Queues an event, and returns a future of the facts after that event. */
 	CompletableFuture<Facts> submit(UnaryOperator<Facts> event) {
 		return CompletableFuture.supplyAsync(() -> apply(event), this::enqueue);
 	}
 
-	/** Waits for the facts after the event. */
+	/** Applies an event after all queued events, and returns the resulting facts. */
 	Facts await(UnaryOperator<Facts> event) {
 		CompletableFuture<Facts> after = CompletableFuture.supplyAsync(() -> apply(event), this.events::add);
 		applyAll();
 		return after.join();
 	}
 
-	/** Waits for the decision on the facts as they are now. */
+	/** Applies all queued events, and returns the decision for the resulting facts. */
 	Decision decide() {
 		return Decision.of(await(UnaryOperator.identity()));
 	}

@@ -21,36 +21,51 @@ import static io.gobridge.mqtt.engine.second.Mark.TURNED_AWAY;
 import static io.gobridge.mqtt.engine.second.Mark.WATCHING;
 
 /**
- * What follows from the {@link Facts}. Decision record 23 shows these rules as tables.
+ * The rules for leading, for readiness and for opening the second connection, applied to
+ * the {@link ElectionFacts} of one instance. Decision record 23 shows these rules as
+ * tables.
+ * <p>
+ * The second connection is only for publishing. A {@link ClientIdProbe} precedes it, and
+ * the <i>verdict</i> says whether the broker allows both connections. The leader records
+ * its broker and its verdict in a {@link BrokerRow}.
  *
  * @param mayLead whether a standby may take the lease now
  * @param mustYield whether a leader has to give up its lease
- * @param ready whether the instance could take over from the one that it is to replace
+ * @param ready whether a deployment may stop the instance that this instance replaces
+ * @param dialMode whether and how the second connection may connect now
+ * @param problems the problems to show to operators
  */
 record Decision(Dial dial, boolean mayLead, boolean mustYield, boolean ready, Set<Problem> problems) {
 
-	/** By then a new leader has written its row, and a proven standby has the lease. */
+	/**
+	 * How long a replica waits for a new leader to write its broker row, or for a
+	 * {@linkplain #isProven proven} standby to take a free lease first.
+	 */
 	static final Duration HEAD_START = Lease.DURATION.dividedBy(3);
 
-	/** After so long without a leader, a refused replica has nobody to displace. */
+	/**
+	 * After this time without a leader, even a replica whose probe was refused may try to
+	 * lead, since it would displace no working leader.
+	 */
 	private static final Duration LONG_VACANCY = Duration.ofMinutes(1);
 
-	/** A pure function. */
+	/** Applies the rules. Has no side effects. */
 	static Decision of(Facts facts) {
-		// A later refusal is no reason to refuse traffic: it may hit all instances at
-		// once.
+		// An instance that the broker has once accepted stays ready: a later refusal may
+		// hit all instances at once, and none would take HTTP traffic.
 		boolean ready = !(facts.isRefused() && !facts.has(ACCEPTED)) && !isUnreached(facts);
 		return new Decision(dial(facts), mayLead(facts), mustYield(facts), ready, problems(facts));
 	}
 
 	private static Dial dial(Facts facts) {
 		Link link = facts.observed().link();
-		// A refused probe disturbs no session, and a new session has nothing to lose.
+		// Check the verdict again only where that is harmless: a refused probe disturbs
+		// no session, and a new session has no messages to lose.
 		boolean recheck = facts.has(RECHECK_DUE) && (facts.verdict() == Verdict.REFUSED || link == Link.NEW);
 		if (!facts.has(ENABLED) || (facts.verdict().closes() && !recheck)) {
 			return Dial.CLOSED;
 		}
-		// A probe may end the session's connection, and only a leader dials that again.
+		// A probe may end the session's connection, and only a leader would reconnect it.
 		boolean leads = facts.observed().role() == Role.LEADER;
 		boolean mayProbe = leads || facts.verdict() == Verdict.COEXISTS;
 		if (link != Link.DOWN) {
@@ -86,9 +101,10 @@ record Decision(Dial dial, boolean mayLead, boolean mustYield, boolean ready, Se
 	}
 
 	/**
-	 * A replica that is about to lead lets its session dial first. At the very first
-	 * start, the others take turns: a broker that ignores identifiers would make the
-	 * session of one probe look like a durable one to the next.
+	 * Chooses the dial mode while no replica leads. A replica that is about to lead lets
+	 * its session connect first. At the very first start, the other replicas probe one at
+	 * a time: on a broker that ignores client identifiers, a probe would mistake the
+	 * session of another probe for the durable session.
 	 */
 	private static Dial withoutLeader(Facts facts) {
 		Look look = facts.look();
@@ -112,28 +128,40 @@ record Decision(Dial dial, boolean mayLead, boolean mustYield, boolean ready, Se
 		if (look.leader() != null || !look.eligible() || facts.observed().now() - facts.deadlines().rest() < 0) {
 			return false;
 		}
-		// An unproven replica may have wrong settings, so a proven one goes first.
+		// A replica that the broker has not accepted may have wrong settings, so the
+		// accepted replicas get a head start.
 		return !facts.has(ENABLED) || isProven(facts)
 				|| (isWorthTrying(facts) && (!look.sawLeader() || look.hasLasted(HEAD_START)));
 	}
 
-	/** Whether the second connection has shown all that it can show. */
+	/**
+	 * Whether this replica's settings count as working: the broker has accepted the
+	 * replica and does not refuse it now, or allows no second connection with which to
+	 * test them.
+	 */
 	private static boolean isProven(Facts facts) {
 		return facts.verdict().closes() || (facts.has(ACCEPTED) && !facts.isRefused());
 	}
 
-	/** Whether the session may get through, although the second connection has not. */
+	/**
+	 * Whether the broker may accept the session's connection, although the second
+	 * connection has failed.
+	 */
 	private static boolean isWorthTrying(Facts facts) {
 		Look look = facts.look();
 		BrokerRow row = look.row();
-		// Where a leader had both connections, or may have had, the login is the likely
-		// cause. But the broker's rules may have changed, and somebody has to lead.
+		// If a leader had both connections, or may have had, the probe was probably
+		// refused for its login, not for its client identifier. After a long time without
+		// a leader, try anyway: the broker's rules may have changed.
 		boolean mayBeIdentifier = !look.sawLeader() || (row != null && row.verdict() != Verdict.COEXISTS)
 				|| look.hasLasted(LONG_VACANCY);
 		return (facts.has(TURNED_AWAY) && mayBeIdentifier) || (look.addressHasWorked() && !facts.isRefused());
 	}
 
-	/** Another replica may have credentials, or a way to the broker, that work. */
+	/**
+	 * Whether a leader that cannot connect must give up its lease. Another replica may
+	 * have working credentials, or a working network path to the broker.
+	 */
 	private static boolean mustYield(Facts facts) {
 		boolean failedTrial = !facts.hasConnectedAsLeader() && facts.observed().now() - facts.deadlines().trial() >= 0;
 		return facts.has(ENABLED) && facts.observed().role() != Role.STANDBY && facts.has(SESSION_PAUSES)
@@ -141,8 +169,9 @@ record Decision(Dial dial, boolean mayLead, boolean mustYield, boolean ready, Se
 	}
 
 	/**
-	 * A replica cannot tell a wrong address from an outage. It assumes an outage only if
-	 * its address has worked before, and there is no leader or a disconnected one.
+	 * Whether this replica has never reached the broker, and no outage explains that. A
+	 * wrong address looks like an outage, so an outage is assumed only if the address has
+	 * worked before, and the leader is absent or disconnected too.
 	 */
 	private static boolean isUnreached(Facts facts) {
 		Look look = facts.look();

@@ -1,26 +1,42 @@
 package io.gobridge.mqtt.engine.second;
 
-/** How the second connection may dial. */
+/**
+ * Whether and how the second connection, which is only for publishing, may connect. A
+ * {@link ClientIdProbe} first checks that its Clean Start cannot discard the durable
+ * session.
+ */
 enum Dial {
 
-	/** Not at all, until a verdict is corrected or due to be checked. */
+	/**
+	 * Do not connect: the second connection is disabled, or the broker was found not to
+	 * allow it and no new check is due.
+	 */
 	CLOSED,
 
-	/** Not yet. */
+	/** Do not connect yet, and ask again later. */
 	WAIT,
 
-	/** Not before this replica has tried to store the first row, as its turn to probe. */
+	/**
+	 * First try to insert the session's first broker row. The replica that succeeds
+	 * probes before the other replicas.
+	 */
 	CLAIM_TURN,
 
-	/** A probe shows that the broker accepts this instance, and nothing follows it. */
+	/**
+	 * Only probe, to learn whether the broker accepts this instance. Do not open the
+	 * second connection.
+	 */
 	PROBE_ONLY,
 
-	/** The durable session may not exist, so the probe stays connected meanwhile. */
+	/**
+	 * Connect while the probe is still connected. The durable session may not exist yet,
+	 * so a probe that finds no session proves nothing.
+	 */
 	BESIDE_PROBE,
 
 	/**
-	 * The durable session is connected, so a probe that does not find it proves that the
-	 * broker tells identifiers apart.
+	 * Connect after the probe has disconnected. The durable session is connected, so a
+	 * probe that finds no session proves that the broker tells client identifiers apart.
 	 */
 	BESIDE_SESSION;
 

@@ -17,8 +17,9 @@ import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials the two connections of one process, in turns. The session's own comes first.
- * Thread-safe.
+ * Opens the session's connection and the second connection (for publishing) one after the
+ * other, since the {@link ClientIdProbe} that precedes the second connection could take
+ * the session over. The session has priority. Thread-safe.
  */
 public final class DialOrder {
 
@@ -36,8 +37,9 @@ public final class DialOrder {
 	private volatile @Nullable ProbedAttempt second;
 
 	/**
-	 * Creates it.
-	 * @param connected told of each connection of the session, on the wire's thread
+	 * Creates a sequencer that has no connection yet.
+	 * @param connected called on the transport's thread whenever the session has
+	 * connected
 	 */
 	DialOrder(BrokerConnector connector, Coordinator coordinator, Runnable connected) {
 		this.connector = connector;
@@ -45,9 +47,13 @@ public final class DialOrder {
 		this.connected = connected;
 	}
 
-	/** Completes when the session may dial. */
+	/**
+	 * Withdraws a running attempt of the second connection. The result completes when the
+	 * session may connect.
+	 */
 	public CompletableFuture<Void> makeWay() {
-		// First, so that an attempt which is not found below learns that it must wait.
+		// Report first, so that an attempt that begins after the check below sees that it
+		// must wait.
 		this.coordinator.report((facts) -> facts.with(false, Mark.SESSION_PAUSES));
 		ProbedAttempt attempt = this.second;
 		if (attempt == null) {
@@ -82,7 +88,10 @@ public final class DialOrder {
 		return attempt;
 	}
 
-	/** No other client is to blame for a takeover by the probe. */
+	/**
+	 * Turns a "session taken over" that our own probe may have caused into an ordinary
+	 * close, so that no other client is blamed.
+	 */
 	private Disconnection explained(Disconnection reason) {
 		ProbedAttempt attempt = this.second;
 		boolean probed = attempt != null && attempt.mayHaveEnded(this.own)

@@ -29,18 +29,30 @@ import static io.gobridge.mqtt.engine.second.Mark.TURNED_AWAY;
 import static io.gobridge.mqtt.engine.second.Mark.WATCHING;
 
 /**
- * All that a {@link Decision} depends on. Each event is a method that returns the facts
- * after it.
+ * Everything that an instance knows when it makes an {@link ElectionDecision}. Immutable:
+ * each event is a method that returns the facts after that event.
+ * <p>
+ * The <i>second connection</i> is only for publishing, and a {@link ClientIdProbe}
+ * precedes it. Replicas compete for a lease, whose holder leads and informs the standbys
+ * through a {@link BrokerRow}.
  *
  * @param verdict how the broker treats the second connection
  * @param failure why the second connection is down, or {@code null} if that is no problem
  * @param look the last successful one
  * @param adopted the row whose verdict was last taken over from a leader
+ * @param observed the current state of the session and its connections
+ * @param flags the conditions that events have set
+ * @param lease the result of the last successful read of the lease
+ * @param adoptedRow the leader's row whose verdict this replica has last copied
+ * @param deadlines the time limits for taking and keeping the lease
  */
 public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nullable String failure, Look look,
 		@Nullable BrokerRow adopted, Deadlines deadlines) {
 
-	/** Before the first event, which replaces the observation. */
+	/**
+	 * The facts before the first event. Their observation is a placeholder, which the
+	 * first event replaces.
+	 */
 	static Facts initial(boolean enabled, long now) {
 		Observation none = new Observation(now, Role.STANDBY, SessionState.STOPPED, false, 0, Observation.Link.DOWN,
 				false);
@@ -52,7 +64,10 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 		return this.marks.contains(mark);
 	}
 
-	/** A refusal counts only while the second connection is meant to be open. */
+	/**
+	 * Whether the broker refuses the second connection. Always {@code false} while the
+	 * verdict keeps that connection closed anyway.
+	 */
 	boolean isRefused() {
 		return has(REFUSED) && !this.verdict.closes();
 	}
@@ -86,7 +101,10 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 		return roleChanged().with(this.verdict, null).with(!this.verdict.closes(), STARTING);
 	}
 
-	/** The start waits no longer, since the broker has answered or is not going to. */
+	/**
+	 * The startup no longer waits for the broker, which has answered or is not expected
+	 * to answer.
+	 */
 	public Facts startEnded() {
 		return with(false, STARTING);
 	}
@@ -118,7 +136,10 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 		return with(true, ACCEPTED);
 	}
 
-	/** The second connection is up, or a probe that was all that it could do. */
+	/**
+	 * The second connection is up, or the probe has succeeded where only a probe was
+	 * allowed.
+	 */
 	public Facts connected() {
 		return accepted().resolved();
 	}
@@ -129,7 +150,7 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 
 	/**
 	 * The broker has not accepted a probe.
-	 * @param turnedAway whether that may be for its identifier
+	 * @param turnedAway whether the probe's client identifier may be the reason
 	 * @param besideSession whether the session is connected with the same credentials
 	 */
 	Facts probeFailed(boolean turnedAway, boolean besideSession) {
@@ -138,17 +159,21 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 	}
 
 	/**
-	 * One connection has ended as the next began. A restart of a broker or a proxy also
-	 * ends connections, but not each time.
-	 * @param takeover whether the broker has given that as its reason
+	 * The broker has ended one of our connections when it accepted the next. Without a
+	 * stated takeover, this must happen twice to prove that the broker treats both as one
+	 * client, since a restart of a broker or proxy also ends connections.
+	 * @param takeover whether the broker gave the reason "session taken over"
 	 */
 	Facts evicted(boolean takeover) {
 		return (takeover || has(EVICTED_ONCE)) ? found(Verdict.SAME_CLIENT) : with(true, EVICTED_ONCE);
 	}
 
-	/** An attempt of this process has shown how the broker treats the connection. */
+	/**
+	 * An attempt of this process has shown how the broker treats the second connection.
+	 */
 	Facts found(Verdict found) {
-		// After it has worked, a refusal more likely means new credentials.
+		// Once both connections have worked together, a refusal more likely means that
+		// the credentials have changed.
 		if (found == Verdict.REFUSED && has(COEXISTED)) {
 			return this;
 		}
@@ -172,11 +197,15 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 		Facts facts = with(next, this.adopted, this.deadlines).with(true, LOOKED, WATCHING)
 			.with(false, LOOK_FAILED)
 			.adopting(next.rowOfSameBroker());
-		// No verdict will come from a leader that cannot connect.
+		// A leader that cannot connect will record no verdict, so the startup stops
+		// waiting.
 		return (next.leaderIs(Connection.DISCONNECTED) && next.leaderForbidsProbes()) ? facts.startEnded() : facts;
 	}
 
-	/** Takes each verdict of a leader once, since what is found afterwards is newer. */
+	/**
+	 * Copies the verdict from a leader's row. Each verdict of a leader is copied only
+	 * once, or it would overwrite a newer result of this replica's own probe.
+	 */
 	private Facts adopting(@Nullable BrokerRow row) {
 		BrokerRow last = this.adopted;
 		if (row == null || !has(ENABLED) || this.observed.secondConnected()
@@ -218,7 +247,10 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 				this.deadlines.trial(), this.deadlines.epoch()));
 	}
 
-	/** What a leader tells its standbys. Its look is the one before its takeover. */
+	/**
+	 * Builds the row with which this leader informs its standbys. Earlier results come
+	 * from the row that it read before its takeover.
+	 */
 	BrokerRow ownRow() {
 		BrokerRow earlier = this.look.rowOfSameBroker();
 		boolean reached = has(ACCEPTED) || hasConnectedAsLeader()
@@ -226,18 +258,21 @@ public record Facts(Observation observed, Verdict verdict, Set<Mark> marks, @Nul
 		boolean failed = has(SESSION_FAILED) || this.observed.state() == SessionState.MIGRATION_REQUIRED;
 		Connection connection = this.observed.connected() ? Connection.CONNECTED
 				: failed ? Connection.DISCONNECTED : Connection.DIALLING;
-		// A leader without a second connection only passes a verdict on.
+		// A leader without a second connection cannot probe, so it repeats the verdict of
+		// the previous row.
 		Verdict known = has(ENABLED) ? this.verdict
 				: (earlier != null && earlier.verdict() != Verdict.PENDING) ? earlier.verdict() : Verdict.UNKNOWN;
 		return new BrokerRow(this.look.self(), this.look.broker(), reached, connection, known);
 	}
 
 	/**
-	 * Readings of the monotonic clock.
+	 * The time limits of the election, in nanoseconds of the monotonic clock.
 	 *
-	 * @param rest until then, a replica that has yielded leaves the lease to the others
-	 * @param trial by then, the session of a new leader has to have connected
-	 * @param epoch that of the session when the trial began
+	 * @param yieldUntil until when a replica that has given up the lease does not take it
+	 * again
+	 * @param connectBy when the session of a new leader must have connected
+	 * @param epochAtTakeover the session's connection number when the lease was taken; a
+	 * different number shows that the session has connected since
 	 */
 	record Deadlines(long rest, long trial, long epoch) {
 	}

@@ -9,29 +9,38 @@ import io.gobridge.mqtt.store.BrokerName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a standby knows after it has read the lease.
+ * A standby's view of the election, after it has read the lease and the
+ * {@link BrokerRow}, in which a leader records its broker and the state of its
+ * connection.
  *
  * @param self the name of this replica in the lease
- * @param broker the one that this replica is set up for
- * @param leader {@code null} if the lease is free or has run out
+ * @param broker the broker that this replica is configured for
+ * @param leader the holder of the lease, or {@code null} if the lease is free or has run
+ * out
  * @param age for how long {@code leader} has been the same
  * @param sawLeader whether the lease has had a leader in the life of this process
  * @param row what the latest leader that records its broker has written
- * @param tableMissing whether the schema is too old for such rows
+ * @param tableMissing whether the table of broker rows is missing or forbidden
  * @param eligible whether nothing but the broker keeps this replica from leading
+ * @param replicaName the name of this replica in the lease
+ * @param leaderAge for how long {@code leader} has been the same
+ * @param brokerRow the latest broker row, which a former leader may have written
  */
 record Look(String self, BrokerName broker, @Nullable String leader, Duration age, boolean sawLeader,
 		@Nullable BrokerRow row, boolean tableMissing, boolean eligible) {
 
-	/** Before the first look, and for an instance that is no replica. */
+	/**
+	 * The placeholder before the first read of the lease, and for an instance that is no
+	 * replica.
+	 */
 	static final Look NONE = new Look("", new BrokerName("", null), null, Duration.ZERO, false, null, false, false);
 
-	/** The row, if the present leader has written it. */
+	/** The broker row if the current leader has written it, otherwise {@code null}. */
 	@Nullable BrokerRow leadersRow() {
 		return (this.row != null && this.row.holder().equals(this.leader)) ? this.row : null;
 	}
 
-	/** The row, if it is about this replica's broker. */
+	/** The broker row if it names this replica's broker, otherwise {@code null}. */
 	@Nullable BrokerRow rowOfSameBroker() {
 		return (this.row != null && this.broker.isSameBroker(this.row.broker())) ? this.row : null;
 	}

@@ -1,54 +1,74 @@
 package io.gobridge.mqtt.engine.second;
 
-/** A fact that holds from one event to another. */
+/**
+ * A condition in the {@link ElectionFacts} that events set and clear. The <i>second
+ * connection</i> is the connection for publishing, which a {@link ClientIdProbe}
+ * precedes.
+ */
 enum Mark {
 
 	/** The session has a second connection: {@code publish.own-connection} is set. */
 	ENABLED,
 
-	/** The start is waiting for the broker's first answer. */
+	/** The startup is waiting for the broker's first answer to the second connection. */
 	STARTING,
 
 	/** The broker has accepted some connection of this process, at any time. */
 	ACCEPTED,
 
 	/**
-	 * The last word of the broker on the second connection is a refusal that waiting will
-	 * not cure.
+	 * The broker has last refused the second connection for a reason that waiting is
+	 * unlikely to cure, such as a wrong password.
 	 */
 	REFUSED,
 
-	/** That refusal was a failed TLS handshake. */
+	/** The latest {@link #REFUSED refusal} was a failed TLS handshake. */
 	TLS_FAILED,
 
 	/**
-	 * The last failed probe in this role may have failed only for its client identifier.
-	 * Only the session's own identifier can then show whether the credentials work.
+	 * The broker may have refused the last failed probe only for its client identifier.
+	 * Only a connection with the session's own identifier can then show whether the
+	 * credentials work. Cleared when the replica's role changes.
 	 */
 	TURNED_AWAY,
 
-	/** Both connections have been up together in this process, at any time. */
+	/**
+	 * This process has found, at any time, that the broker allows the second connection
+	 * beside the session's connection.
+	 */
 	COEXISTED,
 
-	/** One connection has ended as the next began, which may have been chance. */
+	/**
+	 * The broker has once ended one of our connections when it accepted the next, which
+	 * may have been a coincidence.
+	 */
 	EVICTED_ONCE,
 
-	/** A verdict that closes the second connection is due to be checked again. */
+	/**
+	 * If the broker was found not to allow the second connection, a new probe should
+	 * check that again.
+	 */
 	RECHECK_DUE,
 
-	/** The session has failed at every address, and waits for its next round. */
+	/**
+	 * The session has failed at every broker address, and waits before it tries them
+	 * again.
+	 */
 	SESSION_PAUSES,
 
-	/** The session has failed a round as this leader, and was not connected since. */
+	/**
+	 * Since this replica took the lease, the session has failed at every broker address,
+	 * and has not connected afterwards.
+	 */
 	SESSION_FAILED,
 
 	/** The replica has read the lease since it was started. */
 	LOOKED,
 
-	/** It has read the lease since its role last changed. */
+	/** The replica has read the lease since its role last changed. */
 	WATCHING,
 
-	/** Its last attempt to read the lease has failed. */
+	/** The replica's last attempt to read the lease has failed. */
 	LOOK_FAILED
 
 }

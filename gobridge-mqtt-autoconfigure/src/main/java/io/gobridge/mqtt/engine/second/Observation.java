@@ -3,13 +3,15 @@ package io.gobridge.mqtt.engine.second;
 import io.gobridge.mqtt.session.SessionState;
 
 /**
- * The facts that can change without an event. They are read again for each decision.
+ * The part of the {@link ElectionFacts} that can change without an event, and is
+ * therefore read again for each decision.
  *
  * @param now a reading of the monotonic clock
- * @param state that of the durable session
+ * @param state the state of the durable session
  * @param connected whether the durable session reports a connection
- * @param epoch the number of its latest connection
- * @param link what the wire says of that connection, which is known earlier
+ * @param epoch the number of the session's latest connection
+ * @param transport the state of that connection in the transport, which learns of a
+ * change before the session does
  */
 record Observation(long now, Role role, SessionState state, boolean connected, long epoch, Link link,
 		boolean secondConnected) {
@@ -19,10 +21,10 @@ record Observation(long now, Role role, SessionState state, boolean connected, l
 
 		DOWN,
 
-		/** It is up, and the broker has begun a new session for it. */
+		/** Connected, and the broker has begun a new session. */
 		NEW,
 
-		/** It is up, and the broker has resumed a session for it. */
+		/** Connected, and the broker has resumed an existing session. */
 		RESUMED
 
 	}

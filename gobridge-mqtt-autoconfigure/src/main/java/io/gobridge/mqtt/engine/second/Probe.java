@@ -18,9 +18,13 @@ import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.SessionSettings;
 
 /**
- * A connection that asks for a durable session as that session's own would, under an
- * identifier that nobody has used. A broker that has one for it ignores the identifier,
- * and then the probe has neither discarded nor shortened that session. For one thread.
+ * A short connection that tests whether the broker tells client identifiers apart. If the
+ * broker does not, the Clean Start of the second connection (for publishing) would
+ * discard the durable session.
+ * <p>
+ * The probe uses an identifier that was never used, so Session Present shows that the
+ * broker ignores identifiers. It sends the durable session's Clean Start flag and expiry,
+ * and so neither discards nor shortens that session. For one thread.
  */
 public final class Probe {
 
@@ -34,9 +38,10 @@ public final class Probe {
 	private final ConnectRequest request;
 
 	/**
-	 * Dials.
-	 * @param second what the connection for publishing is about to ask for
-	 * @param wanted asked just before CONNECT is sent
+	 * Begins to connect, without waiting.
+	 * @param second the request of the second connection, whose address and credentials
+	 * the probe uses
+	 * @param wanted asked just before CONNECT is sent; {@code false} cancels the probe
 	 */
 	Probe(BrokerConnector connector, SessionSettings session, ConnectRequest second, BooleanSupplier wanted) {
 		this.connector = connector;
@@ -63,13 +68,19 @@ public final class Probe {
 				of.allowPlaintextCredentials(), null, of.sslSocketFactory(), of.verifyHostname());
 	}
 
-	/** Whether the broker has resumed a session for it. */
+	/**
+	 * Waits for the CONNACK, and returns whether the broker has resumed a session for the
+	 * probe.
+	 */
 	boolean hasFoundSession() {
 		ConnAck ack = this.wire.answer.join();
 		return ack != null && ack.sessionPresent() && !this.request.cleanStart();
 	}
 
-	/** Whether the broker has turned a connection away, perhaps for its identifier. */
+	/**
+	 * Whether a connection that was not accepted may have been refused for its client
+	 * identifier.
+	 */
 	boolean isRefusal(Wire unanswered) {
 		Disconnection end = unanswered.end.join();
 		return switch (end.kind()) {
@@ -87,8 +98,9 @@ public final class Probe {
 	}
 
 	/**
-	 * Whether the peer keeps a silent connection open, as a broker does. A load balancer
-	 * without a broker hangs up on that too.
+	 * Whether the peer keeps a connection open while no CONNECT is sent. This tells a
+	 * broker that hangs up on our CONNECT from a load balancer without a broker, which
+	 * hangs up in any case.
 	 */
 	private boolean awaitsConnect() {
 		return Wire.dial(this.connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, () -> {
@@ -97,7 +109,10 @@ public final class Probe {
 		}).end.join().kind() == Disconnection.Kind.CLOSED;
 	}
 
-	/** Closes it, unless the broker may be creating a session that is yet to be ended. */
+	/**
+	 * Closes the probe, unless its CONNECT may have been sent. The broker may then create
+	 * a session, which {@link #disconnect} has to end.
+	 */
 	void withdraw() {
 		if (!this.wire.mayHaveSentConnect()) {
 			this.wire.connection().close(Duration.ZERO, 0);
@@ -111,7 +126,8 @@ public final class Probe {
 			return;
 		}
 		if (this.request.protocol() == ProtocolVersion.MQTT_3_1_1) {
-			// Only a clean start ends it. While the probe is up, it is nobody else's.
+			// In MQTT 3.1.1, only a clean session ends the probe's session. While the
+			// probe is connected, no other client can have that session.
 			Wire clean = Wire.dial(this.connector, variant(this.request, this.request.clientId(), true, 0),
 					new PacketIdentifiers(), ForwardingListener.DEAF, this.wire::isUp);
 			clean.answer.join();

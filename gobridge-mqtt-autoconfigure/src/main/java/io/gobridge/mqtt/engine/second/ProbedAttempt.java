@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt of the connection for publishing. Its clean start is sent only after a
- * {@link Probe} has shown that it cannot hit the durable session. A thread of its own
- * takes the steps, and ends when the probe has.
+ * One attempt to open the second connection, which is only for publishing. Its Clean
+ * Start is sent only after a {@link ClientIdProbe} has shown that it cannot discard the
+ * durable session. The result of the probe is reported as a {@link Verdict}. Each attempt
+ * has a thread, which ends with the probe.
  */
 final class ProbedAttempt implements BrokerConnection {
 
@@ -42,7 +43,7 @@ final class ProbedAttempt implements BrokerConnection {
 	 */
 	private static final Duration SHORT_PING_TIMEOUT = Duration.ofMillis(250);
 
-	/** Completes when the probe has left the broker. */
+	/** Completes when the probe has disconnected, or has turned out not to be allowed. */
 	final CompletableFuture<Void> probed = new CompletableFuture<>();
 
 	private final BrokerConnector connector;
@@ -55,7 +56,10 @@ final class ProbedAttempt implements BrokerConnection {
 
 	private final CompletableFuture<Wire> wire = new CompletableFuture<>();
 
-	/** The session's connection, from the probe's start until it has proved harmless. */
+	/**
+	 * The session's connection while the probe might take it over, otherwise
+	 * {@code null}.
+	 */
 	private volatile @Nullable Wire exposed;
 
 	ProbedAttempt(BrokerConnector connector, ConnectRequest request, Coordinator coordinator) {
@@ -65,8 +69,9 @@ final class ProbedAttempt implements BrokerConnection {
 	}
 
 	/**
-	 * Begins it.
-	 * @param own gives the session's connection, if this process has it
+	 * Starts the thread that probes and then connects.
+	 * @param own supplies the session's connection, or {@code null} if this process has
+	 * none
 	 */
 	void begin(Supplier<@Nullable Wire> own, PacketIdentifiers identifiers, ConnectionListener listener) {
 		Threads.daemon("gobridge-mqtt-" + this.coordinator.session.name() + "-probe", null, () -> {
@@ -110,7 +115,8 @@ final class ProbedAttempt implements BrokerConnection {
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
 		if (own != null && !hasSurvived(own)) {
-			// Another leader may have ended it.
+			// Without a confirmed lease, a new leader may have ended the session's
+			// connection, and not the probe.
 			if (this.coordinator.port.role() == Role.LEADER) {
 				judge(own, probe.wire);
 			}
@@ -132,8 +138,9 @@ final class ProbedAttempt implements BrokerConnection {
 	}
 
 	/**
-	 * There may be no durable session, so its absence proves nothing. But while the probe
-	 * is up, a broker that ignores identifiers has only the probe's session to discard.
+	 * Opens the second connection while the probe stays connected. The durable session
+	 * may not exist yet, so finding no session has proved nothing. But while the probe is
+	 * connected, a broker that ignores identifiers can discard only the probe's session.
 	 */
 	private CompletableFuture<Disconnection> dialBeside(Probe probe, PacketIdentifiers identifiers,
 			ConnectionListener listener, BooleanSupplier wanted) {
@@ -162,7 +169,8 @@ final class ProbedAttempt implements BrokerConnection {
 
 			@Override
 			public void closed(Disconnection reason) {
-				// Reported after the verdict, which explains it.
+				// begin() tells the listener later, after the verdict that explains the
+				// close.
 			}
 
 		}, wanted);
@@ -184,7 +192,10 @@ final class ProbedAttempt implements BrokerConnection {
 		return wire.answers(this.request.connectTimeout());
 	}
 
-	/** Reports it if the broker has ended one connection, and has kept the newer one. */
+	/**
+	 * Reports an eviction if the broker has ended the older connection and kept the newer
+	 * connection.
+	 */
 	private void judge(Wire older, Wire newer) {
 		Disconnection end = older.reason();
 		if (end != null && (end.kind() == Disconnection.Kind.LOST || end.kind() == Disconnection.Kind.SERVER_DISCONNECT)
@@ -197,7 +208,9 @@ final class ProbedAttempt implements BrokerConnection {
 		return own != null && own == this.exposed;
 	}
 
-	/** Sends no further CONNECT, except to end the probe's session. */
+	/**
+	 * Cancels the attempt: no further CONNECT is sent, except to end the probe's session.
+	 */
 	void withdraw() {
 		this.withdrawn.complete(null);
 	}
@@ -208,7 +221,10 @@ final class ProbedAttempt implements BrokerConnection {
 		this.wire.thenAccept((second) -> second.connection().close(bound, reasonCode));
 	}
 
-	/** Nobody but {@link #close} asks before the broker has accepted it. */
+	/**
+	 * Returns the second connection. Does not block in practice, since callers use it
+	 * only after the broker has accepted it.
+	 */
 	private BrokerConnection connection() {
 		return this.wire.join().connection();
 	}

@@ -6,7 +6,10 @@ import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.session.Degradation.Reason;
 
-/** A problem that a {@link Decision} shows, and its wording. */
+/**
+ * A problem with reaching the broker that an {@link ElectionDecision} finds, with the
+ * text and the remedy that operators see.
+ */
 enum Problem {
 
 	OTHER_BROKER(Reason.OTHER_BROKER, ""),
@@ -42,7 +45,10 @@ enum Problem {
 		};
 	}
 
-	/** The prefix is that of the session's keys. */
+	/**
+	 * Returns the advice for operators.
+	 * @param prefix the prefix of the session's configuration properties
+	 */
 	String remedy(Facts facts, String prefix) {
 		String disable = "set " + prefix + "publish.own-connection=false. ";
 		boolean turnedAway = facts.has(Mark.TURNED_AWAY);

@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.engine.second;
 
-/** What an instance is to its durable session. */
+/**
+ * The role of an instance among the replicas of a session. The replica that holds the
+ * lease in the database leads.
+ */
 public enum Role {
 
 	/** A replica that has no lease, or is still taking over. */

@@ -20,8 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the leader's {@link BrokerRow} for a standby, as seldom as it can, and reports
- * each {@link Look}. For the thread that reads the lease, unless a method says otherwise.
+ * Tracks for a standby which replica leads, and reports a {@link LeaseSnapshot} to the
+ * coordinator after each read of the lease. Reads the {@link BrokerRow}, in which the
+ * leader records its broker, as seldom as possible. For the thread that reads the lease,
+ * unless a method says otherwise.
  */
 public final class RowReader {
 
@@ -35,13 +37,21 @@ public final class RowReader {
 
 	private final BrokerName broker;
 
-	/** The pauses between reads while the second connection waits for the leader. */
+	/**
+	 * The pauses between reads of the broker row while the second connection (for
+	 * publishing) waits for the result of the leader's probe.
+	 */
 	private final Backoff whileAwaited = new Backoff(LeaseCandidate.LOOK_INTERVAL, Decision.HEAD_START);
 
-	/** The same if the leader has written no row, or a verdict closes the connection. */
+	/**
+	 * The longer pauses between reads while the broker row is unlikely to change: the
+	 * leader has written no row, or the broker allows no second connection.
+	 */
 	private final Backoff whileUnlikely = new Backoff(LeaseCandidate.LOOK_INTERVAL, Duration.ofMinutes(1));
 
-	/** How long the next tenure may last without a connection. */
+	/**
+	 * How long this replica gets to connect to the broker when it next takes the lease.
+	 */
 	private final Backoff trials = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
 	private boolean sawLeader;
@@ -50,11 +60,14 @@ public final class RowReader {
 
 	private long nextRead;
 
-	/** Whether the next look has to read the row in any case. */
+	/**
+	 * Whether the broker row must be read after the next read of the lease, regardless of
+	 * the pauses.
+	 */
 	private volatile boolean outdated = true;
 
 	/**
-	 * Reads nothing yet.
+	 * Creates a tracker, without reading from the database.
 	 * @param self the name of this replica in the lease
 	 */
 	public RowReader(Coordinator coordinator, BrokerTable table, String self, BrokerName broker) {
@@ -65,10 +78,11 @@ public final class RowReader {
 	}
 
 	/**
-	 * Follows a read of the lease.
-	 * @param leader {@code null} if the lease is free or has run out
+	 * Reports a read of the lease to the coordinator.
+	 * @param leader the holder of the lease, or {@code null} if the lease is free or has
+	 * run out
 	 * @param eligible whether nothing but the broker keeps this replica from leading
-	 * @return whether it may take the lease
+	 * @return whether this replica may take the lease
 	 */
 	public boolean look(@Nullable String leader, boolean eligible) throws SQLException {
 		Decision decision = report(leader, eligible);
@@ -91,7 +105,10 @@ public final class RowReader {
 		return Decision.of(this.coordinator.await((facts) -> facts.looked(look)));
 	}
 
-	/** Reads the row when the leader has changed, or while an answer is awaited. */
+	/**
+	 * Returns the broker row. Queries the database after a change of leader, and at
+	 * intervals while the leader has no row or the second connection is down.
+	 */
 	private @Nullable BrokerRow read(@Nullable String leader) throws SQLException {
 		long now = this.coordinator.clock.nanoTime();
 		Facts facts = this.coordinator.latest();
@@ -99,7 +116,8 @@ public final class RowReader {
 				|| (facts.has(Mark.ENABLED) && !this.coordinator.port.isSecondConnected());
 		boolean changed = !Objects.equals(leader, facts.look().leader());
 		if (changed) {
-			// A takeover need not wait for a row that is known.
+			// If the lease has become free and the row is known, another read would only
+			// delay the takeover.
 			this.outdated |= leader != null || awaiting;
 			this.sawLeader = true;
 			this.whileAwaited.reset();
@@ -118,8 +136,10 @@ public final class RowReader {
 	}
 
 	/**
-	 * Has the next look read the row again. Any thread.
-	 * @param running whether only the role of this replica changes, and it does not stop
+	 * Reports that this replica has stopped reading the lease, and marks the broker row
+	 * as outdated. Any thread.
+	 * @param running {@code true} if the replica only changes its role, {@code false} if
+	 * it stops
 	 */
 	public void stopLooking(boolean running) {
 		this.outdated = true;
@@ -127,8 +147,10 @@ public final class RowReader {
 	}
 
 	/**
-	 * This replica has taken the lease, and has sent nothing yet.
-	 * @param writer runs the statements that store its row
+	 * Reports that this replica has taken the lease, and warns if the previous leader
+	 * used another broker. Called before the session connects.
+	 * @param writer runs the statements that store the broker row
+	 * @return the reporter that must be told of each renewal
 	 */
 	public RowWriter tookLease(Executor writer) {
 		Duration trial = this.trials.next();

@@ -16,33 +16,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the connection over which the template publishes, and lets it dial when the
- * {@link Decision} allows. Where a verdict closes it, the template uses the connection of
- * the durable session. Thread-safe.
+ * Starts the second connection, over which the template publishes, and lets it connect
+ * when the {@link ElectionDecision} allows. If a probe's {@link Verdict} is that the
+ * broker allows no second connection, the template uses the connection of the durable
+ * session. Thread-safe.
  */
 public final class SecondConnection {
 
 	private static final Logger logger = LoggerFactory.getLogger(SecondConnection.class);
 
-	/** How soon it notices that it may dial, if no event says so. */
+	/**
+	 * How often a waiting attempt checks whether it may connect, since that can change
+	 * without an event.
+	 */
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
 	public final DialOrder order;
 
 	private final Coordinator coordinator;
 
-	/** Only used while an event is applied, like {@link #warned}. */
+	/**
+	 * The pauses between probes while the broker refuses the second connection. Like
+	 * {@link #warned}, only used while the coordinator applies an event, so it needs no
+	 * lock.
+	 */
 	private final Backoff whileRefused = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
 	private boolean warned;
 
-	/** The permission that the next event may give. */
+	/**
+	 * The permission to connect that an attempt waits for. It is checked after each
+	 * event.
+	 */
 	private volatile @Nullable CompletableFuture<Void> pending;
 
-	/** Completes when the start has had an answer, or can expect none. */
+	/**
+	 * Completes when the broker has first answered after the start, or no answer is
+	 * expected any more.
+	 */
 	private volatile CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
 
-	/** Completes when the attempt that has asked last may dial. */
+	/** Completes when the latest attempt may connect. */
 	private volatile CompletableFuture<Void> permission = CompletableFuture.completedFuture(null);
 
 	SecondConnection(Coordinator coordinator, BrokerConnector connector) {
@@ -51,7 +65,7 @@ public final class SecondConnection {
 	}
 
 	/**
-	 * Does not wait for the broker.
+	 * Starts the second connection, without waiting for the broker.
 	 * @param engine starts the session that uses this connection
 	 */
 	public void start(Runnable engine) {
@@ -64,10 +78,12 @@ public final class SecondConnection {
 
 	/** Returns when the broker has answered, since readiness depends on that. */
 	public void awaitAnswer() {
-		// A stop drops the timer of the start.
+		// This wait needs its own timeout, since a stop cancels the timer that start()
+		// has set.
 		Duration bound = this.coordinator.session.connectTimeout().plusSeconds(1);
 		this.answered.copy().completeOnTimeout(null, bound.toMillis(), TimeUnit.MILLISECONDS).join();
-		// The problems that follow from the answer are shown by then.
+		// Wait until the coordinator has also reported the problems that follow from the
+		// answer.
 		this.coordinator.await(UnaryOperator.identity());
 	}
 
@@ -93,10 +109,13 @@ public final class SecondConnection {
 		});
 	}
 
-	/** After the event, dials as soon as it may, without what is left of its back-off. */
+	/**
+	 * Reports an event, and then lets the second connection connect as soon as it may,
+	 * skipping the rest of its back-off.
+	 */
 	private void hurry(UnaryOperator<Facts> event) {
 		CompletableFuture<Void> awaited = this.permission;
-		// Before the event, which may give the permission.
+		// Read before the event is reported, since the event may complete the permission.
 		boolean given = awaited.isDone();
 		this.coordinator.report(event);
 		if (given) {
@@ -105,7 +124,10 @@ public final class SecondConnection {
 		check(awaited);
 	}
 
-	/** Acts on what an event has changed. Called for one event at a time. */
+	/**
+	 * Reacts to an event: diverts publishes after a new verdict, lets a waiting attempt
+	 * connect, and ends the startup's wait. Called for one event at a time.
+	 */
 	void follow(Facts before, Facts after) {
 		if (after.verdict() != before.verdict() || (before.has(Mark.RECHECK_DUE) && !after.has(Mark.RECHECK_DUE))) {
 			this.coordinator.port.divert(after.verdict().closes());
@@ -152,7 +174,8 @@ public final class SecondConnection {
 					SessionSettings.prefix(this.coordinator.session.name()), Runbook.PUBLISH_CONNECTION);
 		}
 		if (!adopted && verdict == Verdict.SAME_CLIENT) {
-			// The probe has ended its connection, so there is no need for a back-off.
+			// Our own probe has ended the session's connection, so the session reconnects
+			// without a back-off.
 			this.coordinator.port.reconnectSession();
 		}
 		else if (!adopted) {

@@ -6,14 +6,18 @@ import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSnapshot;
 
 /**
- * All that this package needs of the engine. Any thread may call it, and no method waits.
- * The last four methods are only called if there is a second connection.
+ * Gives the election access to a durable session and to its second connection, which is
+ * only for publishing. Any thread may call the methods, and none blocks. The last four
+ * are only called if there is a second connection.
  */
 public interface SessionPort {
 
 	Role role();
 
-	/** Whether a provider has declared the session, so that readiness ignores it. */
+	/**
+	 * Whether the session comes from a provider at run time, and not from properties. The
+	 * application's readiness ignores such sessions.
+	 */
 	default boolean isProvided() {
 		return false;
 	}
@@ -26,13 +30,16 @@ public interface SessionPort {
 
 	boolean isSecondConnected();
 
-	/** Has the durable session dial now, if it is waiting to reconnect. */
+	/** Makes the durable session connect now, if it is waiting to reconnect. */
 	void reconnectSession();
 
-	/** Has the second connection dial now, unless it is connected. */
+	/** Makes the second connection connect now, unless it is connected. */
 	void reconnectSecond();
 
-	/** Says whether the template has to use the connection of the durable session. */
+	/**
+	 * Sets whether the template publishes over the connection of the durable session,
+	 * instead of the second connection.
+	 */
 	void divert(boolean toSession);
 
 	/** Runs a task later, unless the second connection is stopped by then. */

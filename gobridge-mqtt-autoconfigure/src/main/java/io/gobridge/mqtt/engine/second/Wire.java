@@ -17,12 +17,15 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watched connection, for a thread that waits for its steps. The transport bounds
- * each wait. Thread-safe.
+ * A connection to the broker that tracks its CONNACK and its end, so that a thread can
+ * wait for them. The transport's timeouts bound each wait. Thread-safe.
  */
 final class Wire extends ForwardingListener {
 
-	/** Completes with {@code null} if it ends without being accepted. */
+	/**
+	 * Completes with the CONNACK, or with {@code null} if the connection ends without
+	 * being accepted.
+	 */
 	final CompletableFuture<@Nullable ConnAck> answer = new CompletableFuture<>();
 
 	final CompletableFuture<Disconnection> end = new CompletableFuture<>();
@@ -39,8 +42,9 @@ final class Wire extends ForwardingListener {
 	}
 
 	/**
-	 * Dials, and does not wait.
-	 * @param wanted asked just before CONNECT is sent
+	 * Begins to connect, without waiting.
+	 * @param wanted asked just before CONNECT is sent; {@code false} closes the
+	 * connection instead
 	 */
 	static Wire dial(BrokerConnector connector, ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener, BooleanSupplier wanted) {
@@ -65,7 +69,10 @@ final class Wire extends ForwardingListener {
 		return this.connectBegun;
 	}
 
-	/** Waits for the answer to a PINGREQ, which is bounded here without a keep alive. */
+	/**
+	 * Sends a PINGREQ, and returns whether the broker answers in time. The wait has its
+	 * own timeout, since keep alive may be off.
+	 */
 	boolean answers(Duration bound) {
 		return connection().ping()
 			.thenApply((none) -> isUp())
@@ -73,12 +80,12 @@ final class Wire extends ForwardingListener {
 			.join();
 	}
 
-	/** Why it has ended, or {@code null} if it has not. */
+	/** Why the connection has ended, or {@code null} if it has not. */
 	@Nullable Disconnection reason() {
 		return (this.end.isDone() || connection().isOver()) ? this.end.join() : null;
 	}
 
-	/** Disconnects, and waits until the broker has read that. */
+	/** Disconnects, and waits until the connection has ended. */
 	void leave(int reasonCode) {
 		connection().close(Duration.ofSeconds(1), reasonCode);
 		this.end.join();
@@ -86,10 +93,11 @@ final class Wire extends ForwardingListener {
 
 	@Override
 	public boolean mayConnect() {
-		// First, so that whoever withdraws the attempt finds it set.
+		// Set before asking, so that a thread that withdraws the attempt too late sees
+		// that CONNECT may be sent.
 		this.connectBegun = true;
 		if (!this.wanted.getAsBoolean()) {
-			// It would otherwise wait for an answer until its timeout.
+			// Close the connection, or it would wait for a CONNACK until its timeout.
 			this.connection.thenAccept((unwanted) -> unwanted.close(Duration.ZERO, 0));
 			return false;
 		}

@@ -19,15 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where each leader tells the other replicas when its oldest waiting message arrived. The
- * records are rows of the outboxes' leases, so they need no migration. A record names its
- * tenure, so it needs no fence: a late write counts as missing. For one thread at a time.
+ * Stores when the oldest waiting message of each inbox arrived, so that other replicas do
+ * not expire de-duplication keys that the backlog still needs. The records are rows of
+ * {@code GOBRIDGE_OUTBOX_LEASE}, which saves a migration.
+ * <p>
+ * Each record names its tenure (one replica's time as the leader). So writes need not
+ * check the lease: a former leader's late record counts as missing. For one thread at a
+ * time.
  */
 public final class ArrivalTable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ArrivalTable.class);
 
-	/** Has the number of the format, and is followed by the key of the lease. */
+	/**
+	 * The prefix of a record's key, which the {@code INBOX_ID} follows. The 1 is the
+	 * version of the stored format.
+	 */
 	private static final String PREFIX = "gobridge:arrival-1:";
 
 	private static final String LEASES = "SELECT " + LeaseRow.COLUMNS
@@ -42,7 +49,10 @@ public final class ArrivalTable {
 
 	private final DataSource source;
 
-	/** Lasts until the next start, since each failed statement costs a connection. */
+	/**
+	 * Whether the table was found missing or forbidden. It is not tried again until a
+	 * restart, since each failed statement discards a connection.
+	 */
 	private boolean forbidden;
 
 	public ArrivalTable(DataSource source) {
@@ -95,11 +105,11 @@ public final class ArrivalTable {
 	}
 
 	/**
-	 * What a leader has found. It stays true throughout the tenure, since later messages
-	 * are younger. Another tenure may import older ones.
+	 * The age of a backlog, as its leader has recorded it. No older message can appear
+	 * during that tenure, but a later tenure may import older messages.
 	 *
 	 * @param tenure the number of the lease
-	 * @param readAt when the leader looked
+	 * @param readAt when the leader inspected its inbox
 	 * @param oldest the arrival of the oldest waiting message, or {@code readAt} if none
 	 * waited
 	 */
@@ -111,7 +121,7 @@ public final class ArrivalTable {
 
 	}
 
-	/** A lease, and the last record of any of its tenures. */
+	/** A lease and its latest arrival record, which a former leader may have written. */
 	public record Entry(ReplicaIdentity identity, LeaseRow lease, @Nullable Arrival arrival) {
 	}
 

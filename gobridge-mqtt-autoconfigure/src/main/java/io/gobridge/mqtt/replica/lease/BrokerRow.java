@@ -3,19 +3,21 @@ package io.gobridge.mqtt.replica.lease;
 import io.gobridge.mqtt.store.BrokerName;
 
 /**
- * What a leader has recorded of its broker, for the standbys and its successors.
+ * The row in which the leading replica records its broker and the state of its
+ * connections, for the standbys and later leaders.
  *
  * @param holder that leader's name in the lease
  * @param reached whether a replica has ever connected to these addresses
- * @param connection the state of its session's connection
- * @param verdict on the connection for publishing
+ * @param connection the state of the leader's MQTT connection
+ * @param verdict how the broker treats the second connection, which is only for
+ * publishing
  */
 public record BrokerRow(String holder, BrokerName broker, boolean reached, Connection connection, Verdict verdict) {
 
 	/** The state of a leader's connection. The names are stored. */
 	public enum Connection {
 
-		/** It has no answer yet. */
+		/** The leader is connecting, and the broker has not answered yet. */
 		DIALLING,
 
 		CONNECTED,
@@ -27,22 +29,33 @@ public record BrokerRow(String holder, BrokerName broker, boolean reached, Conne
 	/** How a broker treats the connection for publishing. The names are stored. */
 	public enum Verdict {
 
-		/** This leader will not find out. */
+		/**
+		 * The leader has no connection for publishing, and so does not test the broker.
+		 */
 		UNKNOWN,
 
-		/** This leader is about to find out. */
+		/** The broker has not been tested yet. */
 		PENDING,
 
-		/** It lives beside that of the session. */
+		/**
+		 * The broker allows the connection for publishing beside the session's
+		 * connection.
+		 */
 		COEXISTS,
 
-		/** The broker takes both for one client, so one ends the other. */
+		/**
+		 * The broker treats the session and the connection for publishing as one client,
+		 * so each disconnects the other.
+		 */
 		SAME_CLIENT,
 
-		/** The broker refuses it, although it accepts the credentials. */
+		/**
+		 * The broker refuses the connection for publishing, although it accepts the
+		 * credentials.
+		 */
 		REFUSED;
 
-		/** Whether the connection stays closed. */
+		/** Whether the connection for publishing must stay closed. */
 		public boolean closes() {
 			return this == SAME_CLIENT || this == REFUSED;
 		}

@@ -19,8 +19,8 @@ import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements on the {@link BrokerRow} of one client identifier. Without its table
- * they do nothing. Thread-safe.
+ * Reads and writes the {@link BrokerRow} of one client identifier. If the table is
+ * missing or forbidden, reads find nothing and writes are ignored. Thread-safe.
  */
 public final class BrokerTable {
 
@@ -30,7 +30,10 @@ public final class BrokerTable {
 
 	private static final String READ = "SELECT " + COLUMNS + " FROM " + TABLE + " WHERE INBOX_ID = ?";
 
-	/** So that a late statement of a former leader changes nothing. */
+	/**
+	 * Requires that the writer holds the lease, so that a late statement of a former
+	 * leader changes nothing.
+	 */
 	private static final String HELD = " FROM GOBRIDGE_SESSION_LEASE L WHERE L.INBOX_ID = ? AND L.HOLDER = ?";
 
 	private static final String INSERT = "INSERT INTO " + TABLE + " (" + COLUMNS + ", INBOX_ID) ";
@@ -59,7 +62,7 @@ public final class BrokerTable {
 		return this.schema.isMissing();
 	}
 
-	/** Returns {@code null} if there is none. */
+	/** Reads the row, or returns {@code null} if the row or its table is missing. */
 	public @Nullable BrokerRow read() throws SQLException {
 		List<BrokerRow> found = unlessMissing((connection) -> {
 			if (!this.schema.isKnown()) {
@@ -91,7 +94,10 @@ public final class BrokerTable {
 				named(row.getString("SECOND_CONNECTION"), Verdict.values(), Verdict.UNKNOWN));
 	}
 
-	/** A later version may know more names. */
+	/**
+	 * Parses a stored enum name, with a fallback for names that a later version has
+	 * added.
+	 */
 	private static <E extends Enum<E>> E named(String name, E[] known, E otherwise) {
 		return Arrays.stream(known).filter((one) -> one.name().equals(name)).findAny().orElse(otherwise);
 	}
@@ -111,7 +117,7 @@ public final class BrokerTable {
 		});
 	}
 
-	/** Stores the row unless there is one, without the lease. */
+	/** Inserts the row unless a row exists. Does not require the lease. */
 	public void offer(BrokerRow row) throws SQLException {
 		unlessMissing(
 				(connection) -> connection.insert(INSERT + "VALUES (?, ?, ?, ?, ?, ?, ?)", values(row).toArray()));

@@ -5,17 +5,18 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.store.JdbcText;
 
 /**
- * What a leader's statements require of the database: that the lease is this tenure's,
- * and that the tenure's last confirmed renewal and row are there. A database loses only
- * its last commits, so it then has all earlier ones too.
+ * The SQL condition that makes a leader's statement take no effect after a takeover or a
+ * database failover. It requires that the lease still belongs to this tenure (one
+ * replica's time as the leader), and that the last confirmed renewal and inbox row still
+ * exist. A failover loses only the latest commits, so all earlier commits then exist too.
  *
  * @param inbox the key of the lease
- * @param number that of the tenure
- * @param holder tells two tenures apart that got one number, because a failover of the
- * database has lost the first
- * @param beat the lease's counter of renewals has reached at least this
- * @param file the file of the last row, or 0 before the first
- * @param at where that row begins
+ * @param number the lease number of the tenure
+ * @param holder the leader's name, which tells two tenures apart that got the same number
+ * because a failover lost the first
+ * @param beat the lowest acceptable value of the lease's renewal counter
+ * @param file the file number of the last written inbox row, or 0 before the first write
+ * @param at the offset of that row in its file
  */
 public record Fence(long inbox, long number, String holder, long beat, long file, long at) {
 
@@ -24,12 +25,18 @@ public record Fence(long inbox, long number, String holder, long beat, long file
 	private static final String LAST_ROW = "SELECT 1 AS ONE FROM GOBRIDGE_INBOX WRITTEN "
 			+ "WHERE WRITTEN.INBOX_ID = ? AND WRITTEN.FILE_ID = ? AND WRITTEN.START_AT = ?";
 
-	/** Selects the lease's row, or none. Takes the {@link #arguments}. */
+	/**
+	 * The SQL condition, which matches the lease's row only while the fence holds. Its
+	 * parameters are the {@link #arguments}.
+	 */
 	public String condition() {
 		return (this.file == 0) ? HELD : HELD + " AND EXISTS (" + LAST_ROW + ")";
 	}
 
-	/** The same for a deletion, whose own table MySQL lets it read only as a copy. */
+	/**
+	 * The {@link #condition} for a DELETE on the inbox table. MySQL lets a DELETE read
+	 * its own table only through a derived table.
+	 */
 	public String conditionOfDeletion() {
 		return condition().replace(LAST_ROW, "SELECT 1 FROM (" + LAST_ROW + " LIMIT 1) COPIED");
 	}
@@ -41,7 +48,7 @@ public record Fence(long inbox, long number, String holder, long beat, long file
 		return Stream.of(Stream.of(before), lease, row).flatMap((part) -> part).toArray();
 	}
 
-	/** A value for a column of the lease. */
+	/** Wraps text as a statement argument for a column of the lease table. */
 	public static JdbcText text(String column, String value) {
 		return JdbcText.of("GOBRIDGE_SESSION_LEASE", column, value);
 	}

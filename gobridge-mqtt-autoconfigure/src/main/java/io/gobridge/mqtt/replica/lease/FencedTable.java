@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The base of a table that only the holder of a lease may change. It repeats each
- * statement until the database answers, and ends the tenure if one does not pass its
- * {@link Fence}. So methods fail only when the tenure is over. For one thread at a time,
- * except for {@link #abort}.
+ * The base class for a table that only the holder of a lease may change. Repeats each
+ * statement until the database answers. If a statement does not pass its {@link Fence},
+ * which checks the lease, the tenure (this replica's time as the leader) ends. So methods
+ * fail only when the tenure is over. For one thread at a time, except for {@link #abort}.
  */
 public abstract class FencedTable implements AutoCloseable {
 
@@ -32,9 +32,13 @@ public abstract class FencedTable implements AutoCloseable {
 		this.connection = new StatementRunner(lease.source, TIMEOUT, SharedConnections.Use.STATEMENT);
 	}
 
-	/** Runs an insert into the inbox, whose row all later statements then require. */
+	/**
+	 * Inserts a row into the inbox. The fence then requires that row, so the next
+	 * statement notices if a failover has lost it.
+	 */
 	protected final void insertFenced(String statement, long file, long at, byte[] content) throws IOException {
-		// The lock makes a takeover wait for the commit, so the next leader sees the row.
+		// FOR UPDATE makes a takeover wait for the commit, so the next leader sees the
+		// row.
 		fenced((fence) -> {
 			OptionalInt rows = this.connection.insert(statement + fence.condition() + " FOR UPDATE",
 					fence.arguments(file, at, content));
@@ -44,8 +48,9 @@ public abstract class FencedTable implements AutoCloseable {
 	}
 
 	/**
-	 * Confirms the row of an earlier attempt, whose answer was lost or whose commit was
-	 * cancelled. Only a later commit proves that the synchronous standby has that row.
+	 * Renews the lease to confirm a row that an earlier attempt has inserted, but whose
+	 * answer was lost or whose commit was cancelled. Only a later commit proves that the
+	 * database's synchronous standby has that row.
 	 */
 	private boolean confirmRow(Fence withRow) throws SQLException {
 		boolean passed = new LeaseTable(this.connection, this.lease.identity).renew(withRow);
@@ -55,14 +60,19 @@ public abstract class FencedTable implements AutoCloseable {
 		return passed;
 	}
 
-	/** Assigns to columns of the lease's row. */
+	/** Updates columns of the lease's row, if the fence holds. */
 	protected final void changeLease(String assignment, Object... values) throws IOException {
-		// With useAffectedRows, MariaDB counts only a row that changes.
+		// Also raise BEAT: with useAffectedRows, MariaDB counts a row only if it changes.
 		this.lease.changed(fenced((fence) -> this.connection
 			.update(LeaseTable.change(assignment + ", BEAT = BEAT + 1", fence), fence.arguments(values)) == 1));
 	}
 
-	/** Runs a statement that tells whether it has passed the fence, which is returned. */
+	/**
+	 * Runs a statement with the current fence, and ends the tenure if the statement does
+	 * not pass.
+	 * @param statement returns whether it has passed the fence
+	 * @return the fence that was used
+	 */
 	protected final Fence fenced(Reader<Fence, Boolean> statement) throws IOException {
 		if (this.lease.isReadOnly()) {
 			this.lease.release();
@@ -89,7 +99,8 @@ public abstract class FencedTable implements AutoCloseable {
 				boolean first = this.lease.obstacle == null;
 				this.lease.obstacle = StatementRunner.describe(ex);
 				if (first) {
-					// No pause yet, since the connection may only have been stale.
+					// Retry the first failure at once, since the connection may only have
+					// been stale.
 					logger.debug("A statement of the inbox has failed, and is repeated: {}", this.lease.obstacle);
 				}
 				else {

@@ -25,14 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One tenure of a replica as the leader. Its {@link LeaseGroup} renews it several times a
- * second. While that fails the lease <i>lapses</i>, which only pauses the tenure. It is
- * over when another replica has taken the lease, this one gives it up, or the database
- * has lost some of its commits. Safe for any thread.
+ * The lease that makes a replica the leader of a session, for one <i>tenure</i>. The
+ * {@link LeaseGroup} renews the lease several times a second. While renewals fail, the
+ * lease <i>lapses</i>, which only pauses the tenure. The tenure is over when another
+ * replica takes the lease, this replica gives it up, or the database loses commits. Each
+ * statement checks for that with a {@link Fence}. Safe for any thread.
  */
 public final class Lease {
 
-	/** How long the standbys wait for a renewal. */
+	/** How long the standbys wait for a renewal before they take the lease. */
 	public static final Duration DURATION = SharedConnections.TIMEOUT;
 
 	/** The pause between two renewals, and before a failed statement is repeated. */
@@ -43,28 +44,38 @@ public final class Lease {
 	/** How long a renewal is relied on: less than the duration, since clocks drift. */
 	private static final long TRUSTED_NANOS = DURATION.toNanos() * 3 / 4;
 
-	/** A standby, if there is one, takes a free lease within this many looks. */
+	/**
+	 * How often a freed lease is polled for a successor. A running standby takes the
+	 * lease within that time.
+	 */
 	private static final int LOOKS_FOR_SUCCESSOR = 10;
 
 	private static final String LOCK_NOT_AVAILABLE = "55P03";
 
-	/** Reaches the database outside the pool. */
 	public final DataSource source;
 
 	public final ReplicaIdentity identity;
 
 	public final SessionClock clock;
 
-	/** Why a statement of the inbox is being repeated. */
+	/**
+	 * The failure for which a statement of the inbox is being repeated, or {@code null}.
+	 */
 	volatile @Nullable String obstacle;
 
-	/** {@code null} if this replica has no endpoints, and so answers no standby. */
+	/**
+	 * Answers the requests that standbys forward, or is {@code null} if this replica has
+	 * no Actuator endpoints.
+	 */
 	volatile @Nullable RequestWatch requests;
 
-	/** Set by its group. */
+	/** Runs the tasks of {@link #followUp}. The {@link LeaseGroup} sets it. */
 	volatile Executor followUps = Runnable::run;
 
-	/** Only the latest report counts, so none piles up. */
+	/**
+	 * The pending call of the renewal listener. A newer call replaces it, so calls cannot
+	 * pile up behind a slow listener.
+	 */
 	private final AtomicReference<@Nullable Runnable> dueReport = new AtomicReference<>();
 
 	private final AtomicReference<Fence> fence;
@@ -80,22 +91,30 @@ public final class Lease {
 	/** The time just before the last successful renewal was sent. */
 	private volatile long askedAt;
 
-	/** Whether the lease's counter may be ahead of the fence, after a lost answer. */
+	/**
+	 * Whether the renewal counter in the database may be higher than the fence's, as
+	 * after a lost answer.
+	 */
 	private final AtomicBoolean beatUncertain = new AtomicBoolean();
 
-	/** The lease as it was read after a statement had been refused. */
+	/** The lease's row as it was read after a statement had not passed the fence. */
 	private volatile @Nullable LeaseRow refusedBy;
 
-	/** Whether the last {@link Renewal} has left it out, because its row was locked. */
+	/**
+	 * Whether the last {@link Renewal} has skipped this lease, because its row was
+	 * locked.
+	 */
 	private volatile boolean skipped;
 
-	/** The counter as the thread of the renewals has last read it. */
+	/** The renewal counter, as the renewing thread has last read it. */
 	private long beatRead = Long.MAX_VALUE;
 
-	/** The time just before that read was sent. */
+	/** The time just before the query for {@link #beatRead} was sent. */
 	private long beatReadAt;
 
-	/** Creates one that is not renewed until {@link LeaseGroup#keep} gets it. */
+	/**
+	 * Creates a lease that is not renewed until it is passed to {@link LeaseGroup#keep}.
+	 */
 	Lease(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock, long askedAt,
 			Consumer<@Nullable SQLException> renewals) {
 		this.source = source;
@@ -107,7 +126,7 @@ public final class Lease {
 	}
 
 	/**
-	 * Stands in for the lease of an inbox that is only to be read. It is not in the
+	 * Creates a placeholder lease for reading an inbox. The placeholder is not in the
 	 * database, and the first attempt to write ends it.
 	 */
 	public static Lease readOnly(DataSource source, ReplicaIdentity identity) {
@@ -128,12 +147,15 @@ public final class Lease {
 		return Objects.requireNonNull(this.fence.get());
 	}
 
-	/** The database has confirmed a row of the inbox. */
+	/** Records a committed row of the inbox, which the fence requires from now on. */
 	void wrote(long file, long at) {
 		this.fence.updateAndGet((known) -> known.withRow(file, at));
 	}
 
-	/** The database has confirmed a change of the lease that was no renewal. */
+	/**
+	 * Records that a statement other than a regular renewal has raised the renewal
+	 * counter.
+	 */
 	void changed(Fence used) {
 		reached(used.beat() + 1);
 		this.beatUncertain.set(true);
@@ -151,9 +173,13 @@ public final class Lease {
 		refused(used, row, Runnable::run);
 	}
 
-	/** The same, with an executor for the callbacks of {@link #ended()}. */
+	/**
+	 * Like {@link #refused(Fence, LeaseRow)}, with an executor for the callbacks of
+	 * {@link #ended()}.
+	 */
 	void refused(Fence used, LeaseRow row, Executor callbacks) {
-		// If a later row has been written since, the fence's row may rightly be gone.
+		// Ignore an outdated fence: after a later write, this leader may itself have
+		// deleted the row that the fence required.
 		if (used.hasSameRow(fence())) {
 			if (this.refusedBy == null) {
 				this.refusedBy = row;
@@ -163,24 +189,34 @@ public final class Lease {
 		}
 	}
 
-	/** Whether it is over because the database has lost commits, and is still ours. */
+	/**
+	 * Whether the tenure has ended because the database lost commits, while the lease
+	 * still names this replica.
+	 */
 	public boolean wentBack() {
 		LeaseRow row = this.refusedBy;
 		return row != null && fence().holder().equals(row.holder());
 	}
 
-	/** See {@link io.gobridge.mqtt.store.SharedVolume#survivingRenewals}. */
+	/**
+	 * How many of this tenure's renewals the database has kept, or {@link Long#MAX_VALUE}
+	 * if no commits were found to be lost.
+	 */
 	public long survivingRenewals() {
 		LeaseRow row = this.refusedBy;
 		return (row != null) ? row.survivingRenewals(fence()) : Long.MAX_VALUE;
 	}
 
-	/** Whether it was renewed so recently that no other replica can have taken it. */
+	/**
+	 * Whether the lease was renewed so recently that no other replica can have taken it.
+	 */
 	public boolean isConfirmed() {
 		return !isOver() && this.clock.nanoTime() - this.askedAt < TRUSTED_NANOS;
 	}
 
-	/** Why a statement of its inbox is being repeated, or {@code null}. */
+	/**
+	 * The failure for which a statement of the inbox is being repeated, or {@code null}.
+	 */
 	public @Nullable String obstacle() {
 		return this.obstacle;
 	}
@@ -211,7 +247,10 @@ public final class Lease {
 		return this.successorExpected;
 	}
 
-	/** Waits for some time, or until the tenure is over. Keeps an interrupt. */
+	/**
+	 * Waits for the given time, or until the tenure is over. Preserves the thread's
+	 * interrupt status.
+	 */
 	public void pause(Duration time) {
 		boolean interrupted = Thread.interrupted();
 		try {
@@ -226,9 +265,10 @@ public final class Lease {
 	}
 
 	/**
-	 * Frees it in the database, once the tenure is over. Blocks.
-	 * @param look reads it together with the replica's other leases
-	 * @param lookInterval the pause between two looks of a standby
+	 * Frees the lease in the database once the tenure is over, and waits briefly for a
+	 * successor.
+	 * @param look reads the lease together with the replica's other leases
+	 * @param lookInterval how often a standby polls the lease
 	 */
 	void free(LeaseTable table, Reader<LeaseTable, LeaseRow> look, Duration lookInterval) {
 		try {
@@ -242,14 +282,16 @@ public final class Lease {
 			logger.debug("The lease could not be freed, so it runs out", ex);
 		}
 		finally {
-			// After a failure, the other replicas may well reach the database.
+			// After a failure, expect a successor: the other replicas may still reach the
+			// database.
 			this.successorExpected.complete(true);
 		}
 	}
 
 	/**
-	 * Renews it between two statements of its inbox, if the last {@link Renewal} has
-	 * skipped it: under load, those keep its row locked nearly all the time.
+	 * Renews the lease between two statements of the inbox, if the last {@link Renewal}
+	 * has skipped it. Under load, the inbox's statements keep the lease's row locked
+	 * nearly all the time.
 	 */
 	void renewIfSkipped(StatementRunner connection) throws SQLException {
 		if (this.skipped) {
@@ -257,7 +299,8 @@ public final class Lease {
 			long now = this.clock.nanoTime();
 			Fence used = fence();
 			try {
-				// The next statement finds out why it was refused.
+				// A refused renewal is ignored here, since the next statement checks the
+				// same fence.
 				if (new LeaseTable(connection, this.identity).renew(used)) {
 					reached(used.beat() + 1);
 					confirm(now);
@@ -295,8 +338,9 @@ public final class Lease {
 	}
 
 	/**
-	 * The lease was read after a {@link Renewal}, and is still ours. A higher counter
-	 * than at the last such read proves a renewal since that one was asked for.
+	 * Records a read after a {@link Renewal} that has found the lease still ours. If the
+	 * counter has risen since the previous read, the lease counts as renewed at the time
+	 * of that previous read.
 	 */
 	void saw(long beat, long askedAt, boolean skipped) {
 		if (beat > this.beatRead) {
@@ -326,8 +370,8 @@ public final class Lease {
 	}
 
 	/**
-	 * Runs what follows from a renewal on another thread. Logging or starting a thread
-	 * for each of many sessions would make the next renewal late.
+	 * Runs a task off the renewing thread. Logging or starting a thread there, for each
+	 * of many sessions, would delay the next renewal.
 	 */
 	public void followUp(Runnable task) {
 		this.followUps.execute(task);

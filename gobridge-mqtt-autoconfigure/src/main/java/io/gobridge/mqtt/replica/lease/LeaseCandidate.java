@@ -18,15 +18,22 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a lease for one replica, and takes it when it is free. For one thread at a
- * time.
+ * Polls the lease of one session for this replica, and takes the lease when it is free or
+ * has run out. A <i>look</i> is one poll, and a <i>tenure</i> is one replica's time as
+ * the leader. For one thread at a time.
  */
 public final class LeaseCandidate implements AutoCloseable {
 
-	/** The pause between two looks, which adds to the time without a leader. */
+	/**
+	 * The shortest pause between two polls of the lease. It adds to the time without a
+	 * leader.
+	 */
 	public static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
-	/** What it shares with the other sessions of this replica. */
+	/**
+	 * Polls and renews this lease together with the leases of the replica's other
+	 * sessions.
+	 */
 	public final LeaseGroup group;
 
 	public final ReplicaIdentity identity;
@@ -41,15 +48,21 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private volatile @Nullable Function<Lease, RequestWatch> requestWatches;
 
-	/** The last look, if it allows taking the lease. */
+	/**
+	 * The lease's row from the last poll if the lease may be taken, otherwise
+	 * {@code null}.
+	 */
 	private @Nullable LeaseRow free;
 
-	/** The renewals missing from the row that this replica has last tried to take. */
+	/**
+	 * The renewals that the database had lost when this replica last tried to take the
+	 * lease, or {@code null}.
+	 */
 	private @Nullable LostRenewals lost;
 
 	private long highestNumber;
 
-	/** The group's count at the last look. */
+	/** The value of {@link LeaseGroup#recoveries} at the last poll. */
 	private long recoveries;
 
 	private boolean withLedger;
@@ -57,13 +70,13 @@ public final class LeaseCandidate implements AutoCloseable {
 	/**
 	 * Whether the last write was cancelled or got no answer. The lease may then show
 	 * cancelled commits, whose absence after a failover would be reported as a loss. So
-	 * it is not read until a write succeeds.
+	 * the lease is not read until a write succeeds.
 	 */
 	private boolean writesBlocked;
 
 	/**
-	 * Creates one that shares nothing with others. Opens no connection yet.
-	 * @param source makes connections that no pool limits
+	 * Creates a candidate with a {@link LeaseGroup} of its own. Opens no connection yet.
+	 * @param source opens connections outside any pool
 	 */
 	public LeaseCandidate(DataSource source, ReplicaIdentity identity, SessionClock clock) {
 		this(new LeaseGroup(SharedConnections.of(source), clock), identity);
@@ -81,22 +94,28 @@ public final class LeaseCandidate implements AutoCloseable {
 		return this.group.holder;
 	}
 
-	/** Where the leaders record their broker. */
+	/** The table in which each leader records its broker. */
 	public BrokerTable brokers() {
 		return this.brokers;
 	}
 
-	/** Sets what answers the requests of standbys, in each tenure that begins later. */
+	/**
+	 * Sets the factory of the {@link RequestWatch} that answers standbys' requests.
+	 * Applies to leases that are taken from now on.
+	 */
 	public void watchRequestsWith(Function<Lease, RequestWatch> watches) {
 		this.requestWatches = watches;
 	}
 
-	/** Reads the lease, which does not count as a look. Any thread. */
+	/** Reads the lease, without affecting when it counts as run out. Any thread. */
 	public LeaseRow read() throws SQLException {
 		return StatementRunner.once(this.group.connections, (runner) -> new LeaseTable(runner, this.identity).read());
 	}
 
-	/** Says that the ledger is in the same database. Called before any other method. */
+	/**
+	 * Makes {@link #tryWrites} also test the subscription ledger, which is in the same
+	 * database. Called before any other method.
+	 */
 	public void includeLedger() {
 		this.withLedger = true;
 	}
@@ -108,19 +127,21 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.group.tryWrites(this.withLedger);
 		}
 		catch (SQLException ex) {
-			// The remedy may apply only to new connections.
+			// Replace the connections, since a fix such as a new privilege may apply only
+			// to new connections.
 			this.group.connections.distrust();
 			throw ex;
 		}
 	}
 
-	/** How long to wait before the next look. */
+	/** How long to wait before the next poll of the lease. */
 	public Duration lookInterval() {
 		return this.group.lookInterval();
 	}
 
 	/**
-	 * Reads the lease. Fails until this replica has the connections that a leader needs.
+	 * Polls the lease, and decides whether it may be taken. Fails until this replica has
+	 * the connections that a leader needs.
 	 * @param wentBack run if the database has forgotten a change of leader that this
 	 * replica saw
 	 */
@@ -138,8 +159,9 @@ public final class LeaseCandidate implements AutoCloseable {
 			allowForRecovery();
 			over = this.watch.saw(row, this.group.clock.nanoTime());
 			if (this.watch.isNewlyOverdue()) {
-				// Fails while the database takes no writes, which restarts the count: the
-				// leader cannot renew then, and needs time to recover afterwards.
+				// If the database takes no writes, this fails and restarts the expiry
+				// timer: the leader cannot renew then, and needs time to recover
+				// afterwards.
 				tryWrite();
 			}
 			if (over && row.holder() != null) {
@@ -153,8 +175,8 @@ public final class LeaseCandidate implements AutoCloseable {
 		if (remember(row)) {
 			wentBack.run();
 		}
-		// This replica's name is left by a take whose answer was lost, or by a tenure
-		// that has ended.
+		// A lease in this replica's own name may be taken too. It remains from a take()
+		// whose answer was lost, or from a tenure that has ended.
 		if (over || holder().equals(row.holder())) {
 			this.free = row;
 		}
@@ -162,8 +184,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * A leader recovers its sessions one after the other, which may outlast a lease. Only
-	 * it has their lost messages, so each recovery restarts the count of all.
+	 * Restarts the expiry timer whenever the leader has recovered any session from a
+	 * database failover. Recovering all sessions may take longer than a lease lasts, and
+	 * only that leader still has the lost messages.
 	 */
 	private void allowForRecovery() {
 		long seen = this.group.recoveries();
@@ -195,8 +218,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * After a successful {@link #take}: what the replaced row lacked, or {@code null}.
-	 * Its leader has not recovered from that, or it would have begun another tenure.
+	 * After a successful {@link #take}, returns and clears the previous leader's renewals
+	 * that the database has lost, or returns {@code null}. That leader has not recovered
+	 * from the loss, or it would have begun another tenure.
 	 */
 	public @Nullable LostRenewals takeLostRenewals() {
 		LostRenewals renewals = this.lost;
@@ -206,9 +230,9 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/**
 	 * Takes the lease if the last look allows it, and keeps renewing it.
-	 * @param renewals told of each renewal: with {@code null}, or with why the lease has
-	 * lapsed
-	 * @return {@code null} if another replica has it
+	 * @param renewals called with {@code null} after each renewal, and with the failure
+	 * while the lease cannot be renewed
+	 * @return the lease, or {@code null} if another replica has it
 	 */
 	public @Nullable Lease take(Consumer<@Nullable SQLException> renewals) throws SQLException {
 		LeaseRow row = this.free;
@@ -217,11 +241,13 @@ public final class LeaseCandidate implements AutoCloseable {
 			return null;
 		}
 		if (LeaseRow.ABSENT.equals(row)) {
-			// The row may have been deleted, and the inbox's files need a new number.
+			// The lease's row may have been deleted. The inbox's file numbers contain the
+			// lease number, so an earlier number must not be used again.
 			this.highestNumber = Math.max(this.highestNumber, this.table.lastStoredTenure());
 		}
 		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, holder(), row.firstBeatOfNext(), 0, 0);
-		// After a take whose answer was lost, the finding of that take still holds.
+		// If the answer to an earlier take() was lost, the row is already ours, and the
+		// loss found then still applies.
 		if (!holder().equals(row.holder())) {
 			this.lost = this.history.lostBy(row);
 		}
@@ -232,7 +258,8 @@ public final class LeaseCandidate implements AutoCloseable {
 			}
 		}
 		catch (SQLException ex) {
-			// A database that only reads has kept the leader from renewing, too.
+			// Restart the expiry timer: a database that refuses this write has also kept
+			// the leader from renewing.
 			this.watch.failed();
 			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;
@@ -247,9 +274,10 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Follows a tenure that {@link Lease#wentBack went back} with the next, whose files
-	 * then have numbers of their own.
-	 * @return {@code null} if another replica has the lease, or it was cancelled
+	 * Takes the lease again after the database has {@link Lease#wentBack lost commits}.
+	 * The new lease number keeps new inbox files apart from the lost files.
+	 * @return the lease, or {@code null} if another replica has it or the attempt was
+	 * cancelled
 	 */
 	public @Nullable Lease takeAgain(Consumer<@Nullable SQLException> renewals, BooleanSupplier cancelled) {
 		while (!cancelled.getAsBoolean()) {
@@ -278,7 +306,10 @@ public final class LeaseCandidate implements AutoCloseable {
 		return StatementRunner.describe(failure) + JdbcRefusal.quote(failure);
 	}
 
-	/** Stops looking, until the next look. */
+	/**
+	 * Leaves the group's polling and releases the connections. A later {@link #look}
+	 * resumes both.
+	 */
 	@Override
 	public void close() {
 		this.watch.failed();

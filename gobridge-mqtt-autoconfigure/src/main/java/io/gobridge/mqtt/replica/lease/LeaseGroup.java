@@ -29,14 +29,22 @@ import org.springframework.util.StringUtils;
 
 /**
  * The leases of one replica's sessions in a database. One statement reads all the leases
- * that the replica waits for, and one renews all that it has. Thread-safe.
+ * that the replica waits for, and one renews all that it has. A <i>look</i> is one poll
+ * of the leases, and a <i>tenure</i> is one replica's time as the leader of a session.
+ * Thread-safe.
  */
 public final class LeaseGroup {
 
-	/** A replica that renews looks less often, so it sends no more than a standby. */
+	/**
+	 * The poll interval of a replica that also renews leases. It is longer, so that such
+	 * a replica sends no more statements than a standby.
+	 */
 	private static final Duration LEADERS_LOOK_INTERVAL = Duration.ofMillis(300);
 
-	/** Each look wakes a thread, so more than 50 sessions look less often. */
+	/**
+	 * Lengthens the poll interval beyond 50 sessions, since each poll wakes a thread for
+	 * each session.
+	 */
 	private static final Duration LOOK_INTERVAL_PER_SESSION = Duration.ofMillis(2);
 
 	private static final int MAX_HOST_NAME = 150;
@@ -63,7 +71,10 @@ public final class LeaseGroup {
 	private final Executor followUps = Threads.pool(1, Duration.ofSeconds(1),
 			(task) -> Threads.daemon("gobridge-mqtt-lease-reports", null, task));
 
-	/** By whether they included the ledger. */
+	/**
+	 * The variants of the {@link TrialWrites} that have succeeded: {@code true} with the
+	 * ledger's table, {@code false} without.
+	 */
 	private final Set<Boolean> passedTrials = new HashSet<>();
 
 	private boolean renewing;
@@ -110,7 +121,10 @@ public final class LeaseGroup {
 		}
 	}
 
-	/** A replica that has just taken a lease may be about to get the others. */
+	/**
+	 * The pause between two polls. It stays short just after this replica has taken a
+	 * lease, since the other leases may be about to become free too.
+	 */
 	Duration lookInterval() {
 		return (this.held.isEmpty() || this.clock.nanoTime() - this.lastTakenAt < Lease.DURATION.toNanos())
 				? standbysLookInterval() : LEADERS_LOOK_INTERVAL;
@@ -122,7 +136,10 @@ public final class LeaseGroup {
 		return Duration.ofMillis(Math.max(millis, LeaseCandidate.LOOK_INTERVAL.toMillis()));
 	}
 
-	/** Returns a lease as another session has just read it, or reads those of all. */
+	/**
+	 * Returns a lease's row from a poll that another session has just made, or polls the
+	 * leases of all sessions.
+	 */
 	LeaseRow look(LeaseTable table) throws SQLException {
 		try {
 			return this.looks.next(table, lookInterval(), (all) -> read(table, all))
@@ -157,7 +174,10 @@ public final class LeaseGroup {
 		});
 	}
 
-	/** How often a leader was seen to follow its own tenure, as after a failover. */
+	/**
+	 * How often a leader was seen to take its own lease again, as it does after a
+	 * database failover.
+	 */
 	long recoveries() {
 		return this.recoveries.get();
 	}
@@ -202,7 +222,7 @@ public final class LeaseGroup {
 		}
 		catch (RuntimeException | Error ex) {
 			synchronized (this) {
-				// Nothing would renew them.
+				// This thread is dying, so give up the leases, which nothing would renew.
 				this.held.forEach(Lease::release);
 				due(connection);
 			}

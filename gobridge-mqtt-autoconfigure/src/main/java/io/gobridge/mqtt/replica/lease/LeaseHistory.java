@@ -8,12 +8,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far one replica has seen a lease advance, which shows when the database has lost
- * commits. For one thread at a time.
+ * Remembers how far one replica has seen a lease advance, to detect that the database has
+ * lost commits. The lease's number rises whenever the lease is taken, and its counter
+ * with each renewal. For one thread at a time.
  */
 final class LeaseHistory {
 
-	/** Makes one mark in about a second. */
+	/** Keeps about one sample a second, at four renewals a second. */
 	private static final int RENEWALS_PER_MARK = 4;
 
 	private static final int MAX_MARKS = 1024;
@@ -26,7 +27,7 @@ final class LeaseHistory {
 	/** The last leader that was seen. */
 	private @Nullable String leader;
 
-	/** The number of the tenure with which that leader has followed another. */
+	/** The lease number with which {@link #leader} replaced another replica, or 0. */
 	private long changedAt;
 
 	/**
@@ -67,7 +68,10 @@ final class LeaseHistory {
 		}
 	}
 
-	/** Returns {@code null} unless the row lacks renewals that were seen. */
+	/**
+	 * Returns the renewals that this replica has seen but the row lacks, or {@code null}
+	 * if there are none.
+	 */
 	@Nullable LostRenewals lostBy(LeaseRow row) {
 		Mark known = this.furthest;
 		Mark surviving = new Mark(row.number(), LeaseRow.renewals(row.beat()), Instant.EPOCH);

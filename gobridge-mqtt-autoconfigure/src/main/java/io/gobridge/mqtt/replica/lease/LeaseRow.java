@@ -7,11 +7,12 @@ import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease as the database has it. It holds no time, so no clocks are compared.
+ * The row of a lease in the database. It holds no time, so no clocks are compared. A
+ * <i>tenure</i> lasts from one taking of the lease to the next.
  *
  * @param number rises with each tenure; 0 if there has been none
- * @param beat its lower half counts the renewals of the tenure, and its upper half has
- * the count of the one before
+ * @param beat a counter whose lower 32 bits count the renewals of this tenure, and whose
+ * upper 32 bits hold the final count of the previous tenure
  * @param holder the leader, or {@code null} if the lease is free
  * @param imported the value of {@code store.import-from} whose import is complete
  */
@@ -27,7 +28,7 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 				JdbcText.readOptional(row, "IMPORTED"));
 	}
 
-	/** How often the tenure with this counter has been renewed. */
+	/** Extracts the number of renewals from a {@code beat} counter. */
 	public static long renewals(long beat) {
 		return beat & 0xFFFF_FFFFL;
 	}
@@ -47,11 +48,13 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 			return renewals(this.beat);
 		}
 		if (this.number <= refused.number()) {
-			// Unless the leader has freed it, the whole tenure was lost.
+			// The database has lost the whole tenure, unless the leader has only freed
+			// the lease.
 			return (this.number == refused.number() && this.holder == null) ? Long.MAX_VALUE : 0;
 		}
 		long before = this.beat >>> Integer.SIZE;
-		// A successor of an earlier release leaves the upper half as it is.
+		// A successor that runs an earlier release does not update the upper 32 bits, so
+		// the count is then unknown.
 		boolean known = this.number == refused.number() + 1 && before != refused.beat() >>> Integer.SIZE;
 		return (known && before < renewals(refused.beat())) ? before : Long.MAX_VALUE;
 	}

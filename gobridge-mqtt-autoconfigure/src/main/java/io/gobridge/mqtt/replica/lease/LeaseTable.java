@@ -15,10 +15,16 @@ import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.transaction.BlockedStatementException;
 
-/** The statements on the lease of one client identifier. For one thread at a time. */
+/**
+ * Reads, takes, renews and frees the lease of one client identifier in the database. For
+ * one thread at a time.
+ */
 final class LeaseTable implements AutoCloseable {
 
-	/** Names the inbox's table too, so that a replica without access never leads. */
+	/**
+	 * Reads leases. The query also names the inbox's table, so that it fails for a
+	 * replica without access to that table, which must never lead.
+	 */
 	private static final String READ = "SELECT " + LeaseRow.COLUMNS + ", INBOX_ID FROM GOBRIDGE_SESSION_LEASE "
 			+ "WHERE NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0) AND INBOX_ID ";
 
@@ -45,7 +51,10 @@ final class LeaseTable implements AutoCloseable {
 		return this.identity.inbox();
 	}
 
-	/** Keeps the connections open until it is closed, as a statement does. */
+	/**
+	 * Keeps the shared connections open until {@link #close}, even if this table runs no
+	 * statement.
+	 */
 	void retain() {
 		this.connection.retain();
 	}
@@ -54,7 +63,9 @@ final class LeaseTable implements AutoCloseable {
 		return read(List.of(inbox())).getOrDefault(inbox(), LeaseRow.ABSENT);
 	}
 
-	/** Reads those of these leases that exist. */
+	/**
+	 * Reads the leases of the given inboxes. Missing leases have no entry in the result.
+	 */
 	Map<Long, LeaseRow> read(List<Long> inboxes) throws SQLException {
 		return this.connection
 			.query(READ + JdbcStatements.in(inboxes.size()),
@@ -63,9 +74,12 @@ final class LeaseTable implements AutoCloseable {
 			.collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
 	}
 
-	/** The number of the last tenure that has left rows in the inbox, or 0. */
+	/**
+	 * The highest lease number under which the inbox's remaining rows were written, or 0.
+	 */
 	long lastStoredTenure() throws SQLException {
-		// The upper half of a file's number is its tenure, and a listing's is negated.
+		// The upper 32 bits of a FILE_ID are the lease number. Directory listings have
+		// negated IDs.
 		return this.connection
 			.query("SELECT MIN(FILE_ID), MAX(FILE_ID) FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?",
 					(row) -> Math.max(-row.getLong(1), row.getLong(2)) >> Integer.SIZE, inbox())
@@ -90,8 +104,9 @@ final class LeaseTable implements AutoCloseable {
 	}
 
 	/**
-	 * Fails if a commit has waited for a semi-synchronous standby through most of a lease
-	 * time. {@link #tryWrite} changes nothing, and so does not wait there.
+	 * Fails if a commit has waited for the database's semi-synchronous standby for more
+	 * than half the lease's duration. {@link #tryWrite} cannot detect that: it changes
+	 * nothing, and so does not wait for the standby.
 	 */
 	void checkSemiSync() throws SQLException {
 		String waits = this.connection.database().sql().semiSyncWaits();
@@ -109,7 +124,10 @@ final class LeaseTable implements AutoCloseable {
 		return this.connection.update(change("HOLDER = NULL", fence), fence.arguments()) == 1;
 	}
 
-	/** A statement that only the holder's {@link Fence#arguments} let take effect. */
+	/**
+	 * Builds an UPDATE of the lease that takes effect only while the fence holds. Its
+	 * last parameters are the {@link Fence#arguments}.
+	 */
 	static String change(String assignment, Fence fence) {
 		return "UPDATE GOBRIDGE_SESSION_LEASE SET " + assignment + " WHERE " + fence.condition();
 	}

@@ -3,13 +3,16 @@ package io.gobridge.mqtt.replica.lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a lease has run out: when it has stayed the same through a whole lease
- * time of successful looks. After an outage of the database, the leader thus has that
- * time to renew it first.
+ * Decides when a lease has run out: when successful polls have found it unchanged for a
+ * whole {@link Lease#DURATION}. After an outage of the database, the leader thus has that
+ * time to renew the lease before a standby takes it.
  */
 final class LeaseWatch {
 
-	/** The most that counts between two looks, since a longer gap may hide an outage. */
+	/**
+	 * The most time that counts between two polls, since a longer gap may hide an outage
+	 * of the database.
+	 */
 	private static final long LONGEST_STEP = Lease.DURATION.dividedBy(6).toNanos();
 
 	private static final long OVERDUE = Lease.DURATION.dividedBy(3).toNanos();
@@ -23,7 +26,7 @@ final class LeaseWatch {
 	private long unchangedFor;
 
 	/**
-	 * Records a successful look.
+	 * Records a successful poll of the lease.
 	 * @param now the monotonic time after the answer
 	 * @return whether the lease is free or has run out
 	 */
@@ -36,12 +39,18 @@ final class LeaseWatch {
 		return row.holder() == null || this.unchangedFor >= Lease.DURATION.toNanos();
 	}
 
-	/** Whether the last look was the first to miss several renewals. */
+	/**
+	 * Whether the last poll was the first to find the lease unchanged for a third of its
+	 * duration.
+	 */
 	boolean isNewlyOverdue() {
 		return this.newlyOverdue;
 	}
 
-	/** A look has failed or looking has stopped, so the count begins again. */
+	/**
+	 * Restarts the time until the lease runs out, as when a poll has failed or polling
+	 * has stopped.
+	 */
 	void failed() {
 		this.last = null;
 	}

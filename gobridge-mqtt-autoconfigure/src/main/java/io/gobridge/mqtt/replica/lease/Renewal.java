@@ -22,9 +22,12 @@ import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.Database.LeaseRenewal;
 
 /**
- * Renews leases with one statement, each behind its own fence. It passes over a lease
- * whose {@link RequestWatch} sleeps while a request waits. If it has renewed fewer leases
- * than it should, a read shows what has become of each.
+ * Renews several leases with one statement, each only if its {@link Fence} holds. If the
+ * statement renews too few rows, a query finds out why.
+ * <p>
+ * The statement also detects requests from standbys: it skips a lease that has a waiting
+ * request while its {@link RequestWatch} is asleep. The watch is then woken, and the
+ * renewal repeated.
  */
 final class Renewal {
 
@@ -35,12 +38,18 @@ final class Renewal {
 	/** The fence of each lease when the renewal began. */
 	private final Map<Lease, Fence> fences = new LinkedHashMap<>();
 
-	/** Selects the leases that pass their fences, and are not passed over. */
+	/**
+	 * The SQL condition for the leases that pass their fences, and are not skipped for a
+	 * waiting request.
+	 */
 	private final StringJoiner renewable = new StringJoiner(") OR (", "(", ")");
 
 	private final List<Object> renewableArguments = new ArrayList<>();
 
-	/** Holds for a lease {@code L} without requests, and always if no watch sleeps. */
+	/**
+	 * The SQL condition that no request waits for the lease with the alias {@code L}.
+	 * Always true if no watch is asleep.
+	 */
 	private String noRequest = "1 = 1";
 
 	private Renewal(StatementRunner connection, List<Lease> leases) {
@@ -78,7 +87,8 @@ final class Renewal {
 			}
 			boolean uncertain = !leases.stream().filter(Lease::takeUncertainty).toList().isEmpty();
 			if ((uncertain || !all) && renewal.readOutcomes(all, clock.nanoTime())) {
-				// That watch is awake now, so this time its lease is renewed.
+				// A lease was skipped for a waiting request. Its watch no longer sleeps,
+				// so a second run renews it.
 				run(connection, leases, skipsLocked);
 			}
 			watches.forEach(RequestWatch::wakeIfUnsure);
@@ -99,9 +109,9 @@ final class Renewal {
 	}
 
 	/**
-	 * Reads the leases, and tells each what has become of it.
+	 * Reads the leases, and tells each lease whether it was renewed, skipped or lost.
 	 * @param all whether the statement has renewed them all
-	 * @return whether a lease was passed over for a request
+	 * @return whether a lease was skipped because a request waits
 	 */
 	private boolean readOutcomes(boolean all, long askedAt) throws SQLException {
 		Collection<Fence> fences = this.fences.values();
@@ -125,7 +135,8 @@ final class Renewal {
 				lease.saw(found.row().beat(), askedAt, !all && !asked && found.row().beat() == used.beat());
 			}
 			else if (!lease.isOver()) {
-				// A tenure that is over may have freed the lease itself.
+				// Only for a lease that is still held: a lease that this replica has
+				// freed fails its fence too.
 				lease.refused(used, found.row(), lease::followUp);
 			}
 		}

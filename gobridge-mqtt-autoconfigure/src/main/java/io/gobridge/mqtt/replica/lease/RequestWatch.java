@@ -1,9 +1,9 @@
 package io.gobridge.mqtt.replica.lease;
 
 /**
- * The part of a leader that answers the requests of standbys, as a {@link Renewal} sees
- * it. While that part sleeps, the statement that renews the lease also looks for
- * requests, so that finding none costs no statement.
+ * Lets a {@link Renewal} wake the component of a leader that answers the requests of
+ * standbys. While that component sleeps, the statement that renews the lease also checks
+ * for requests, so an idle leader needs no extra polling.
  */
 public interface RequestWatch {
 
@@ -17,12 +17,16 @@ public interface RequestWatch {
 	String noRequest(String inbox);
 
 	/**
-	 * A renewal has met a request, or has failed, which the condition may have caused.
-	 * @return whether it was asleep, which it no longer is
+	 * Ends the sleep, because a renewal has found a request or has failed. The
+	 * {@link #noRequest} condition may have caused the failure.
+	 * @return whether the watch was asleep
 	 */
 	boolean alert();
 
-	/** The database has answered a renewal, so requests that may wait can be read. */
+	/**
+	 * Starts polling for requests if some may be waiting. Called after the database has
+	 * answered a renewal.
+	 */
 	void wakeIfUnsure();
 
 }

@@ -8,9 +8,10 @@ import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStore;
 
 /**
- * Tries the writes that a leader needs, on no row. A standby only reads, so it would
- * otherwise learn of a missing privilege, a read-only server or a setting that the stores
- * cannot work with only after it has replaced a leader that worked.
+ * Tries the writes that a leader needs, with statements that match no row. A standby only
+ * reads, so it would otherwise learn of a missing privilege, a read-only server or a
+ * setting that the stores cannot work with only after it has replaced a leader that
+ * worked.
  */
 final class TrialWrites {
 
@@ -26,7 +27,7 @@ final class TrialWrites {
 	private TrialWrites() {
 	}
 
-	/** Runs them in a transaction like those of the stores. */
+	/** Runs the writes in a transaction of the kind that the JDBC stores use. */
 	static void run(DataSource source, boolean withLedger) throws SQLException {
 		try {
 			new JdbcStore(source, Runnable::run).call((sql) -> sql.update(LEASE) + sql.update(APPEND)

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The standby's side of a row in the {@link RequestTable}. As a stream it is the leader's
- * answer, whose parts are fetched as they are read. For one thread at a time, except for
- * {@link #close}.
+ * An operator's request that a standby passes to the leader through a row of the
+ * {@link RequestTable}. Standby and leader update that row alternately, in numbered
+ * steps. The stream is the leader's answer, whose parts are fetched as they are read. For
+ * one thread at a time, except for {@link #close}.
  */
 final class ForwardedRequest extends InputStream {
 
@@ -43,7 +44,7 @@ final class ForwardedRequest extends InputStream {
 
 	private final AtomicBoolean closed = new AtomicBoolean();
 
-	/** The last step that this side has tried to make. */
+	/** The number of the last step that the standby has tried to write. */
 	private int step;
 
 	private InputStream part = InputStream.nullInputStream();
@@ -77,7 +78,8 @@ final class ForwardedRequest extends InputStream {
 	}
 
 	private byte[] exchange(byte[] content) throws SQLException, UnansweredRequestException {
-		// Counted first, since a statement that fails may still have taken effect.
+		// Count the step before writing it, since a statement that fails may still have
+		// taken effect.
 		this.step += 2;
 		this.table.advance(this.id, this.step, content);
 		return awaitLeader(RequestTable.LONGEST_STEP);
@@ -103,7 +105,8 @@ final class ForwardedRequest extends InputStream {
 						+ " has failed to answer it, or the database has lost it");
 			}
 			byte[] content = row.content();
-			// Confirming a former leader's claim would only make the outcome unknown.
+			// Ignore the claim of a leader that has lost the lease. After confirming it,
+			// the standby could no longer tell whether the request has run.
 			if (content != null && (row.step() > RequestTable.CLAIMED || row.currentLease() == this.leaseNumber)) {
 				return content;
 			}

@@ -27,7 +27,10 @@ public final class RequestRelay {
 		this.candidate = candidate;
 	}
 
-	/** Sets what runs the requests of standbys, in the tenures that begin from now on. */
+	/**
+	 * Sets the function that runs the requests of standbys. Applies to leases that this
+	 * replica takes from now on.
+	 */
 	public void answerWith(Function<byte[], InputStream> operations) {
 		BrokerSchema schema = this.candidate.group.brokerSchema;
 		this.candidate.watchRequestsWith((lease) -> new RequestResponder(lease, schema, operations));
@@ -35,7 +38,7 @@ public final class RequestRelay {
 
 	/**
 	 * Lets the leader run a request, at most once. Blocks.
-	 * @param write whether it may change something
+	 * @param write whether the request may change something
 	 * @return the answer, which has to be closed
 	 * @throws IllegalArgumentException if the request is too large
 	 */
@@ -53,7 +56,10 @@ public final class RequestRelay {
 		}
 	}
 
-	/** A leader that records its broker also knows the table of requests. */
+	/**
+	 * Fails unless the leader answers forwarded requests. Its broker row shows that it
+	 * does, since the broker table and the request table came with the same version.
+	 */
 	private void checkAnswers(@Nullable String leader) throws SQLException, UnansweredRequestException {
 		if (leader == null || leader.equals(this.candidate.holder())) {
 			throw new UnansweredRequestException("there is no leader yet", false);

@@ -29,9 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's side of the {@link RequestTable}, for one tenure. It sleeps while the
- * table is empty, and the next renewal finds out when it no longer is. One thread makes
- * all statements, so requests never take more than one connection from the inbox.
+ * Runs and answers the operators' requests that standbys put into the
+ * {@link RequestTable}, while this replica holds one lease. Standby and leader update a
+ * request's row alternately, in numbered steps.
+ * <p>
+ * The responder sleeps while the table is empty, and the next renewal of the lease wakes
+ * it for a new request. One thread runs all statements, so requests never take more than
+ * one connection from the inbox.
  */
 final class RequestResponder implements RequestWatch {
 
@@ -39,7 +43,10 @@ final class RequestResponder implements RequestWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(RequestResponder.class);
 
-	/** An empty part, for a standby that would otherwise take the leader for gone. */
+	/**
+	 * An empty part of the answer, sent during a slow request so that the standby does
+	 * not time out.
+	 */
 	private static final byte[] AT_WORK = { 1 };
 
 	private static final long AT_WORK_NANOS = Lease.DURATION.dividedBy(3).toNanos();
@@ -54,7 +61,10 @@ final class RequestResponder implements RequestWatch {
 
 	private final AtomicReference<State> state = new AtomicReference<>(State.UNSURE);
 
-	/** The rows of the last look, by their id. For the thread that is awake. */
+	/**
+	 * The requests found by the last poll, by their id. Only the polling thread uses this
+	 * map.
+	 */
 	private final Map<Long, Exchange> exchanges = new HashMap<>();
 
 	RequestResponder(Lease lease, BrokerSchema schema, Function<byte[], InputStream> operations) {
@@ -90,7 +100,7 @@ final class RequestResponder implements RequestWatch {
 		State next = State.UNSURE;
 		try {
 			Backoff pauses = RequestTable.pauses();
-			// After a request it stays awake briefly, since its caller may send another.
+			// Keep polling briefly after a request, since the operator may send another.
 			long sleepAt = this.lease.clock.nanoTime();
 			while (!this.lease.isOver()) {
 				if (look()) {
@@ -124,7 +134,9 @@ final class RequestResponder implements RequestWatch {
 		}
 	}
 
-	/** Returns whether any request has advanced. */
+	/**
+	 * Polls the table and serves each request. Returns whether any request has advanced.
+	 */
 	private boolean look() throws SQLException {
 		List<RequestTable.Listed> rows = this.table.list();
 		Set<Long> ids = rows.stream().map(RequestTable.Listed::id).collect(Collectors.toSet());
@@ -151,7 +163,7 @@ final class RequestResponder implements RequestWatch {
 
 	}
 
-	/** What this leader remembers of one row. */
+	/** The leader's in-memory state of one request. */
 	private final class Exchange {
 
 		private final byte[] token = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
@@ -193,7 +205,8 @@ final class RequestResponder implements RequestWatch {
 				return content != null && RequestResponder.this.table.advance(row.id(), this.step + 1, content);
 			}
 			catch (SQLException ex) {
-				// The database may refuse just this one, which must not hold up others.
+				// Give up this request: the database may refuse only its answer, which
+				// must not block the other requests.
 				this.failed = true;
 				logger.warn("The answer to a standby could not be stored: {}", StatementRunner.describe(ex));
 				throw ex;

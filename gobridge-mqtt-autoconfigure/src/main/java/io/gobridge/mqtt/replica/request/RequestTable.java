@@ -72,12 +72,15 @@ final class RequestTable {
 		this.inbox = identity.inbox();
 	}
 
-	/** The pauses between two looks at a row that has not changed. */
+	/** The pauses between two polls of a row that has not changed. */
 	static Backoff pauses() {
 		return new Backoff(Duration.ofMillis(16), Duration.ofMillis(48));
 	}
 
-	/** Returns {@code false} if there is no room. */
+	/**
+	 * Stores a request. Returns {@code false} if {@link #MAX_ROWS} requests of its kind
+	 * already wait.
+	 */
 	boolean insert(long id, long leaseNumber, boolean write, byte[] request) throws SQLException {
 		return update(INSERT, this.inbox, id, leaseNumber, write, firstStep(write), request, this.inbox, write);
 	}
@@ -86,7 +89,10 @@ final class RequestTable {
 		return write ? 0 : CONFIRMED;
 	}
 
-	/** Makes a step, if the row is at the one before. */
+	/**
+	 * Writes a step and its content. Returns {@code false} unless the row was at the
+	 * preceding step.
+	 */
 	boolean advance(long id, int step, byte[] content) throws SQLException {
 		return update("UPDATE " + TABLE + " SET STEP = ?, CONTENT = ?" + ROW + " AND STEP = ?", step, content,
 				this.inbox, id, step - 1);
@@ -104,7 +110,7 @@ final class RequestTable {
 
 	/**
 	 * Reads a row, or returns {@code null}.
-	 * @param step the only one whose content is read
+	 * @param step the expected step; at any other step, the content is not read
 	 */
 	@Nullable Found read(long id, int step) throws SQLException {
 		List<Found> rows = StatementRunner.once(this.source, (runner) -> runner.query(READ,
@@ -116,11 +122,17 @@ final class RequestTable {
 		return StatementRunner.once(this.source, (runner) -> runner.update(sql, arguments)) == 1;
 	}
 
-	/** A request, the only tenure in which it may run, and the content of step 0 or 2. */
+	/**
+	 * A request as the leader reads it. It may run only under the given lease number, and
+	 * has content only at steps 0 and 2.
+	 */
 	record Listed(long id, long leaseNumber, boolean write, int step, byte @Nullable [] content) {
 	}
 
-	/** A request, and the number of the lease now, which is 0 if that is free. */
+	/**
+	 * A request as the standby reads it, with the current lease number, which is 0 if the
+	 * lease is free.
+	 */
 	record Found(int step, byte @Nullable [] content, long currentLease) {
 	}
 

@@ -16,29 +16,41 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of the files of an {@link InboxVolume}, whose lock guards it. It is stored
- * whole as one row, which makes a rename atomic. Each version is a file with a negative
- * number, and the lowest counts. Files that it no longer names can be deleted.
+ * The directory of an {@link InboxVolume}: maps file names to the file numbers under
+ * which the database has their rows. Guarded by the volume's lock.
+ * <p>
+ * The listing is stored whole as one row, which makes a rename atomic. Each version gets
+ * a negative file number, and the lowest number is the current version. Files that the
+ * stored listing no longer names can be deleted.
  */
 final class FileListing {
 
 	private static final int FORMAT = 1;
 
 	/**
-	 * The most ranges that one deletion covers. Intake waits for it, and on MariaDB the
-	 * renewal of the lease does too.
+	 * The most ranges that one DELETE covers. Storing new messages waits for that
+	 * statement, and on MariaDB the renewal of the lease does too.
 	 */
 	private static final int MAX_JOINED = 8;
 
 	private final Map<String, StoredFile> files = new TreeMap<>();
 
-	/** Ranges of numbers, by their first, that the stored listing does not need. */
+	/**
+	 * The ranges of file numbers (first to last) that the stored listing does not name,
+	 * and that can be deleted.
+	 */
 	private final NavigableMap<Long, Long> unneeded = new TreeMap<>();
 
-	/** Numbers that only the stored listing still needs. */
+	/**
+	 * The numbers of deleted or replaced files. Their rows must stay until the next
+	 * listing is stored.
+	 */
 	private final List<Long> dropped = new ArrayList<>();
 
-	/** Its upper half is the tenure's number, so no two tenures use the same. */
+	/**
+	 * The last file number assigned. Its upper 32 bits are the lease number, so no two
+	 * leaders assign the same file number.
+	 */
 	private long lastNumber;
 
 	/** The number of the stored listing, or 0. */
@@ -56,7 +68,8 @@ final class FileListing {
 			this.listingNumber = stored.key();
 			decode(new FieldReader(stored.content()), location);
 		}
-		// What an earlier leader has left unnamed lies between the named files.
+		// An earlier leader may have left rows of unlisted files, so delete all numbers
+		// between the listed files.
 		long first = this.listingNumber + 1;
 		for (long named : numbers()) {
 			this.unneeded.put(first, named - 1);
@@ -139,7 +152,7 @@ final class FileListing {
 		return this.changed ? drain() : null;
 	}
 
-	/** Returns the row to be stored next. */
+	/** Encodes the listing as a new row, which the caller must store. */
 	FrameTable.Row drain() {
 		if (this.listingNumber != 0) {
 			this.dropped.add(this.listingNumber);
@@ -163,7 +176,8 @@ final class FileListing {
 	Map<Long, Long> drainUnneeded() {
 		NavigableSet<Long> needed = numbers();
 		needed.addAll(this.dropped);
-		// Keeps listings and files apart, whose numbers have a wide gap of deleted rows.
+		// Never join a range of listings (negative) with a range of files (positive): the
+		// DELETE would span a wide gap of already deleted rows.
 		needed.add(0L);
 		NavigableMap<Long, Long> ranges = new TreeMap<>();
 		int joined = 0;

@@ -17,12 +17,15 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inbox that is to be imported, once no replica wants its lease any more. For one
- * thread at a time.
+ * An inbox in the database whose messages are to be imported into another inbox, once no
+ * replica wants its lease any more. For one thread at a time.
  */
 public final class FormerInbox implements AutoCloseable {
 
-	/** A standby that still wants the inbox takes a free lease within this many looks. */
+	/**
+	 * How many polls must find the lease unchanged. A standby that still wants the inbox
+	 * takes a free lease within that time.
+	 */
 	private static final int LOOKS_FOR_STANDBY = 10;
 
 	private final LeaseCandidate candidate;
@@ -61,19 +64,22 @@ public final class FormerInbox implements AutoCloseable {
 		}
 	}
 
-	/** Whether the last look allows taking it. */
+	/**
+	 * Whether the last poll has found that no replica wants the inbox, so that its lease
+	 * may be taken.
+	 */
 	public boolean isAbandoned() {
 		return this.abandoned;
 	}
 
-	/** Whether a replica was seen to use it, and it has not been abandoned since. */
+	/** Whether a replica was seen to use the inbox, and has not abandoned it since. */
 	public boolean isInUse() {
 		return this.renewed;
 	}
 
 	/**
-	 * Works on it under its lease, which is freed afterwards.
-	 * @param work gets its directory
+	 * Takes the lease, runs an action on the inbox, and frees the lease.
+	 * @param work gets the inbox's directory
 	 * @throws IOException if a replica has the lease, or takes it meanwhile
 	 */
 	public void use(Consumer<Path> work) throws IOException, SQLException {
@@ -86,8 +92,9 @@ public final class FormerInbox implements AutoCloseable {
 		try {
 			InboxVolume volume = InboxVolume.open(lease);
 			work.accept(volume.directory());
-			// Clears the record of its own import: that data has just been moved out, so
-			// replicas that return to this inbox must run their import again.
+			// Clear the record of an earlier import into this inbox. Its data has just
+			// been moved out, so replicas that return to this inbox must run their import
+			// again.
 			volume.recordImport("");
 		}
 		catch (StoreException ex) {
@@ -101,7 +108,10 @@ public final class FormerInbox implements AutoCloseable {
 		}
 	}
 
-	/** The next look connects again, and begins a new count. */
+	/**
+	 * Releases the connections. The next {@link #look} connects again, and restarts the
+	 * count of unchanged polls.
+	 */
 	@Override
 	public void close() {
 		this.candidate.close();

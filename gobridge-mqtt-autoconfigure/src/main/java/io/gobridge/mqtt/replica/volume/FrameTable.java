@@ -20,24 +20,34 @@ import io.gobridge.mqtt.transaction.Database.BulkWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one inbox, for one tenure. A row is a piece of a file, usually one frame,
- * and never changes; the number of a file is never used again. So a statement can be
- * repeated whatever became of it, and does no harm if it takes effect late. For one
- * thread at a time.
+ * Reads and writes the rows of one inbox, under one lease. A row is a piece of a file,
+ * usually one <i>frame</i> (a batch of messages), or a {@link FileListing} with the names
+ * of the files. Rows never change, and a file's number is never used again. So a
+ * statement with an unknown outcome can be repeated, and does no harm if it takes effect
+ * late. For one thread at a time.
  */
 final class FrameTable extends FencedTable {
 
-	/** Well below the packet limit of a MariaDB with default settings. */
+	/**
+	 * The most bytes of a file in one row: well below the packet limit of a MariaDB with
+	 * default settings.
+	 */
 	private static final int ROW_BYTES = 256 << 10;
 
-	/** More than a usual frame, so that it takes one round trip to PostgreSQL. */
+	/**
+	 * The most bytes in one {@link #INSERT_ROWS}. A usual frame fits, and so takes one
+	 * round trip to PostgreSQL.
+	 */
 	private static final int STATEMENT_BYTES = 8 * ROW_BYTES;
 
 	private static final String INTO = "INSERT INTO GOBRIDGE_INBOX (INBOX_ID, FILE_ID, START_AT, CONTENT) ";
 
 	private static final String INSERT = INTO + "SELECT INBOX_ID, ?, ?, ? FROM GOBRIDGE_SESSION_LEASE WHERE ";
 
-	/** For {@link BulkWrite#ARRAYS}. Rows stay small, since a read fetches whole ones. */
+	/**
+	 * An insert that splits its bytes into rows on the server, for
+	 * {@link BulkWrite#ARRAYS}. Rows must stay small, since a read fetches whole rows.
+	 */
 	private static final String INSERT_ROWS = INTO + "SELECT INBOX_ID, ?, ? + N, SUBSTRING(WHOLE FROM N + 1 FOR "
 			+ ROW_BYTES + ") FROM GOBRIDGE_SESSION_LEASE, CAST(? AS BYTEA) AS WHOLE, "
 			+ "GENERATE_SERIES(0, OCTET_LENGTH(WHOLE) - 1, " + ROW_BYTES + ") AS N WHERE ";
@@ -50,7 +60,10 @@ final class FrameTable extends FencedTable {
 	private static final String SIZE = "SELECT START_AT + OCTET_LENGTH(CONTENT) AS END_AT" + OF_FILE
 			+ "ORDER BY START_AT DESC LIMIT 1";
 
-	/** Enough for a preamble, and for most checkpoints. */
+	/**
+	 * Reads the size of a file and its first 2 KiB, which cover a file header and most
+	 * checkpoint files.
+	 */
 	private static final String HEAD = "(SELECT FILE_ID, START_AT + OCTET_LENGTH(CONTENT) AS END_AT, "
 			+ "(SELECT SUBSTRING(CONTENT, 1, 2048)" + OF_FILE + "AND START_AT = 0) AS HEAD" + OF_FILE
 			+ "ORDER BY START_AT DESC LIMIT 1)";
@@ -84,7 +97,7 @@ final class FrameTable extends FencedTable {
 		}
 	}
 
-	/** Stores one row, which is thus whole or absent. */
+	/** Stores the content as a single row, so that the write is atomic. */
 	void insert(long file, long at, byte[] content) throws IOException {
 		insertFenced(INSERT, file, at, content);
 	}
@@ -107,7 +120,10 @@ final class FrameTable extends FencedTable {
 		return query(FIRST, Row::of, this.inbox).stream().findFirst().orElse(null);
 	}
 
-	/** Notes in the lease that a listing is stored, so that an emptied table shows. */
+	/**
+	 * Notes in the lease's row that a listing is stored, so that an emptied table is not
+	 * mistaken for a new inbox.
+	 */
 	void recordInbox() throws IOException {
 		changeLease("HAS_INBOX = TRUE");
 	}
@@ -130,7 +146,7 @@ final class FrameTable extends FencedTable {
 	}
 
 	/**
-	 * Reads the whole rows that cover a range. Missing ones read as zeros, which the
+	 * Reads the whole rows that cover a range. Missing rows read as zeros, which the
 	 * checksums of the inbox find like any other damage.
 	 */
 	Row read(long file, long from, long to) throws IOException {
@@ -145,15 +161,17 @@ final class FrameTable extends FencedTable {
 	}
 
 	/**
-	 * Reads behind the fence, in one statement. Rows that the next leader has deleted, or
-	 * that a standby of the database lacks, would otherwise look like damage.
+	 * Runs a query that checks the lease's {@link Fence} in the same statement. Rows that
+	 * the next leader has deleted, or that a standby of the database lacks, would
+	 * otherwise look like damage.
 	 */
 	private <T> List<T> query(String sql, Reader<ResultSet, T> reader, Object... arguments) throws IOException {
 		if (this.lease.isReadOnly()) {
 			return repeat((runner) -> runner.query(sql, reader, arguments));
 		}
 		List<Optional<T>> rows = new ArrayList<>();
-		// Without a result, the lease's row is joined with nulls.
+		// With the LEFT JOIN, an empty result is one row of nulls, and no row at all
+		// means that the fence has failed.
 		fenced((fence) -> rows.addAll(this.connection.query(
 				"SELECT ASKED.* FROM GOBRIDGE_SESSION_LEASE LEFT JOIN (" + sql + ") ASKED ON 1 = 1 WHERE "
 						+ fence.condition(),
@@ -165,7 +183,7 @@ final class FrameTable extends FencedTable {
 	/**
 	 * A piece of a file, or a listing.
 	 *
-	 * @param key where it begins in its file; for a listing, its file number
+	 * @param key the offset of the piece in its file; for a listing, its file number
 	 */
 	record Row(long key, byte[] content) {
 
@@ -179,7 +197,7 @@ final class FrameTable extends FencedTable {
 
 	}
 
-	/** How large a file is, and how it begins. */
+	/** The size and the first bytes of a file. */
 	record Head(long file, long size, byte[] bytes) {
 	}
 

@@ -16,13 +16,19 @@ import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
 import io.gobridge.mqtt.store.JdbcText;
 
-/** The inboxes in one database, whoever has them. Methods block. Thread-safe. */
+/**
+ * Lists and reads the inboxes of all applications and sessions in one database. Methods
+ * block. Thread-safe.
+ */
 public final class InboxCatalog {
 
 	private static final String LIST = "SELECT " + LeaseRow.COLUMNS + ", CLIENT_ID, APPLICATION_NAME "
 			+ "FROM GOBRIDGE_SESSION_LEASE";
 
-	/** Ends a read, which would repeat its statements while the database is away. */
+	/**
+	 * The timeout of {@link #read}, which would otherwise repeat its statements for as
+	 * long as the database is down.
+	 */
 	private static final long READ_SECONDS = 30;
 
 	private final DataSource dataSource;
@@ -48,7 +54,7 @@ public final class InboxCatalog {
 
 	/**
 	 * Reads an inbox without its lease, and changes nothing.
-	 * @param reader gets its directory, in which every write fails
+	 * @param reader gets the inbox's directory, in which every write fails
 	 */
 	public <T> T read(ReplicaIdentity identity, Function<Path, T> reader) throws IOException {
 		Lease readOnly = Lease.readOnly(this.unpooled, identity);
@@ -61,7 +67,7 @@ public final class InboxCatalog {
 		}
 	}
 
-	/** Prepares to take an inbox from the replicas that had it. */
+	/** Returns a handle for importing an inbox once its replicas have abandoned it. */
 	public FormerInbox former(ReplicaIdentity identity) {
 		return new FormerInbox(this.unpooled, identity);
 	}

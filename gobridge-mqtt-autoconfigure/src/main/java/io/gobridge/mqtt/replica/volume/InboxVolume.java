@@ -23,10 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of an inbox as rows of a database, for one tenure. As on a disk, a change is
- * kept in memory until it is synced; a thread stores the rest ten times a second, as an
- * operating system would, and sleeps while the inbox is idle. A file's bytes are always
- * stored before a listing that names it. Safe for any thread.
+ * Stores the files of an inbox as rows of a database, for one tenure (this replica's time
+ * as the leader). As on a disk, a change is kept in memory until it is synced. A
+ * write-back thread stores unsynced changes ten times a second, and sleeps while the
+ * inbox is idle. A file's bytes are always stored before a {@link FileListing} that names
+ * the file. Safe for any thread.
  */
 public final class InboxVolume {
 
@@ -34,20 +35,30 @@ public final class InboxVolume {
 
 	private static final Duration WRITE_BACK = Duration.ofMillis(100);
 
-	/** Rows are deleted at every tenth write-back, so that few statements do it. */
+	/**
+	 * Unneeded rows are deleted only at every tenth write-back, which saves statements.
+	 */
 	private static final int WRITE_BACKS_PER_DELETION = 10;
 
-	/** The inbox reports a file with this suffix as evidence of damage. */
+	/**
+	 * The file that is created when the listing is lost. The inbox reports files that end
+	 * in {@code .damaged} as damage.
+	 */
 	private static final String LOST_LISTING = "listing.damaged";
 
 	final Lease lease;
 
 	private final FrameTable table;
 
-	/** Held during statements. Fair, or a flood of frames would starve the journal. */
+	/**
+	 * Held during statements. The lock is fair, or a flood of incoming messages would
+	 * keep the handlers' progress from being stored.
+	 */
 	private final ReentrantLock storing = new ReentrantLock(true);
 
-	/** Guards the listing and its files. Taken after the other lock, and only briefly. */
+	/**
+	 * Guards the listing and its files. Taken after {@link #storing}, and only briefly.
+	 */
 	private final Mutex lock = new Mutex();
 
 	private final FileListing listing;
@@ -59,13 +70,17 @@ public final class InboxVolume {
 	/** Serves reads until the first write. Used only under {@link #storing}. */
 	private volatile @Nullable OpeningReads opening;
 
-	/** Starts no thread, so the caller has to {@link #sync()} and to delete. */
+	/**
+	 * Opens the volume without a write-back thread, so the caller has to call
+	 * {@link #sync()} and {@link #deleteUnneeded()}.
+	 */
 	InboxVolume(Lease lease, FrameTable table) throws IOException {
 		String location = "'" + LogText.escaped(lease.identity.name()) + "' in the database";
 		this.lease = lease;
 		this.table = table;
 		FrameTable.Row stored = table.newestListing();
-		// Read again, since a first leader may have begun in between.
+		// Read the listing again before calling it lost: the first leader may have stored
+		// it between the two queries.
 		boolean lost = stored == null && table.hadListing() && table.newestListing() == null;
 		this.listing = new FileListing(stored, lease.number(), location);
 		OpeningReads reads = new OpeningReads(table, this.listing.files().stream().map((file) -> file.number).toList(),
@@ -90,9 +105,9 @@ public final class InboxVolume {
 	}
 
 	/**
-	 * Opens the inbox of a lease. It closes itself when the tenure is over.
-	 * @throws IOException if that is already the case
-	 * @throws StoreException if a later version wrote it
+	 * Opens the inbox of a lease. The volume closes itself when the tenure is over.
+	 * @throws IOException if the tenure is already over
+	 * @throws StoreException if a later version wrote the inbox
 	 */
 	public static InboxVolume open(Lease lease) throws IOException {
 		FrameTable table = new FrameTable(lease);
@@ -108,7 +123,7 @@ public final class InboxVolume {
 		}
 	}
 
-	/** The only directory. */
+	/** The volume's only directory, which holds all files of the inbox. */
 	public Path directory() {
 		return this.directory;
 	}
@@ -136,7 +151,9 @@ public final class InboxVolume {
 		return this.lock.get(() -> file.size);
 	}
 
-	/** Reads at least a range that lies within a file. */
+	/**
+	 * Reads a range that lies within a file. The result may cover more than the range.
+	 */
 	FrameTable.Row read(StoredFile file, long from, long to) throws IOException {
 		this.storing.lock();
 		try {
@@ -149,7 +166,10 @@ public final class InboxVolume {
 		}
 	}
 
-	/** Waits for the database unless it appends to a file whose size is known. */
+	/**
+	 * Writes bytes in memory. Reads from the database first, unless the bytes are
+	 * appended to a file whose size is known.
+	 */
 	void write(StoredFile file, long at, byte[] bytes) throws IOException {
 		this.lease.checkTenure();
 		long size = size(file);
@@ -180,7 +200,10 @@ public final class InboxVolume {
 		return Arrays.copyOf((stored > 0) ? read(file, 0, stored).content() : new byte[0], Math.toIntExact(length));
 	}
 
-	/** Stores the bytes of one file: for a frame, that is one statement. */
+	/**
+	 * Stores the unsynced bytes of one file, usually with one statement. If the file's
+	 * content was replaced, syncs the whole volume.
+	 */
 	void sync(StoredFile file) throws IOException {
 		exclusively(() -> {
 			if (this.lock.get(() -> file.renumbered)) {
@@ -218,7 +241,8 @@ public final class InboxVolume {
 
 	void deleteUnneeded() throws IOException {
 		Map<Long, Long> ranges = new TreeMap<>();
-		// Under the lock, so that the listing without them has been stored.
+		// Wait for a running sync, so that no file is deleted while the stored listing
+		// still names it.
 		exclusively(() -> ranges.putAll(this.lock.get(this.listing::drainUnneeded)));
 		for (Map.Entry<Long, Long> range : ranges.entrySet()) {
 			exclusively(() -> this.table.delete(range.getKey(), range.getValue()));
@@ -232,7 +256,8 @@ public final class InboxVolume {
 			statements.run();
 		}
 		catch (RuntimeException | Error ex) {
-			// Bytes may have been taken and not stored. The next tenure reads what was.
+			// Bytes may have left the buffers without being stored, so this volume cannot
+			// continue. The next leader starts from the stored rows.
 			logger.error("The inbox in the database has failed, so this replica gives up its lease", ex);
 			this.lease.release();
 			throw new IOException("this replica has given up the lease", ex);

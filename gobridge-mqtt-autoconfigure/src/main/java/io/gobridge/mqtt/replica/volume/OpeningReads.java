@@ -7,17 +7,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves the reads with which an inbox opens, while nobody may be connected to the
- * broker. The inbox asks for the size and preamble of each file, and goes through a few
- * files several times in small steps. So this gets the former with one statement, and
- * reads the latter whole. Valid until the first write. For one thread at a time.
+ * Caches the reads with which an inbox opens, to shorten a takeover, during which no
+ * replica may be receiving. The inbox asks for the size and header of each file, so these
+ * are fetched in bulk. It also scans a few files several times in small steps, so those
+ * files are read whole. Valid until the first write. For one thread at a time.
  */
 final class OpeningReads {
 
-	/** More than a segment. */
+	/** The most bytes to cache: enough for a whole segment file of the inbox. */
 	private static final long MAX_BYTES = 12 << 20;
 
-	/** The driver needs several times the bytes that it returns. */
+	/**
+	 * The caches of all sessions take at most 1/32 of the heap, since the JDBC driver
+	 * needs several times the bytes that it returns.
+	 */
 	private static final int SHARE_OF_HEAP = 32;
 
 	private static final int FILES_PER_STATEMENT = 250;
@@ -31,8 +34,8 @@ final class OpeningReads {
 	private final Map<Long, FrameTable.Row> read = new HashMap<>();
 
 	/**
-	 * Reads the heads of the files.
-	 * @param sessions how many may open their inboxes at the same time
+	 * Reads the size and the first bytes of each file.
+	 * @param sessions how many sessions may open their inboxes at the same time
 	 */
 	OpeningReads(FrameTable table, List<Long> files, int sessions) throws IOException {
 		this.table = table;
@@ -69,7 +72,8 @@ final class OpeningReads {
 			row = this.table.read(file, start, end);
 			this.read.put(file, row);
 		}
-		// A copy, since a channel keeps what it gets.
+		// Return a copy of the range: a channel caches the result, and would keep the
+		// whole file in memory.
 		return new FrameTable.Row(from,
 				Arrays.copyOfRange(row.content(), (int) (from - row.key()), (int) (to - row.key())));
 	}

@@ -4,21 +4,30 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A file of an {@link InboxVolume}, whose lock guards it. */
+/**
+ * A file of an {@link InboxVolume}, with the appended bytes that are not in the database
+ * yet. Guarded by the volume's lock.
+ */
 final class StoredFile {
 
 	static final long UNKNOWN = -1;
 
-	/** Names its rows. Changes when its content is replaced, since rows never change. */
+	/**
+	 * The {@code FILE_ID} of the file's rows. Replacing the content assigns a new number,
+	 * since rows never change.
+	 */
 	long number;
 
 	/**
-	 * Includes the unstored bytes. {@link #UNKNOWN} for an earlier tenure's file until it
-	 * is needed.
+	 * The size including the unstored bytes, or {@link #UNKNOWN} until the size of an
+	 * existing file has been read from the database.
 	 */
 	long size;
 
-	/** Whether the stored listing may still name its earlier number. */
+	/**
+	 * Whether the {@link FileListing} in the database may still have this file's earlier
+	 * number.
+	 */
 	boolean renumbered;
 
 	private final List<byte[]> unstored = new ArrayList<>();
@@ -45,7 +54,10 @@ final class StoredFile {
 		append(content);
 	}
 
-	/** Hands over the unstored bytes, if it has any. */
+	/**
+	 * Moves the unstored bytes, if there are any, to the list. The caller must store
+	 * them.
+	 */
 	void drainTo(List<Tail> tails) {
 		if (this.unstoredBytes > 0) {
 			ByteBuffer bytes = ByteBuffer.allocate(this.unstoredBytes);

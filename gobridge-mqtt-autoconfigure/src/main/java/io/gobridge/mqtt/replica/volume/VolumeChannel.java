@@ -17,10 +17,13 @@ final class VolumeChannel extends FileChannel {
 
 	private final InboxVolume volume;
 
-	/** {@code null} for the directory, which can only be synced. */
+	/** The open file, or {@code null} for the directory, which can only be synced. */
 	private final @Nullable StoredFile file;
 
-	/** The last rows read, since a large one serves several reads. */
+	/**
+	 * The bytes last fetched from the database. Rows are fetched whole, so a large row
+	 * serves several reads.
+	 */
 	private FrameTable.Row cached = NOTHING;
 
 	private long position;

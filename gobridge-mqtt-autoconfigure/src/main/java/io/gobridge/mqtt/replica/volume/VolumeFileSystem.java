@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Presents an {@link InboxVolume} as a file system with one directory, so that the inbox
- * is the same as on a disk. It and its paths, provider and channels have only the
- * operations that the inbox uses.
+ * runs the same code on a database as on a disk. The file system and its paths, provider
+ * and channels support only the operations that the inbox uses.
  */
 final class VolumeFileSystem extends FileSystem implements SharedVolume {
 

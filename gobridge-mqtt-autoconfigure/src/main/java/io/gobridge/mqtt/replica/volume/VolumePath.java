@@ -52,7 +52,9 @@ record VolumePath(VolumeFileSystem system, String name, boolean isAbsolute) impl
 		return this.name.compareTo(nameOf(other));
 	}
 
-	/** Stands in messages where a disk has its path. */
+	/**
+	 * Describes the location for log and error messages, in place of a path on a disk.
+	 */
 	@Override
 	public String toString() {
 		if (!this.isAbsolute) {

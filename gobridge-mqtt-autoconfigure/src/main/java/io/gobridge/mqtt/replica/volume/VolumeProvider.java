@@ -33,10 +33,10 @@ import java.util.function.Function;
 
 import org.jspecify.annotations.Nullable;
 
-/** The operations on the names of a {@link VolumeFileSystem}. */
+/** Opens, lists, renames and deletes the files of a {@link VolumeFileSystem}. */
 final class VolumeProvider extends FileSystemProvider {
 
-	/** A volume keeps no times. */
+	/** The placeholder for all timestamps of a file, which a volume does not store. */
 	private static final FileTime NO_TIME = FileTime.fromMillis(0);
 
 	private final InboxVolume volume;
@@ -196,7 +196,10 @@ final class VolumeProvider extends FileSystemProvider {
 		throw new UnsupportedOperationException();
 	}
 
-	/** A move from another file system asks for it. */
+	/**
+	 * Supports the basic view, which {@link Files#move} needs for a move from another
+	 * file system.
+	 */
 	@Override
 	public <V extends FileAttributeView> @Nullable V getFileAttributeView(Path path, Class<V> type,
 			LinkOption... options) {
@@ -225,7 +228,7 @@ final class VolumeProvider extends FileSystemProvider {
 			return Files.readAttributes(this.path, BasicFileAttributes.class);
 		}
 
-		/** A volume keeps no times. */
+		/** Does nothing, since a volume stores no timestamps. */
 		@Override
 		public void setTimes(@Nullable FileTime modified, @Nullable FileTime accessed, @Nullable FileTime created) {
 		}

@@ -9,9 +9,10 @@ import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Tracks how far the database is behind the writes that nobody syncs, which are those to
- * an output stream, and lets threads wait for it. The journal of the inbox is written
- * that way, so the lag is the work that a crash repeats. Safe for any thread.
+ * Tracks how far the database is behind the writes to the output streams of an
+ * {@link InboxVolume}, which a write-back thread stores later, and lets threads wait
+ * until it has caught up. The inbox's journal of handled messages is written that way, so
+ * the lag is the work that is repeated after a crash. Safe for any thread.
  */
 final class WriteBackLag {
 
@@ -44,7 +45,7 @@ final class WriteBackLag {
 	/** The time of the first write that is not stored. */
 	private long unstoredSince;
 
-	/** The time of the first write that is not being stored either. */
+	/** The time of the first write that the write-back has not begun to store. */
 	private long untakenSince;
 
 	/** Whether the volume was used since the last {@link #awaitUse}. */
@@ -54,7 +55,7 @@ final class WriteBackLag {
 		this.lease = lease;
 	}
 
-	/** Called after the bytes are in their file. */
+	/** Counts a write. Called after the bytes have been appended to the file's buffer. */
 	void wrote() {
 		this.lock.run(() -> {
 			if (this.written == this.taken) {
@@ -68,7 +69,10 @@ final class WriteBackLag {
 		markUsed();
 	}
 
-	/** Called after anything that may leave work for the write-back. */
+	/**
+	 * Wakes the write-back thread if it is idle. Called after any operation that may
+	 * leave work for that thread.
+	 */
 	void markUsed() {
 		if (!this.used) {
 			this.lock.run(() -> {
@@ -88,7 +92,10 @@ final class WriteBackLag {
 		});
 	}
 
-	/** Called before the bytes are taken. Returns the argument of {@link #stored}. */
+	/**
+	 * Marks all writes so far as being stored, and returns their count for
+	 * {@link #stored(long)}. Called before the buffers are drained.
+	 */
 	long storing() {
 		return this.lock.get(() -> {
 			this.taken = this.written;
@@ -131,7 +138,10 @@ final class WriteBackLag {
 		});
 	}
 
-	/** Waits for some time, unless a thread waits for writes that nobody is storing. */
+	/**
+	 * Pauses the write-back thread for the given time, or until another thread waits for
+	 * writes that are not being stored yet.
+	 */
 	void awaitDemand(Duration time) {
 		this.lock.run(() -> {
 			if (this.demanded <= this.taken) {
@@ -145,7 +155,8 @@ final class WriteBackLag {
 			condition.awaitNanos(this.lease.clock.realTime(time).toNanos());
 		}
 		catch (InterruptedException ex) {
-			// Only a stop ends the wait, and the caller looks for one.
+			// Ignored: the callers loop, and check for a cancellation or the end of the
+			// lease themselves.
 		}
 	}
 

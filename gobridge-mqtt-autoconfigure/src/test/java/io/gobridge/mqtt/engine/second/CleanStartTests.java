@@ -32,7 +32,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Every way of dialling, with every answer to its probe. */
+/**
+ * Checks when the connection for publishing sends its Clean Start, which could discard
+ * the durable session: for each {@link DialMode}, with each answer of the broker to the
+ * preceding probe.
+ */
 class CleanStartTests {
 
 	private static final SessionSettings SESSION = SessionSettings.builder("default")
@@ -76,7 +80,10 @@ class CleanStartTests {
 				: List.of("probe");
 	}
 
-	/** Answers before it returns. It accepts a clean start, as any broker would. */
+	/**
+	 * A fake broker that answers before this method returns. It gives the probe the
+	 * scripted answer, and accepts every Clean Start.
+	 */
 	private BrokerConnection connect(ConnectRequest request, ConnectionListener listener, Answer toProbe) {
 		CompletableFuture<Disconnection> end = new CompletableFuture<>();
 		end.thenAccept(listener::closed);

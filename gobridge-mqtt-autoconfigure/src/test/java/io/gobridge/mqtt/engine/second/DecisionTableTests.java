@@ -24,7 +24,10 @@ import static io.gobridge.mqtt.engine.second.Situations.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-/** The tables of decision 23 are what {@link Decision} does, for all facts. */
+/**
+ * Checks that {@link ElectionDecision} follows the tables in decision record 23, for all
+ * facts that {@link Situations} enumerates.
+ */
 class DecisionTableTests {
 
 	private static final Path RECORD = Path.of("../docs/adr/0023-a-probe-precedes-the-second-connection.md");
@@ -34,7 +37,7 @@ class DecisionTableTests {
 			"dials beside its probe", Dial.BESIDE_SESSION, "dials after its probe");
 
 	@Test
-	void howItDials() throws IOException {
+	void theSecondConnectionDialsAsDocumented() throws IOException {
 		new Table()
 			.row("There is no second connection, or a verdict closes it and no check is due", "stays closed",
 					this::isClosed)
@@ -70,7 +73,7 @@ class DecisionTableTests {
 	}
 
 	@Test
-	void whetherAStandbyMayLead() throws IOException {
+	void aStandbyMayLeadAsDocumented() throws IOException {
 		new Table()
 			.row("There is a leader, or the replica is not eligible, or has yielded in the last 3 s", "no",
 					(facts) -> hasLeader(facts) || !facts.look().eligible() || facts.deadlines().rest() > 0)
@@ -83,7 +86,7 @@ class DecisionTableTests {
 	}
 
 	@Test
-	void whetherALeaderMustYield() throws IOException {
+	void aLeaderGivesUpItsLeaseAsDocumented() throws IOException {
 		new Table()
 			.row("It has no second connection, or its session is not pausing after a failed round", "no",
 					(facts) -> facts.observed().role() == Role.STANDBY || !facts.has(Mark.ENABLED)
@@ -96,7 +99,7 @@ class DecisionTableTests {
 	}
 
 	@Test
-	void whetherAnInstanceIsReady() throws IOException {
+	void anInstanceIsReadyAsDocumented() throws IOException {
 		new Table()
 			.row("There is no second connection, or a verdict closes it, or the broker has ever accepted the instance",
 					"yes", (facts) -> !facts.has(Mark.ENABLED) || facts.verdict().closes() || facts.has(Mark.ACCEPTED))
@@ -111,7 +114,7 @@ class DecisionTableTests {
 	}
 
 	@Test
-	void whichProblemsShow() {
+	void eachProblemShowsExactlyWhenItsConditionHolds() {
 		Set<Problem> shown = new HashSet<>();
 		Situations.all().forEach((facts) -> {
 			Decision decision = Decision.of(facts);
@@ -205,7 +208,7 @@ class DecisionTableTests {
 	private record Row(String when, String outcome, Predicate<Facts> applies) {
 	}
 
-	/** The first row that applies counts. */
+	/** A decision table, in which the first matching row gives the outcome. */
 	private static final class Table {
 
 		private final List<Row> rows = new ArrayList<>();

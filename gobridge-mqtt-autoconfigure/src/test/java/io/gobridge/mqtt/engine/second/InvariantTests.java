@@ -20,7 +20,10 @@ import static io.gobridge.mqtt.engine.second.Situations.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-/** What has to hold for all facts, whatever the tables say. */
+/**
+ * Checks the safety and liveness rules that every {@link ElectionDecision} must obey, for
+ * all facts that {@link Situations} enumerates.
+ */
 class InvariantTests {
 
 	private static void forAll(Stream<Facts> situations, Predicate<Facts> invariant) {
@@ -34,8 +37,9 @@ class InvariantTests {
 	}
 
 	/**
-	 * A probe that finds no session proves nothing unless the session exists.
-	 * {@link CleanStartTests} follows each way of dialling to its packets.
+	 * A probe that finds no session proves that the broker tells client identifiers apart
+	 * only if the durable session exists. {@link CleanStartTests} checks the packets of
+	 * each dial mode.
 	 */
 	@Test
 	void aProbeLeavesBeforeTheCleanStartOnlyIfTheDurableSessionIsConnected() {
@@ -51,14 +55,20 @@ class InvariantTests {
 				(facts) -> !Decision.of(facts).mayLead());
 	}
 
-	/** A deployment would then stop the leader. */
+	/**
+	 * If the refused replica were ready, a rolling deployment would stop the working
+	 * leader.
+	 */
 	@Test
 	void aReplicaThatWasOnlyRefusedIsNotReadyBesideAConnectedLeader() {
 		forAll(refusedStandbys().filter((facts) -> !facts.has(Mark.ACCEPTED) && hasConnectedLeader(facts)),
 				(facts) -> !Decision.of(facts).ready());
 	}
 
-	/** Its lease has run out, but the leader may only stall. */
+	/**
+	 * The leader's lease has run out, but that leader may only have stalled, and its
+	 * settings are known to work.
+	 */
 	@Test
 	void aRefusedReplicaWaitsAMinuteForALeaderThatHadBothConnections() {
 		forAll(refusedStandbys()
@@ -85,7 +95,11 @@ class InvariantTests {
 				(facts) -> eventuallyLeads(facts, broker));
 	}
 
-	/** Lets the time pass, with three looks and attempts at each age of the vacancy. */
+	/**
+	 * Simulates a growing time without a leader, and returns whether the replica is
+	 * allowed to lead. At each age, the replica reads the lease and may probe three
+	 * times.
+	 */
 	private static boolean eventuallyLeads(Facts start, Broker broker) {
 		Facts facts = start;
 		Look look = start.look();
@@ -112,7 +126,10 @@ class InvariantTests {
 				(facts) -> facts.has(Mark.SESSION_PAUSES));
 	}
 
-	/** Brokers that accept the durable session, by their answer to a probe. */
+	/**
+	 * Kinds of broker that all accept the durable session, but answer a probe
+	 * differently.
+	 */
 	enum Broker {
 
 		ACCEPTS_ALL(Facts::connected),

@@ -17,8 +17,9 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.BrokerName;
 
 /**
- * Enumerates the facts, at the time zero. Their full product has billions of members, so
- * each of two parts varies the facts that one group of rules reads.
+ * Enumerates {@link ElectionFacts} for exhaustive tests, with the clock at zero. There
+ * are billions of combinations, so {@link #standbys} and {@link #instances} each vary
+ * only the facts that one group of rules reads.
  */
 final class Situations {
 
@@ -31,11 +32,17 @@ final class Situations {
 	private static final List<BrokerName> BROKERS = List.of(BROKER, new BrokerName("tcp://b:1883", "north"),
 			new BrokerName("tcp://a:1883", "south"));
 
-	/** Only rows have the verdict {@code UNKNOWN}. */
+	/**
+	 * The verdicts that an instance can have. {@code UNKNOWN} occurs only in a
+	 * {@link BrokerRow}.
+	 */
 	private static final List<Verdict> VERDICTS = List.of(Verdict.PENDING, Verdict.COEXISTS, Verdict.SAME_CLIENT,
 			Verdict.REFUSED);
 
-	/** One in each span that the rules tell apart. */
+	/**
+	 * Times since the last change of leader: one from each range that the rules tell
+	 * apart.
+	 */
 	static final List<Duration> AGES = List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(3),
 			Duration.ofMinutes(1));
 
@@ -48,7 +55,10 @@ final class Situations {
 		return Stream.concat(standbys(), instances());
 	}
 
-	/** A standby that is reading the lease, with everything that it can find there. */
+	/**
+	 * The facts of a standby that polls the lease, with every state of the lease and the
+	 * broker row.
+	 */
 	static Stream<Facts> standbys() {
 		Observation standby = standby(0);
 		List<Set<Mark>> marks = subsets(EnumSet.of(Mark.ENABLED, Mark.LOOKED, Mark.WATCHING), Mark.ACCEPTED,
@@ -62,7 +72,10 @@ final class Situations {
 		return new Observation(now, Role.STANDBY, SessionState.STANDBY, false, 0, Link.DOWN, false);
 	}
 
-	/** Every role, state of the session and deadline, after one of two looks. */
+	/**
+	 * The facts for every role, session state and deadline, with either no leader or a
+	 * leader on another broker.
+	 */
 	private static Stream<Facts> instances() {
 		List<Set<Mark>> marks = new ArrayList<>(List.of(Set.of(), Set.of(Mark.SESSION_PAUSES, Mark.LOOKED)));
 		for (Set<Mark> sight : List.of(Set.of(Mark.ENABLED), Set.of(Mark.ENABLED, Mark.LOOKED),

@@ -23,7 +23,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-/** A leader's statements on a database that has lost its last commits. */
+/**
+ * Checks that the {@link Fence} stops a leader's statements after a failover in which the
+ * database has lost its last commits.
+ */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(DatabaseKind.class)
@@ -55,7 +58,7 @@ class FenceTests {
 	}
 
 	@Test
-	void noRowFollowsALostOne() throws IOException {
+	void noRowIsStoredAfterALostRow() throws IOException {
 		lose(() -> write("lost"));
 		long bytes = this.inbox.bytes();
 		write("later");
@@ -106,7 +109,10 @@ class FenceTests {
 		assertThat(this.leader.wentBack()).isTrue();
 	}
 
-	/** For a while after a failover, a connection may lead to either server. */
+	/**
+	 * For a while after a database failover, a connection may lead to either the current
+	 * server or a lagging standby.
+	 */
 	@Test
 	void aStandbyThatLagsAnswersNoRead() throws IOException {
 		LaggingStandby lagging = new LaggingStandby(this.inbox);
@@ -116,7 +122,7 @@ class FenceTests {
 	}
 
 	@Test
-	void norDoesItGiveANewLeaderAnOldListing() throws IOException {
+	void aStandbyThatLagsGivesANewLeaderNoOldListing() throws IOException {
 		LaggingStandby lagging = new LaggingStandby(this.inbox);
 		write("new");
 		StoredInbox.Tenure next = this.inbox.takeOver();

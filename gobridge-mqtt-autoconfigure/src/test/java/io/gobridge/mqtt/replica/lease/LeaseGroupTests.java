@@ -38,7 +38,10 @@ import org.springframework.util.function.ThrowingSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Sessions that share connections and statements. Time stands still unless stepped. */
+/**
+ * Tests the leases of several sessions that share connections and statements. The clock
+ * moves only when a test advances it.
+ */
 @Tag("slow")
 @Timeout(120)
 @ParameterizedClass
@@ -55,7 +58,9 @@ class LeaseGroupTests {
 
 	private final List<Lease> leases = new ArrayList<>();
 
-	/** The last report of each lease, if that is a lapse. */
+	/**
+	 * The failure of each lease whose latest report was a failed renewal, by inbox ID.
+	 */
 	private final Map<Long, SQLException> lapses = new ConcurrentHashMap<>();
 
 	private final DataSource database;

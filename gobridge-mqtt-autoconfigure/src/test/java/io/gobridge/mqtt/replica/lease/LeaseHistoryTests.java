@@ -62,7 +62,7 @@ class LeaseHistoryTests {
 	}
 
 	@Test
-	void soIsATenureWhoseNumberAnotherReplicaHasNow() {
+	void aLeaseNumberThatAnotherReplicaReusesIsALostChangeOfLeader() {
 		saw(4, 5, "b");
 		assertThat(saw(4, 9, "c")).isTrue();
 	}

@@ -44,7 +44,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** Time stands still for the candidates, so no lease runs out by itself. */
+/**
+ * Tests taking, renewing and losing a lease on each database. The clock moves only when a
+ * test advances it, so no lease runs out by itself.
+ */
 @Tag("slow")
 @Timeout(120)
 @ParameterizedClass
@@ -134,7 +137,11 @@ class LeaseTests {
 		awake.release(Integer.MAX_VALUE / 2);
 	}
 
-	/** As before a promotion. The leader may have messages that only it can store. */
+	/**
+	 * A database is read-only during a failover, until its standby is promoted. The
+	 * leader must keep the lease, since it may have messages that only it can store
+	 * again.
+	 */
 	@Test
 	void timeInWhichTheDatabaseOnlyReadsIsNotHeldAgainstTheLeader() throws SQLException {
 		Semaphore awake = new Semaphore(0);
@@ -203,7 +210,10 @@ class LeaseTests {
 		assertThat(take(standby)).isNull();
 	}
 
-	/** The first statement takes the lease, and the second renews it. */
+	/**
+	 * Takes the lease with the first statement, and freezes the leader in the second, a
+	 * renewal, until the semaphore is released.
+	 */
 	private Lease leadUntilSecondStatementHasTakenEffect(Semaphore awake) throws SQLException {
 		AtomicInteger changes = new AtomicInteger();
 		Lease lease = lead(candidate(this.faults.source((rows) -> {
@@ -247,9 +257,12 @@ class LeaseTests {
 		assertThat(this.wentBack).isOne();
 	}
 
-	/** The rows of a tenure have its number, and a repeated number would mix them up. */
+	/**
+	 * The inbox's file numbers contain the lease number, so a repeated lease number would
+	 * mix up the files of two leaders.
+	 */
 	@Test
-	void aDeletedLeaseContinuesBehindTheTenuresOfItsInbox() throws Exception {
+	void aDeletedLeaseIsRecreatedWithANumberThatItsInboxHasNotUsed() throws Exception {
 		StoredInbox inbox = new StoredInbox(this.database, this.identity.clientId());
 		StoredInbox.Tenure first = inbox.takeOver();
 		Files.writeString(first.directory().resolve("first"), "1");

@@ -20,8 +20,9 @@ public final class ManualLeases {
 
 	/**
 	 * Takes a lease in the database, without telling the leader that has it.
-	 * @param after the new number is higher than this, too
-	 * @param holder {@code null} for a name that follows from the number
+	 * @param after a number that the new lease number must also exceed
+	 * @param holder the new leader's name, or {@code null} to derive it from the lease
+	 * number
 	 */
 	public static Fence take(DataSource database, ReplicaIdentity identity, long after, String holder) {
 		try (LeaseTable table = new LeaseTable(database, identity)) {

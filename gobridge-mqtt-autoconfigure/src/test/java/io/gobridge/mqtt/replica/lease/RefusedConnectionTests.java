@@ -23,7 +23,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Databases refuse some connections with the SQL state of a missing table. */
+/**
+ * Checks that a refused connection is not mistaken for a missing table, although
+ * databases report some refusals with the same SQL state.
+ */
 @EnabledIfMariaDb
 @Tag("slow")
 class RefusedConnectionTests {
@@ -45,7 +48,7 @@ class RefusedConnectionTests {
 	}
 
 	@Test
-	void norDoesADatabaseThatTheUserMayNotOpen() throws SQLException {
+	void aDatabaseThatTheUserMayNotOpenSaysNothingOfTheSchema() throws SQLException {
 		this.user.allowDatabase(false);
 		assertNoVerdict("privilege to connect");
 		this.user.allowDatabase(true);

@@ -23,7 +23,10 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Reads the brokers that the leader of a release recorded. Nothing connects to them. */
+/**
+ * Checks that the broker rows written by earlier releases can still be read. The tests do
+ * not connect to the recorded addresses.
+ */
 @Tag("slow")
 @Tag("promise")
 @ExtendWith(OutputCaptureExtension.class)
@@ -33,7 +36,7 @@ class ReleasedBrokersTests {
 	@CsvSource({ "2658347e, H2, 10222, f7782ca8", "2658347e, POSTGRESQL, 10224, be5f234f",
 			"2658347e, MARIADB, 10225, 0ec48714", "5448114b, H2, 10397, debab394",
 			"5448114b, POSTGRESQL, 10399, 46ae0522", "5448114b, MARIADB, 10400, 3cc415b1" })
-	void ofALeaseAndOfAnOutbox(String release, DatabaseKind kind, int port, String holder, CapturedOutput output)
+	void theBrokersThatAReleaseRecordedForALeaseAndAnOutboxAreRead(String release, DatabaseKind kind, int port, String holder, CapturedOutput output)
 			throws SQLException {
 		DataSource database = kind.createAsOf(release);
 		new ResourceDatabasePopulator(kind.released(release + "/brokers")).execute(database);

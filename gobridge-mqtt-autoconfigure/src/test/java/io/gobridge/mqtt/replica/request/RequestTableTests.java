@@ -42,8 +42,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /**
- * Each side of a request, while the test plays the other and a database that goes back.
- * Time stands still unless stepped.
+ * Tests the standby's and the leader's side of a forwarded request. The test plays the
+ * opposite side, and resets rows as a database failover would. The clock moves only when
+ * a test advances it.
  */
 @Tag("slow")
 @Timeout(120)
@@ -121,7 +122,10 @@ class RequestTableTests {
 				step, content, this.identity.inbox(), id);
 	}
 
-	/** Another request is answered, so the leader has looked at all rows since. */
+	/**
+	 * Asserts which requests have run. First has a further request answered, which proves
+	 * that the leader has polled all rows.
+	 */
 	private void assertOnlyRan(String... requests) throws Exception {
 		request().send(false, "later".getBytes(StandardCharsets.UTF_8));
 		assertThat(this.ran).filteredOn((request) -> !request.equals("later")).containsExactly(requests);
@@ -185,7 +189,8 @@ class RequestTableTests {
 			assertOnlyRan("pause");
 		}
 
-		// Nor once the leader has forgotten it, and claims it again.
+		// The old token does not run the request again, even after the leader has
+		// forgotten the request and claimed it with a new token.
 		this.table.delete(ID);
 		assertOnlyRan("pause");
 		this.table.insert(ID, 1, true, PAUSE);

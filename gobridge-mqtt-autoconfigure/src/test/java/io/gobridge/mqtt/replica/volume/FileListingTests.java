@@ -54,7 +54,7 @@ class FileListingTests {
 	}
 
 	@Test
-	void whatAnEarlierTenureLeftWithoutANameIsUnneeded() {
+	void unlistedFilesOfAnEarlierTenureAreUnneeded() {
 		long deleted = this.listing.create("a").number;
 		long older = this.listing.drainChange().key();
 		long named = this.listing.create("b").number;

@@ -30,7 +30,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-/** What the statements of an inbox store and lock, with a connection for each party. */
+/**
+ * Tests which rows an inbox's statements store and which locks they hold, with separate
+ * connections for the leader and its rival. A frame is a batch of messages that is
+ * appended in one write.
+ */
 @Tag("slow")
 @Timeout(120)
 class FrameTableTests {
@@ -109,7 +113,10 @@ class FrameTableTests {
 		assertThat(steps.get()).isPositive().isEqualTo(small);
 	}
 
-	/** Otherwise its frame could appear after the next leader has read the sizes. */
+	/**
+	 * The old leader's write must wait for the takeover, or its rows could appear after
+	 * the next leader has read the sizes of the files.
+	 */
 	@ParameterizedTest
 	@EnumSource
 	void aFrameDoesNotOvertakeATakeoverThatIsBeingCommitted(DatabaseKind kind) throws Exception {
@@ -118,7 +125,7 @@ class FrameTableTests {
 
 	@ParameterizedTest
 	@EnumSource
-	void norDoesAFrameOfSeveralRows(DatabaseKind kind) throws Exception {
+	void aFrameOfSeveralRowsDoesNotOvertakeATakeoverThatIsBeingCommitted(DatabaseKind kind) throws Exception {
 		assertDoesNotOvertake(kind, 2 * ROW);
 	}
 

@@ -6,7 +6,10 @@ import io.gobridge.mqtt.replica.FaultyStatements;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The rows of an inbox and of its lease as they were at one moment. */
+/**
+ * Simulates a database standby that lags: a snapshot of the rows of an inbox and its
+ * lease, which {@link #promote} restores.
+ */
 public final class LaggingStandby {
 
 	private final JdbcTemplate sql;
@@ -33,13 +36,16 @@ public final class LaggingStandby {
 				this.inbox);
 	}
 
-	/** Whether it lacks a commit that a leader knows of. */
+	/** Whether the snapshot lacks a commit that was confirmed to the leader. */
 	public boolean isBehind(StoredInbox.Tenure leader) {
 		return leader.isAheadOf((long) this.lease[0], (long) this.lease[1],
 				(file, at) -> this.rows.stream().anyMatch((row) -> row[1].equals(file) && row[2].equals(at)));
 	}
 
-	/** All commits since that moment are lost. May be called again. */
+	/**
+	 * Restores the snapshot, so that all later commits are lost, as in a failover. May be
+	 * called again.
+	 */
 	public void promote() {
 		this.statements.dropAll();
 		this.sql.update("DELETE FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?", this.inbox);

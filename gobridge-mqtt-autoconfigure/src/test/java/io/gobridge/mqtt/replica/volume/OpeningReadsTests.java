@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The statements of a takeover grow neither with the backlog nor with a segment. */
+/**
+ * Checks that a new leader opens an inbox with few statements, even if the inbox has many
+ * files or a large file.
+ */
 @Tag("slow")
 class OpeningReadsTests {
 

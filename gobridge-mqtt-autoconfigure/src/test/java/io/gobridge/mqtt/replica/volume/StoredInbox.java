@@ -32,9 +32,9 @@ import org.springframework.util.function.ThrowingConsumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * An inbox in a real database, whose leaders have no threads: a test decides when they
- * write back, and when the next takes over. No leader ever doubts its lease, so only the
- * fence stops a stale one.
+ * An inbox in a real database, whose leaders have no threads: the test decides when a
+ * leader stores its buffered writes, and when the next leader takes over. The clock
+ * stands still, so only the {@link Fence} of its statements stops a former leader.
  */
 public final class StoredInbox {
 
@@ -42,7 +42,7 @@ public final class StoredInbox {
 
 	public final FaultyStatements statements;
 
-	/** Without faults. */
+	/** Direct access to the database, without injected faults. */
 	public final JdbcTemplate sql;
 
 	public final ReplicaIdentity identity;
@@ -53,7 +53,7 @@ public final class StoredInbox {
 
 	private long staleChanges;
 
-	/** An empty one, in a database that it shares with those of other tests. */
+	/** Creates an empty inbox, in a database that other tests share. */
 	public StoredInbox(DatabaseKind kind) {
 		this(DATABASES.computeIfAbsent(kind, (absent) -> oneConnection(kind.create())), UUID.randomUUID().toString());
 	}
@@ -65,7 +65,10 @@ public final class StoredInbox {
 		this.sql = new JdbcTemplate(database);
 	}
 
-	/** Each statement commits by itself, so this only saves a login after each fault. */
+	/**
+	 * Reuses one connection, which saves a login after each injected fault. That changes
+	 * no result, since each statement commits by itself.
+	 */
 	private static DataSource oneConnection(DataSource database) {
 		return new DelegatingDataSource(database) {
 
@@ -83,7 +86,7 @@ public final class StoredInbox {
 		};
 	}
 
-	/** The key of its rows. */
+	/** The {@code INBOX_ID} of this inbox's rows. */
 	public long id() {
 		return this.identity.inbox();
 	}
@@ -104,7 +107,10 @@ public final class StoredInbox {
 		return this.current;
 	}
 
-	/** What a leader that took over now would find, as another inbox. */
+	/**
+	 * Copies the stored rows to a new inbox, which shows what a leader would find if it
+	 * took over now.
+	 */
 	public StoredInbox copy() {
 		StoredInbox copy = new StoredInbox(this.database, UUID.randomUUID().toString());
 		this.sql.update(
@@ -133,19 +139,21 @@ public final class StoredInbox {
 		return numbers;
 	}
 
-	/** The size of all its rows. */
+	/** The total size of the inbox's rows. */
 	public long bytes() {
 		return this.sql.queryForObject(
 				"SELECT COALESCE(SUM(OCTET_LENGTH(CONTENT)), 0) FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?", Long.class,
 				id());
 	}
 
-	/** Gives the room back, since the database outlives the test. */
+	/**
+	 * Deletes the inbox's rows to free their space, since the database outlives the test.
+	 */
 	public void delete() {
 		this.sql.update("DELETE FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?", id());
 	}
 
-	/** The time of one leader. */
+	/** One replica's time as the leader, with its lease and its view of the inbox. */
 	public final class Tenure {
 
 		private final Lease lease;
@@ -163,8 +171,8 @@ public final class StoredInbox {
 		}
 
 		/**
-		 * Opens its volume, unless that is open.
-		 * @throws UncheckedIOException if the tenure is over first
+		 * Returns the inbox's directory, and opens the volume at the first call.
+		 * @throws UncheckedIOException if the tenure ends before the volume is open
 		 */
 		public Path directory() {
 			try {
@@ -191,36 +199,47 @@ public final class StoredInbox {
 			return this.lease.wentBack();
 		}
 
-		/** Whether the database lacks a commit that the leader knows of. */
+		/**
+		 * Whether a database in the given state lacks a commit that was confirmed to this
+		 * leader.
+		 */
 		boolean isAheadOf(long number, long beat, BiPredicate<Long, Long> hasRow) {
 			Fence fence = this.lease.fence();
 			return fence.number() > number || fence.beat() > beat
 					|| (fence.file() != 0 && !hasRow.test(fence.file(), fence.at()));
 		}
 
-		/** Does what the thread of the lease does four times a second. */
+		/** Renews the lease once, as a background thread does in production. */
 		public void renew() {
 			if (!isOver()) {
 				ManualLeases.renew(this.lease);
 			}
 		}
 
-		/** The leader sends no further statement. */
+		/**
+		 * Simulates a crash: the leader sends no further statement, and does not free the
+		 * lease in the database.
+		 */
 		public void vanish() {
 			this.lease.release();
 		}
 
-		/** Sets what ends a handler's wait for the database once the tenure is over. */
+		/**
+		 * Sets the action that ends a handler's wait for the database once the tenure is
+		 * over.
+		 */
 		public void stopWith(Runnable stop) {
 			this.stop = stop;
 		}
 
-		/** Does what the volume's thread does ten times a second. */
+		/** Stores the buffered writes, as the write-back thread does in production. */
 		public void writeBack() {
 			unlessOver(InboxVolume::sync);
 		}
 
-		/** Does what that thread does once a second. */
+		/**
+		 * Deletes the rows of removed files, as the write-back thread does in production.
+		 */
 		public void deleteUnneeded() {
 			unlessOver(InboxVolume::deleteUnneeded);
 		}
@@ -234,7 +253,7 @@ public final class StoredInbox {
 			}
 		}
 
-		/** Ends each wait at once. */
+		/** A clock that stands still, and ends each wait at once. */
 		private final class StandingClock implements SessionClock {
 
 			@Override
@@ -247,7 +266,10 @@ public final class StoredInbox {
 				return Instant.EPOCH;
 			}
 
-			/** A handler is about to wait for the write-back, so that happens now. */
+			/**
+			 * Called when a handler is about to wait for the write-back. There is no
+			 * write-back thread, so this method stores the writes itself.
+			 */
 			@Override
 			public Duration realTime(Duration duration) {
 				writeBack();

@@ -15,7 +15,10 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A wait that is cancelled at once tells whether a handler would have to wait. */
+/**
+ * Tests when handlers must wait for the database to catch up. To find out without
+ * blocking, the tests begin a wait that is already cancelled.
+ */
 @Timeout(60)
 class WriteBackLagTests {
 
