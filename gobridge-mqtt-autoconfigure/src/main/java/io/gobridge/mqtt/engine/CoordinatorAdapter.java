@@ -3,8 +3,8 @@ package io.gobridge.mqtt.engine;
 import java.time.Duration;
 import java.util.Objects;
 
-import io.gobridge.mqtt.engine.second.Role;
-import io.gobridge.mqtt.engine.second.SessionPort;
+import io.gobridge.mqtt.engine.election.ReplicaRole;
+import io.gobridge.mqtt.engine.election.SessionPort;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
@@ -16,8 +16,8 @@ import io.gobridge.mqtt.session.SessionState;
 record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 
 	@Override
-	public Role role() {
-		return (this.owner.leadership != null) ? this.owner.leadership.role() : Role.LEADER;
+	public ReplicaRole role() {
+		return (this.owner.leadership != null) ? this.owner.leadership.role() : ReplicaRole.LEADER;
 	}
 
 	@Override
@@ -59,7 +59,7 @@ record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 	}
 
 	@Override
-	public void divert(boolean toSession) {
+	public void divertPublishes(boolean toSession) {
 		second().replies.requests().divertTo(toSession ? this.owner.replies.requests() : null);
 	}
 

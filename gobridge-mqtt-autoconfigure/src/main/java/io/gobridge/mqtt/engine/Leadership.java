@@ -11,9 +11,9 @@ import java.util.function.Function;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.actuate.ReplicaStatus;
-import io.gobridge.mqtt.engine.second.Facts;
-import io.gobridge.mqtt.engine.second.Role;
-import io.gobridge.mqtt.engine.second.RowReader;
+import io.gobridge.mqtt.engine.election.ElectionFacts;
+import io.gobridge.mqtt.engine.election.LeaderTracker;
+import io.gobridge.mqtt.engine.election.ReplicaRole;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
@@ -63,7 +63,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	private final RequestRelay requests;
 
-	private final RowReader rowReader;
+	private final LeaderTracker leaderTracker;
 
 	/**
 	 * Whether this replica wants to lead: true from the session's start until its stop,
@@ -91,7 +91,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.name = name;
 		this.candidate = candidate;
 		this.requests = new RequestRelay(candidate);
-		this.rowReader = new RowReader(assembly.coordinator, candidate.brokers(), candidate.holder(),
+		this.leaderTracker = new LeaderTracker(assembly.coordinator, candidate.brokers(), candidate.holder(),
 				assembly.settings.broker());
 	}
 
@@ -113,7 +113,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
 		if (this.seen == null && !degradations().has(Degradation.Reason.LEASE_LAPSED, "")) {
 			unreachable("no answer", REACH_IT);
-			this.assembly.coordinator.report(Facts::lookFailed);
+			this.assembly.coordinator.report(ElectionFacts::leaseReadFailed);
 		}
 		return this.seen != null && !isHeld();
 	}
@@ -128,7 +128,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			while (this.wanted) {
 				Lease won = attempt(standby);
 				if (won != null) {
-					this.rowReader.stopLooking(this.wanted);
+					this.leaderTracker.stopTracking(this.wanted);
 					keep(won);
 					return;
 				}
@@ -138,7 +138,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				// once.
 				Thread.interrupted();
 			}
-			this.rowReader.stopLooking(this.wanted);
+			this.leaderTracker.stopTracking(this.wanted);
 		}
 	}
 
@@ -148,12 +148,12 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			return;
 		}
 		LeaseGrant held = new LeaseGrant(won, Objects.requireNonNull(this.seen), this.precondition,
-				this.rowReader.tookLease(this.assembly.callers),
+				this.leaderTracker.tookLease(this.assembly.callers),
 				(cancelled) -> this.candidate.takeAgain(this::renewed, cancelled));
 		held.activation.thenRun(() -> reportLead(held));
 		held.ended().thenRun(() -> reportEnd(held));
 		this.grant = held;
-		held.rowWriter.renewed(won.number(), held::release);
+		held.renewalReporter.renewed(won.number(), held::release);
 		this.looked.complete(null);
 	}
 
@@ -192,7 +192,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
-			boolean fit = this.rowReader.look(standby.isFree() ? null : row.holder(), this.precondition.allows(row));
+			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(), this.precondition.allows(row));
 			Lease won = fit ? standby.take(this::renewed) : null;
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			if (won != null) {
@@ -203,7 +203,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		catch (SQLException ex) {
 			logger.debug("Session '{}': the lease cannot be read", this.name, ex);
 			unreachable(LeaseCandidate.describe(ex), remedy(ex));
-			this.assembly.coordinator.report(Facts::lookFailed);
+			this.assembly.coordinator.report(ElectionFacts::leaseReadFailed);
 			return null;
 		}
 	}
@@ -250,7 +250,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			reportBlockedTakeover();
 			LeaseGrant held = this.grant;
 			if (held != null) {
-				held.rowWriter.renewed(held.lease().number(), held::release);
+				held.renewalReporter.renewed(held.lease().number(), held::release);
 			}
 			return;
 		}
@@ -322,7 +322,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			held.release();
 		}
 		this.assembly.router.endTenure();
-		this.rowReader.stopLooking(this.wanted);
+		this.leaderTracker.stopTracking(this.wanted);
 		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 	}
 
@@ -339,12 +339,12 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	 * for good.
 	 */
 	void close() {
-		this.candidate.group.leave(this.candidate);
+		this.candidate.leaveGroup();
 	}
 
 	@Override
 	public int sessions() {
-		return this.candidate.group.connections.sessions();
+		return this.candidate.sessionsInGroup();
 	}
 
 	@Override
@@ -355,13 +355,13 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	@Override
 	public boolean isConfirmed() {
-		return role() == Role.LEADER;
+		return role() == ReplicaRole.LEADER;
 	}
 
-	Role role() {
+	ReplicaRole role() {
 		LeaseGrant held = this.grant;
-		return (held == null || !held.isLeading()) ? Role.STANDBY
-				: held.lease().isConfirmed() ? Role.LEADER : Role.LAPSED;
+		return (held == null || !held.isLeading()) ? ReplicaRole.STANDBY
+				: held.lease().isConfirmed() ? ReplicaRole.LEADER : ReplicaRole.LAPSED;
 	}
 
 	/**

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-import io.gobridge.mqtt.engine.second.RowWriter;
+import io.gobridge.mqtt.engine.election.RenewalReporter;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
 import io.gobridge.mqtt.replica.volume.InboxVolume;
@@ -30,7 +30,7 @@ final class LeaseGrant implements Grant {
 	/** The lease as it was before this replica took it. */
 	final LeaseRow before;
 
-	final RowWriter rowWriter;
+	final RenewalReporter renewalReporter;
 
 	private final Leadership.Precondition precondition;
 
@@ -62,11 +62,11 @@ final class LeaseGrant implements Grant {
 	 * @param nextTenure takes the lease again for a recovery; its argument tells it when
 	 * to give up
 	 */
-	LeaseGrant(Lease lease, LeaseRow before, Leadership.Precondition precondition, RowWriter rowWriter,
+	LeaseGrant(Lease lease, LeaseRow before, Leadership.Precondition precondition, RenewalReporter renewalReporter,
 			Function<BooleanSupplier, @Nullable Lease> nextTenure) {
 		this.before = before;
 		this.precondition = precondition;
-		this.rowWriter = rowWriter;
+		this.renewalReporter = renewalReporter;
 		this.nextTenure = nextTenure;
 		this.lease = lease;
 		this.recoveredWith = lease;

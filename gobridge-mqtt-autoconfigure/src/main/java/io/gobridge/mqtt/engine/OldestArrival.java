@@ -104,7 +104,7 @@ public final class OldestArrival {
 			boolean hasProvider) throws SQLException {
 		// All replicated sessions have the same database and application.
 		LeaseCandidate any = replicated.values().iterator().next();
-		ArrivalTable records = (this.table != null) ? this.table : new ArrivalTable(any.group.connections);
+		ArrivalTable records = (this.table != null) ? this.table : new ArrivalTable(any.dataSource());
 		this.table = records;
 		RecordedBacklogs backlogs = new RecordedBacklogs(
 				records.read().stream().filter((entry) -> !hasProvider || !entry.identity().isProvided()).toList(),
@@ -113,7 +113,7 @@ public final class OldestArrival {
 		Set<String> clientIds = new HashSet<>();
 		for (Map.Entry<SessionEngine, LeaseCandidate> session : replicated.entrySet()) {
 			SessionEngine engine = session.getKey();
-			ReplicaIdentity identity = session.getValue().identity;
+			ReplicaIdentity identity = session.getValue().identity();
 			clientIds.add(identity.clientId());
 			String name = engine.session().name();
 			Reading last = Objects.requireNonNull(readings.get(name));
@@ -134,7 +134,7 @@ public final class OldestArrival {
 				backlogs.of(name, identity.clientId(), engine.state() == EngineState.STOPPED).ifPresent(holds::add);
 			}
 		}
-		holds.addAll(backlogs.ofOthers(any.identity.application(), clientIds));
+		holds.addAll(backlogs.ofOthers(any.identity().application(), clientIds));
 		return holds;
 	}
 

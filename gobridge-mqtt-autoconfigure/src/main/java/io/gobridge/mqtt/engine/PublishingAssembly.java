@@ -3,9 +3,9 @@ package io.gobridge.mqtt.engine;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.gobridge.mqtt.engine.second.Facts;
-import io.gobridge.mqtt.engine.second.Probe;
-import io.gobridge.mqtt.engine.second.SecondConnection;
+import io.gobridge.mqtt.engine.election.ClientIdProbe;
+import io.gobridge.mqtt.engine.election.ElectionFacts;
+import io.gobridge.mqtt.engine.election.SecondConnection;
 import io.gobridge.mqtt.publish.PublishOutcome;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.PublishStatistics;
@@ -39,30 +39,30 @@ final class PublishingAssembly {
 		String name = settings.session().name();
 		Consumer<MqttSessionEvent> events = (event) -> {
 			if (event instanceof MqttSessionConnectedEvent) {
-				owner.coordinator.report(Facts::connected);
+				owner.coordinator.report(ElectionFacts::secondConnected);
 			}
 		};
 		EnginePorts own = new EnginePorts(new DefaultMqttRouteRegistry(List.of(name), name), ports.converter(),
 				ports.replyConverter(), List.of(), ReceiveObservations.NONE, ports.publishObservations(), events,
-				second.order::dialSecond, ports.clock());
+				second.sequencer()::dialSecond, ports.clock());
 		SessionAssembly assembly = new SessionAssembly(settings, SessionStore.of(null), null, own, losses);
 		String identifier = settings.session().clientId();
 		assembly.messages.adviseOnAccess("It was sent over the second connection, as "
 				+ (identifier.isEmpty() ? "a client of its own" : "client '" + LogText.escaped(identifier) + "'")
 				+ ": if the broker grants topics by client identifier, allow any suffix, or set "
 				+ SessionSettings.prefix(name) + "publish.own-connection=false");
-		assembly.session.onOutage((reason) -> owner.coordinator.report((facts) -> facts.lost(reason.message())));
+		assembly.session.onOutage((reason) -> owner.coordinator.report((facts) -> facts.secondLost(reason.message())));
 		assembly.session.onFailedRound(
-				(reason, hopeless) -> owner.coordinator.report((facts) -> facts.roundFailed(reason, hopeless)));
+				(reason, hopeless) -> owner.coordinator.report((facts) -> facts.secondRoundFailed(reason, hopeless)));
 		assembly.handle.dialAfter(second::permission);
-		owner.handle.dialAfter(second.order::makeWay);
+		owner.handle.dialAfter(second.sequencer()::makeWayForSession);
 		return assembly;
 	}
 
 	private static EngineSettings settings(EngineSettings used) {
 		SessionSettings main = used.session();
-		String instance = Probe.suffix();
-		SessionSettings session = used.connection(main.name() + "/publishing", Probe.identifier(main, instance))
+		String instance = ClientIdProbe.suffix();
+		SessionSettings session = used.connection(main.name() + "/publishing", ClientIdProbe.identifier(main, instance))
 			.mode(SessionMode.EPHEMERAL)
 			.build();
 		PublishSettings publish = used.publish();

@@ -9,9 +9,9 @@ import io.gobridge.mqtt.actuate.DeadLetterLevel;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
-import io.gobridge.mqtt.engine.second.Coordinator;
-import io.gobridge.mqtt.engine.second.Facts;
-import io.gobridge.mqtt.engine.second.SecondConnection;
+import io.gobridge.mqtt.engine.election.ElectionCoordinator;
+import io.gobridge.mqtt.engine.election.ElectionFacts;
+import io.gobridge.mqtt.engine.election.SecondConnection;
 import io.gobridge.mqtt.ledger.ExclusiveLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
@@ -108,7 +108,7 @@ final class SessionAssembly {
 	 * Decides about leadership and the second, publish-only connection. Has no thread
 	 * unless the session has a lease or such a connection.
 	 */
-	final Coordinator coordinator;
+	final ElectionCoordinator coordinator;
 
 	/**
 	 * The internal session behind the second, publish-only connection, if there is one.
@@ -165,9 +165,9 @@ final class SessionAssembly {
 		this.settings = settings;
 		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(), ports.customizers());
 		BrokerConnector dialler = Objects.requireNonNullElse(ports.connector(), this.connector);
-		this.coordinator = new Coordinator(settings.session(), settings.ownConnection() ? dialler : null,
+		this.coordinator = new ElectionCoordinator(settings.session(), settings.ownConnection() ? dialler : null,
 				new CoordinatorAdapter(this), CLOCK);
-		SecondConnection second = this.coordinator.second;
+		SecondConnection second = this.coordinator.secondConnection();
 		Leadership leadership = (store.lease() != null) ? new Leadership(this, name, store.lease()) : null;
 		this.leadership = leadership;
 		this.turn = (leadership != null) ? leadership : Turn.ALWAYS;
@@ -217,11 +217,11 @@ final class SessionAssembly {
 				this.router::coverage, this.history, adapter, adapter));
 
 		this.session = new ManagedSession(this.handle, settings.session(),
-				(second != null) ? second.order::dialSession : dialler, identifiers, this.router,
+				(second != null) ? second.sequencer()::dialSession : dialler, identifiers, this.router,
 				this.replies.requests(), (this.history != null) ? this.history : SessionHistory.NONE,
 				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, ports.events(), this.callers);
 		if (leadership != null || second != null) {
-			this.session.onFailedRound((reason, hopeless) -> this.coordinator.report(Facts::sessionFailed));
+			this.session.onFailedRound((reason, hopeless) -> this.coordinator.report(ElectionFacts::sessionFailed));
 		}
 		limitRoutes(name);
 		reportTo(losses);

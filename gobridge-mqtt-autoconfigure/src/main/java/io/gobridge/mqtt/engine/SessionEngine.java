@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.deadletter.Redrive;
-import io.gobridge.mqtt.engine.second.Facts;
+import io.gobridge.mqtt.engine.election.ElectionFacts;
+import io.gobridge.mqtt.engine.election.SecondConnection;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
@@ -339,9 +340,10 @@ public final class SessionEngine implements AutoCloseable {
 			RouteStartLog.write(this.name, this.assembly.registry.routes(this.name));
 		}
 		try {
-			if (this.assembly.coordinator.second != null && this.publisher != null
+			SecondConnection second = this.assembly.coordinator.secondConnection();
+			if (second != null && this.publisher != null
 					&& !this.publisher.session().isRunning()) {
-				this.assembly.coordinator.second.start(this.publisher::start);
+				second.start(this.publisher::start);
 			}
 			this.takeover.start(this);
 		}
@@ -370,8 +372,9 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Waits for what readiness depends on, or for a stop. */
 	void awaitBroker() {
-		if (this.assembly.coordinator.second != null) {
-			this.assembly.coordinator.second.awaitAnswer();
+		SecondConnection second = this.assembly.coordinator.secondConnection();
+		if (second != null) {
+			second.awaitAnswer();
 		}
 	}
 
@@ -578,7 +581,7 @@ public final class SessionEngine implements AutoCloseable {
 	private void beginStop() {
 		boolean opening = this.state.getAndSet(EngineState.STOPPING) == EngineState.OPENING;
 		if (this.publisher != null) {
-			this.assembly.coordinator.report(Facts::startEnded);
+			this.assembly.coordinator.report(ElectionFacts::startEnded);
 		}
 		Grant held = this.grant;
 		if (opening && held != null) {

@@ -221,7 +221,7 @@ class ArchitectureTests {
 
 	/** Each name includes its sub-packages. */
 	@ParameterizedTest
-	@ValueSource(strings = { "engine", "engine.second", "replica" })
+	@ValueSource(strings = { "engine", "engine.election", "replica" })
 	void noCycleOfFilesExceedsSix(String family) {
 		assertThat(PackageRules.largestCycleOfFiles(engine, BASE + "." + family)).hasSizeLessThanOrEqualTo(6);
 	}

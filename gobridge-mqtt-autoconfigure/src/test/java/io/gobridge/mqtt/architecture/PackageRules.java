@@ -42,7 +42,7 @@ final class PackageRules {
 			List.of("inbox.log", "inbox.queue", "inbox"),
 			List.of("router", "router.support", "router.traffic", "router.lane", "router.settlement", "router.dispatch",
 					"router.failure", "router.inbox", "router.inbound"),
-			List.of("engine.second", "engine", "engine.inventory"), List.of("autoconfigure.ssl",
+			List.of("engine.election", "engine", "engine.inventory"), List.of("autoconfigure.ssl",
 					"autoconfigure.properties", "autoconfigure.stores", "autoconfigure.diagnostics", "autoconfigure"));
 
 	private PackageRules() {

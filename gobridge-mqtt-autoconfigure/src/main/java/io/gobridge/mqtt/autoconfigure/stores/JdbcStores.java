@@ -175,7 +175,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, choice.name(), choice.maxRecords(),
 				keys, SessionClock.SYSTEM);
 		if (broker != null) {
-			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema
+			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema()
 					: this.applicationSchema;
 			outbox.sendsTo(new OutboxBroker(schema, choice.name(), broker, keys));
 		}

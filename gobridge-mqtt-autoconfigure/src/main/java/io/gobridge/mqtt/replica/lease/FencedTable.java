@@ -29,7 +29,7 @@ public abstract class FencedTable implements AutoCloseable {
 
 	protected FencedTable(Lease lease) {
 		this.lease = lease;
-		this.connection = new StatementRunner(lease.source, TIMEOUT, SharedConnections.Use.STATEMENT);
+		this.connection = new StatementRunner(lease.dataSource(), TIMEOUT, SharedConnections.Use.STATEMENT);
 	}
 
 	/**
@@ -53,7 +53,7 @@ public abstract class FencedTable implements AutoCloseable {
 	 * database's synchronous standby has that row.
 	 */
 	private boolean confirmRow(Fence withRow) throws SQLException {
-		boolean passed = new LeaseTable(this.connection, this.lease.identity).renew(withRow);
+		boolean passed = new LeaseTable(this.connection, this.lease.identity()).renew(withRow);
 		if (passed) {
 			this.lease.changed(withRow);
 		}
@@ -79,7 +79,7 @@ public abstract class FencedTable implements AutoCloseable {
 		}
 		Fence fence = this.lease.fence();
 		if (!repeat((runner) -> statement.read(fence))) {
-			this.lease.refused(fence, repeat((runner) -> new LeaseTable(runner, this.lease.identity).read()));
+			this.lease.refused(fence, repeat((runner) -> new LeaseTable(runner, this.lease.identity()).read()));
 			this.lease.checkTenure();
 		}
 		return fence;
@@ -92,16 +92,16 @@ public abstract class FencedTable implements AutoCloseable {
 			try {
 				this.lease.renewIfSkipped(this.connection);
 				T result = statements.read(this.connection);
-				this.lease.obstacle = null;
+				this.lease.statementSucceeded();
 				return result;
 			}
 			catch (SQLException ex) {
-				boolean first = this.lease.obstacle == null;
-				this.lease.obstacle = StatementRunner.describe(ex);
+				boolean first = this.lease.obstacle() == null;
+				this.lease.statementFailed(StatementRunner.describe(ex));
 				if (first) {
 					// Retry the first failure at once, since the connection may only have
 					// been stale.
-					logger.debug("A statement of the inbox has failed, and is repeated: {}", this.lease.obstacle);
+					logger.debug("A statement of the inbox has failed, and is repeated: {}", this.lease.obstacle());
 				}
 				else {
 					this.lease.pause(Lease.RENEWAL_INTERVAL);

@@ -52,25 +52,22 @@ public final class Lease {
 
 	private static final String LOCK_NOT_AVAILABLE = "55P03";
 
-	public final DataSource source;
+	private final DataSource source;
 
-	public final ReplicaIdentity identity;
+	private final ReplicaIdentity identity;
 
-	public final SessionClock clock;
+	private final SessionClock clock;
 
-	/**
-	 * The failure for which a statement of the inbox is being repeated, or {@code null}.
-	 */
-	volatile @Nullable String obstacle;
+	private volatile @Nullable String obstacle;
 
 	/**
 	 * Answers the requests that standbys forward, or is {@code null} if this replica has
 	 * no Actuator endpoints.
 	 */
-	volatile @Nullable RequestWatch requests;
+	private volatile @Nullable RequestWatch requests;
 
 	/** Runs the tasks of {@link #followUp}. The {@link LeaseGroup} sets it. */
-	volatile Executor followUps = Runnable::run;
+	private volatile Executor followUps = Runnable::run;
 
 	/**
 	 * The pending call of the renewal listener. A newer call replaces it, so calls cannot
@@ -133,6 +130,31 @@ public final class Lease {
 		Fence none = new Fence(identity.inbox(), 0, "", 0, 0, 0);
 		return new Lease(source, identity, none, SessionClock.SYSTEM, 0, (failure) -> {
 		});
+	}
+
+	/** The lease's database, with connections outside the application's pool. */
+	public DataSource dataSource() {
+		return this.source;
+	}
+
+	public ReplicaIdentity identity() {
+		return this.identity;
+	}
+
+	public SessionClock clock() {
+		return this.clock;
+	}
+
+	@Nullable RequestWatch requestWatch() {
+		return this.requests;
+	}
+
+	void watchRequestsWith(RequestWatch watch) {
+		this.requests = watch;
+	}
+
+	void runFollowUpsOn(Executor executor) {
+		this.followUps = executor;
 	}
 
 	public boolean isReadOnly() {
@@ -219,6 +241,14 @@ public final class Lease {
 	 */
 	public @Nullable String obstacle() {
 		return this.obstacle;
+	}
+
+	void statementFailed(String failure) {
+		this.obstacle = failure;
+	}
+
+	void statementSucceeded() {
+		this.obstacle = null;
 	}
 
 	public boolean isOver() {

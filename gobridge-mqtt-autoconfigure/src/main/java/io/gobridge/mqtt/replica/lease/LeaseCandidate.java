@@ -13,6 +13,7 @@ import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcRefusal;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,13 @@ public final class LeaseCandidate implements AutoCloseable {
 	 * Polls and renews this lease together with the leases of the replica's other
 	 * sessions.
 	 */
-	public final LeaseGroup group;
+	private final LeaseGroup group;
 
-	public final ReplicaIdentity identity;
+	private final SharedConnections connections;
+
+	private final SessionClock clock;
+
+	private final ReplicaIdentity identity;
 
 	private final LeaseTable table;
 
@@ -84,14 +89,43 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	LeaseCandidate(LeaseGroup group, ReplicaIdentity identity) {
 		this.group = group;
+		this.connections = group.connections();
+		this.clock = group.clock();
 		this.identity = identity;
-		this.table = new LeaseTable(group.connections, identity);
-		this.brokers = new BrokerTable(group.connections, identity, group.brokerSchema);
+		this.table = new LeaseTable(this.connections, identity);
+		this.brokers = new BrokerTable(this.connections, identity, group.brokerSchema());
+	}
+
+	public ReplicaIdentity identity() {
+		return this.identity;
+	}
+
+	/** The lease's database, with connections outside the application's pool. */
+	public DataSource dataSource() {
+		return this.connections;
+	}
+
+	public SessionClock clock() {
+		return this.clock;
+	}
+
+	public BrokerSchema brokerSchema() {
+		return this.group.brokerSchema();
+	}
+
+	/** How many sessions share this replica's connections; at least one. */
+	public int sessionsInGroup() {
+		return this.connections.sessions();
+	}
+
+	/** Removes this candidate from its group, once its session has stopped for good. */
+	public void leaveGroup() {
+		this.group.leave(this);
 	}
 
 	/** The name of this replica in the lease. */
 	public String holder() {
-		return this.group.holder;
+		return this.group.holder();
 	}
 
 	/** The table in which each leader records its broker. */
@@ -109,7 +143,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/** Reads the lease, without affecting when it counts as run out. Any thread. */
 	public LeaseRow read() throws SQLException {
-		return StatementRunner.once(this.group.connections, (runner) -> new LeaseTable(runner, this.identity).read());
+		return StatementRunner.once(this.connections, (runner) -> new LeaseTable(runner, this.identity).read());
 	}
 
 	/**
@@ -129,7 +163,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		catch (SQLException ex) {
 			// Replace the connections, since a fix such as a new privilege may apply only
 			// to new connections.
-			this.group.connections.distrust();
+			this.connections.distrust();
 			throw ex;
 		}
 	}
@@ -155,9 +189,9 @@ public final class LeaseCandidate implements AutoCloseable {
 				tryWrite();
 			}
 			row = this.group.look(this.table);
-			this.group.connections.hold();
+			this.connections.hold();
 			allowForRecovery();
-			over = this.watch.saw(row, this.group.clock.nanoTime());
+			over = this.watch.saw(row, this.clock.nanoTime());
 			if (this.watch.isNewlyOverdue()) {
 				// If the database takes no writes, this fails and restarts the expiry
 				// timer: the leader cannot renew then, and needs time to recover
@@ -214,7 +248,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private boolean remember(LeaseRow row) {
 		this.highestNumber = Math.max(this.highestNumber, row.number());
-		return this.history.saw(row, this.group.clock.now());
+		return this.history.saw(row, this.clock.now());
 	}
 
 	/**
@@ -251,7 +285,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		if (!holder().equals(row.holder())) {
 			this.lost = this.history.lostBy(row);
 		}
-		long askedAt = this.group.clock.nanoTime();
+		long askedAt = this.clock.nanoTime();
 		try {
 			if (!this.table.take(row, fence)) {
 				return null;
@@ -265,9 +299,11 @@ public final class LeaseCandidate implements AutoCloseable {
 			throw ex;
 		}
 		remember(new LeaseRow(fence.number(), fence.beat(), holder(), null));
-		Lease lease = new Lease(this.group.connections, this.identity, fence, this.group.clock, askedAt, renewals);
+		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, renewals);
 		Function<Lease, RequestWatch> watches = this.requestWatches;
-		lease.requests = (watches != null) ? watches.apply(lease) : null;
+		if (watches != null) {
+			lease.watchRequestsWith(watches.apply(lease));
+		}
 		this.group.keep(lease);
 		close();
 		return lease;
@@ -295,7 +331,7 @@ public final class LeaseCandidate implements AutoCloseable {
 			catch (SQLException ex) {
 				renewals.accept(ex);
 			}
-			LockSupport.parkNanos(this.group.clock.realTime(LOOK_INTERVAL).toNanos());
+			LockSupport.parkNanos(this.clock.realTime(LOOK_INTERVAL).toNanos());
 		}
 		close();
 		return null;

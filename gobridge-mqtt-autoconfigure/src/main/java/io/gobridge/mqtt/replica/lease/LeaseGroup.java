@@ -49,14 +49,14 @@ public final class LeaseGroup {
 
 	private static final int MAX_HOST_NAME = 150;
 
-	public final SharedConnections connections;
+	private final SharedConnections connections;
 
-	public final SessionClock clock;
+	private final SessionClock clock;
 
-	public final BrokerSchema brokerSchema = new BrokerSchema();
+	private final BrokerSchema brokerSchema = new BrokerSchema();
 
 	/** The name of this replica in the leases that it has. */
-	final String holder = hostName() + " (" + UUID.randomUUID().toString().substring(0, 8) + ")";
+	private final String holder = hostName() + " (" + UUID.randomUUID().toString().substring(0, 8) + ")";
 
 	private final JointPoll<LeaseTable, Map<Long, LeaseRow>> looks;
 
@@ -94,6 +94,22 @@ public final class LeaseGroup {
 		catch (UnknownHostException ex) {
 			return "an unnamed host";
 		}
+	}
+
+	public BrokerSchema brokerSchema() {
+		return this.brokerSchema;
+	}
+
+	SharedConnections connections() {
+		return this.connections;
+	}
+
+	SessionClock clock() {
+		return this.clock;
+	}
+
+	String holder() {
+		return this.holder;
 	}
 
 	/** Adds a session. Opens no connection yet. */
@@ -189,7 +205,7 @@ public final class LeaseGroup {
 	/** Renews a lease until its tenure is over, and then frees it. */
 	synchronized void keep(Lease lease) {
 		this.lastTakenAt = this.clock.nanoTime();
-		lease.followUps = this.followUps;
+		lease.runFollowUpsOn(this.followUps);
 		this.held.add(lease);
 		lease.ended().thenRun(() -> {
 			this.held.remove(lease);
@@ -202,7 +218,7 @@ public final class LeaseGroup {
 	}
 
 	private void free(Lease lease) {
-		try (LeaseTable table = new LeaseTable(this.connections, lease.identity)) {
+		try (LeaseTable table = new LeaseTable(this.connections, lease.identity())) {
 			try {
 				lease.free(table, this::look, standbysLookInterval());
 			}

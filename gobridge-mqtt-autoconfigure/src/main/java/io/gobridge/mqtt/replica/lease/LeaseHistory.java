@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class LeaseHistory {
 
 	/** Keeps about one sample a second, at four renewals a second. */
-	private static final int RENEWALS_PER_MARK = 4;
+	private static final int RENEWALS_PER_SAMPLE = 4;
 
-	private static final int MAX_MARKS = 1024;
+	private static final int MAX_SAMPLES = 1024;
 
 	/** Samples of the lease's progress and their times, the oldest first. */
-	private final Deque<Mark> marks = new ArrayDeque<>();
+	private final Deque<Sample> samples = new ArrayDeque<>();
 
-	private @Nullable Mark furthest;
+	private @Nullable Sample furthest;
 
 	/** The last leader that was seen. */
 	private @Nullable String leader;
@@ -36,14 +36,14 @@ final class LeaseHistory {
 	 * recover from
 	 */
 	boolean saw(LeaseRow row, Instant now) {
-		Mark mark = new Mark(row.number(), LeaseRow.renewals(row.beat()), now);
-		Mark known = this.furthest;
+		Sample sample = new Sample(row.number(), LeaseRow.renewals(row.beat()), now);
+		Sample known = this.furthest;
 		boolean sameLeader = Objects.equals(row.holder(), this.leader);
 		boolean forgotten = known != null && (row.number() < this.changedAt
 				|| (!sameLeader && row.number() < known.number + ((row.holder() != null) ? 1 : 0)));
 		if (forgotten || known == null) {
 			this.changedAt = 0;
-			this.marks.clear();
+			this.samples.clear();
 		}
 		else if (!sameLeader && row.holder() != null) {
 			this.changedAt = row.number();
@@ -51,20 +51,20 @@ final class LeaseHistory {
 		if (forgotten || row.holder() != null) {
 			this.leader = row.holder();
 		}
-		if (forgotten || known == null || known.isBefore(mark)) {
-			advance(mark);
+		if (forgotten || known == null || known.isBefore(sample)) {
+			advance(sample);
 		}
 		return forgotten;
 	}
 
-	private void advance(Mark mark) {
-		this.furthest = mark;
-		Mark last = this.marks.peekLast();
-		if (last == null || last.number != mark.number || mark.renewals >= last.renewals + RENEWALS_PER_MARK) {
-			this.marks.add(mark);
+	private void advance(Sample sample) {
+		this.furthest = sample;
+		Sample last = this.samples.peekLast();
+		if (last == null || last.number != sample.number || sample.renewals >= last.renewals + RENEWALS_PER_SAMPLE) {
+			this.samples.add(sample);
 		}
-		if (this.marks.size() > MAX_MARKS) {
-			this.marks.removeFirst();
+		if (this.samples.size() > MAX_SAMPLES) {
+			this.samples.removeFirst();
 		}
 	}
 
@@ -73,21 +73,21 @@ final class LeaseHistory {
 	 * if there are none.
 	 */
 	@Nullable LostRenewals lostBy(LeaseRow row) {
-		Mark known = this.furthest;
-		Mark surviving = new Mark(row.number(), LeaseRow.renewals(row.beat()), Instant.EPOCH);
+		Sample known = this.furthest;
+		Sample surviving = new Sample(row.number(), LeaseRow.renewals(row.beat()), Instant.EPOCH);
 		if (known == null || !surviving.isBefore(known)) {
 			return null;
 		}
-		Instant first = this.marks.getFirst().time;
-		for (Mark mark : this.marks) {
-			first = surviving.isBefore(mark) ? first : mark.time;
+		Instant first = this.samples.getFirst().time;
+		for (Sample sample : this.samples) {
+			first = surviving.isBefore(sample) ? first : sample.time;
 		}
 		return new LostRenewals(first, known.time);
 	}
 
-	private record Mark(long number, long renewals, Instant time) {
+	private record Sample(long number, long renewals, Instant time) {
 
-		boolean isBefore(Mark other) {
+		boolean isBefore(Sample other) {
 			return this.number < other.number || (this.number == other.number && this.renewals < other.renewals);
 		}
 

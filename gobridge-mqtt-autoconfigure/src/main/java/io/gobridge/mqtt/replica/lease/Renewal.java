@@ -59,7 +59,7 @@ final class Renewal {
 			this.fences.put(lease, fence);
 			String condition = fence.condition();
 			Collections.addAll(this.renewableArguments, fence.arguments());
-			RequestWatch watch = lease.requests;
+			RequestWatch watch = lease.requestWatch();
 			if (watch != null && watch.isAsleep()) {
 				condition += " AND " + watch.noRequest("?");
 				this.renewableArguments.add(fence.inbox());
@@ -75,10 +75,10 @@ final class Renewal {
 	 * cannot deadlock, and no session holds up another
 	 */
 	static void run(StatementRunner connection, List<Lease> leases, boolean skipsLocked) {
-		SessionClock clock = leases.get(0).clock;
+		SessionClock clock = leases.get(0).clock();
 		long askedAt = clock.nanoTime();
 		Renewal renewal = new Renewal(connection, leases);
-		List<RequestWatch> watches = leases.stream().map((lease) -> lease.requests).filter(Objects::nonNull).toList();
+		List<RequestWatch> watches = leases.stream().map((lease) -> lease.requestWatch()).filter(Objects::nonNull).toList();
 		try {
 			boolean all = connection.update((jdbc) -> renewal.statement(jdbc, skipsLocked),
 					renewal.renewableArguments.toArray()) == leases.size();
@@ -128,7 +128,7 @@ final class Renewal {
 			Lease lease = entry.getKey();
 			Fence used = entry.getValue();
 			Outcome found = rows.getOrDefault(used.inbox(), new Outcome(used.inbox(), LeaseRow.ABSENT, false, false));
-			RequestWatch watch = lease.requests;
+			RequestWatch watch = lease.requestWatch();
 			if (found.passes()) {
 				boolean asked = found.asked() && watch != null && watch.alert();
 				passedOver |= asked && !all;

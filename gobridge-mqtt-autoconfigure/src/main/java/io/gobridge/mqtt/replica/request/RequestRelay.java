@@ -32,7 +32,7 @@ public final class RequestRelay {
 	 * replica takes from now on.
 	 */
 	public void answerWith(Function<byte[], InputStream> operations) {
-		BrokerSchema schema = this.candidate.group.brokerSchema;
+		BrokerSchema schema = this.candidate.brokerSchema();
 		this.candidate.watchRequestsWith((lease) -> new RequestResponder(lease, schema, operations));
 	}
 
@@ -46,8 +46,8 @@ public final class RequestRelay {
 		try {
 			LeaseRow row = this.candidate.read();
 			checkAnswers(row.holder());
-			RequestTable table = new RequestTable(this.candidate.group.connections, this.candidate.identity);
-			ForwardedRequest forwarded = new ForwardedRequest(table, row, this.candidate.group.clock);
+			RequestTable table = new RequestTable(this.candidate.dataSource(), this.candidate.identity());
+			ForwardedRequest forwarded = new ForwardedRequest(table, row, this.candidate.clock());
 			forwarded.send(write, request);
 			return forwarded;
 		}

@@ -69,7 +69,7 @@ final class RequestResponder implements RequestWatch {
 
 	RequestResponder(Lease lease, BrokerSchema schema, Function<byte[], InputStream> operations) {
 		this.lease = lease;
-		this.table = new RequestTable(lease.source, lease.identity);
+		this.table = new RequestTable(lease.dataSource(), lease.identity());
 		this.schema = schema;
 		this.operations = operations;
 	}
@@ -101,12 +101,12 @@ final class RequestResponder implements RequestWatch {
 		try {
 			Backoff pauses = RequestTable.pauses();
 			// Keep polling briefly after a request, since the operator may send another.
-			long sleepAt = this.lease.clock.nanoTime();
+			long sleepAt = this.lease.clock().nanoTime();
 			while (!this.lease.isOver()) {
 				if (look()) {
 					pauses.reset();
 				}
-				long now = this.lease.clock.nanoTime();
+				long now = this.lease.clock().nanoTime();
 				if (!this.exchanges.isEmpty()) {
 					sleepAt = now + Lease.RENEWAL_INTERVAL.toNanos();
 				}
@@ -171,7 +171,7 @@ final class RequestResponder implements RequestWatch {
 		/** The standby's last step that was acted on. It only rises. */
 		private int step;
 
-		private long steppedAt = RequestResponder.this.lease.clock.nanoTime();
+		private long steppedAt = RequestResponder.this.lease.clock().nanoTime();
 
 		private byte[] request = {};
 
@@ -191,7 +191,7 @@ final class RequestResponder implements RequestWatch {
 
 		boolean serve(RequestTable.Listed row) throws SQLException {
 			Lease lease = RequestResponder.this.lease;
-			if (this.failed || lease.clock.nanoTime() - this.steppedAt > RequestTable.LONGEST_STEP.toNanos()) {
+			if (this.failed || lease.clock().nanoTime() - this.steppedAt > RequestTable.LONGEST_STEP.toNanos()) {
 				RequestResponder.this.table.delete(row.id());
 				return false;
 			}
@@ -215,7 +215,7 @@ final class RequestResponder implements RequestWatch {
 
 		private void accept(RequestTable.Listed row) {
 			this.step = row.step();
-			this.steppedAt = RequestResponder.this.lease.clock.nanoTime();
+			this.steppedAt = RequestResponder.this.lease.clock().nanoTime();
 			if (this.step == RequestTable.firstStep(row.write())) {
 				this.request = Objects.requireNonNull(row.content());
 			}
@@ -241,7 +241,7 @@ final class RequestResponder implements RequestWatch {
 					this.reply = next.join();
 					this.part = null;
 				}
-				else if (RequestResponder.this.lease.clock.nanoTime() - this.steppedAt >= AT_WORK_NANOS) {
+				else if (RequestResponder.this.lease.clock().nanoTime() - this.steppedAt >= AT_WORK_NANOS) {
 					this.reply = AT_WORK;
 				}
 			}

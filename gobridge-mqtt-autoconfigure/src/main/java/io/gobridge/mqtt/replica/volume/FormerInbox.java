@@ -43,7 +43,7 @@ public final class FormerInbox implements AutoCloseable {
 	}
 
 	public String clientId() {
-		return this.candidate.identity.name();
+		return this.candidate.identity().name();
 	}
 
 	/** Reads the lease. To be called every {@link LeaseCandidate#LOOK_INTERVAL}. */

@@ -75,7 +75,7 @@ public final class InboxVolume {
 	 * {@link #sync()} and {@link #deleteUnneeded()}.
 	 */
 	InboxVolume(Lease lease, FrameTable table) throws IOException {
-		String location = "'" + LogText.escaped(lease.identity.name()) + "' in the database";
+		String location = "'" + LogText.escaped(lease.identity().name()) + "' in the database";
 		this.lease = lease;
 		this.table = table;
 		FrameTable.Row stored = table.newestListing();
@@ -84,7 +84,7 @@ public final class InboxVolume {
 		boolean lost = stored == null && table.hadListing() && table.newestListing() == null;
 		this.listing = new FileListing(stored, lease.number(), location);
 		OpeningReads reads = new OpeningReads(table, this.listing.files().stream().map((file) -> file.number).toList(),
-				SharedConnections.of(lease.source).sessions());
+				SharedConnections.of(lease.dataSource()).sessions());
 		this.listing.files().forEach((file) -> file.size = reads.size(file.number));
 		this.opening = reads;
 		if (lost) {

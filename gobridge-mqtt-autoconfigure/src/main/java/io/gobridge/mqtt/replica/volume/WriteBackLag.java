@@ -59,7 +59,7 @@ final class WriteBackLag {
 	void wrote() {
 		this.lock.run(() -> {
 			if (this.written == this.taken) {
-				this.untakenSince = this.lease.clock.nanoTime();
+				this.untakenSince = this.lease.clock().nanoTime();
 			}
 			if (this.written == this.stored) {
 				this.unstoredSince = this.untakenSince;
@@ -112,7 +112,7 @@ final class WriteBackLag {
 	}
 
 	boolean awaitRecent(BooleanSupplier cancelled) {
-		return await(() -> this.written == this.stored || this.lease.clock.nanoTime() - this.unstoredSince <= MAX_LAG,
+		return await(() -> this.written == this.stored || this.lease.clock().nanoTime() - this.unstoredSince <= MAX_LAG,
 				cancelled);
 	}
 
@@ -123,7 +123,7 @@ final class WriteBackLag {
 
 	private boolean await(BooleanSupplier caughtUp, BooleanSupplier cancelled) {
 		return this.lock.get(() -> {
-			long since = this.lease.clock.nanoTime();
+			long since = this.lease.clock().nanoTime();
 			while (!caughtUp.getAsBoolean() || !this.lease.isConfirmed()) {
 				if (cancelled.getAsBoolean()) {
 					return false;
@@ -132,7 +132,7 @@ final class WriteBackLag {
 				if (this.demanded > this.taken) {
 					this.demand.signal();
 				}
-				await(this.advanced, Backoff.poll(CHECK, this.lease.clock.nanoTime() - since));
+				await(this.advanced, Backoff.poll(CHECK, this.lease.clock().nanoTime() - since));
 			}
 			return true;
 		});
@@ -152,7 +152,7 @@ final class WriteBackLag {
 
 	private void await(Condition condition, Duration time) {
 		try {
-			condition.awaitNanos(this.lease.clock.realTime(time).toNanos());
+			condition.awaitNanos(this.lease.clock().realTime(time).toNanos());
 		}
 		catch (InterruptedException ex) {
 			// Ignored: the callers loop, and check for a cancellation or the end of the

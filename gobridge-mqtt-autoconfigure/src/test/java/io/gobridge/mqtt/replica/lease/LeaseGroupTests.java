@@ -119,7 +119,7 @@ class LeaseGroupTests {
 			CompletableFuture<Void> waiting = insertOnAnotherThread(new Frames(locked));
 			this.clock.advance(Lease.DURATION);
 			await().until(() -> all.get(0).isConfirmed() && all.get(2).isConfirmed() && !this.lapses.isEmpty()
-					&& this.lapses.keySet().stream().allMatch((inbox) -> inbox == locked.identity.inbox()));
+					&& this.lapses.keySet().stream().allMatch((inbox) -> inbox == locked.identity().inbox()));
 			new Frames(all.get(0)).insert(1, 0, FRAME);
 			assertThat(locked.isConfirmed()).isFalse();
 			assertThat(waiting).isNotDone();
@@ -205,10 +205,10 @@ class LeaseGroupTests {
 	@Test
 	void noLeaseRunsOutWhileItsLeaderRecoversOtherSessions() throws Exception {
 		List<LeaseCandidate> standbys = candidates(2);
-		standbys.forEach((standby) -> ManualLeases.take(this.database, standby.identity, 0, "leader"));
+		standbys.forEach((standby) -> ManualLeases.take(this.database, standby.identity(), 0, "leader"));
 		lookFor(2, standbys);
 
-		ManualLeases.take(this.database, standbys.get(0).identity, 0, "leader");
+		ManualLeases.take(this.database, standbys.get(0).identity(), 0, "leader");
 		lookFor(2, standbys);
 		assertThat(standbys).noneMatch(LeaseCandidate::isFree);
 
@@ -262,7 +262,7 @@ class LeaseGroupTests {
 			});
 			CompletableFuture<Long> inbox = new CompletableFuture<>();
 			Lease lease = candidate.take((lapse) -> this.lapses.compute(inbox.join(), (key, last) -> lapse));
-			inbox.complete(lease.identity.inbox());
+			inbox.complete(lease.identity().inbox());
 			this.leases.add(lease);
 		}
 		return this.leases;
@@ -284,7 +284,7 @@ class LeaseGroupTests {
 	}
 
 	private void change(Lease lease, String statement) {
-		this.sql.update(statement + " WHERE INBOX_ID = ?", lease.identity.inbox());
+		this.sql.update(statement + " WHERE INBOX_ID = ?", lease.identity().inbox());
 	}
 
 	private Connection lock(Lease lease) throws SQLException {
@@ -292,7 +292,7 @@ class LeaseGroupTests {
 		connection.setAutoCommit(false);
 		try (Statement statement = connection.createStatement()) {
 			statement.execute(
-					"SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = " + lease.identity.inbox() + " FOR UPDATE");
+					"SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = " + lease.identity().inbox() + " FOR UPDATE");
 		}
 		return connection;
 	}

@@ -45,13 +45,13 @@ public final class ManualLeases {
 	}
 
 	public static void renew(Lease lease) {
-		try (StatementRunner runner = new StatementRunner(lease.source, Lease.DURATION, SharedConnections.Use.LEASE)) {
+		try (StatementRunner runner = new StatementRunner(lease.dataSource(), Lease.DURATION, SharedConnections.Use.LEASE)) {
 			Renewal.run(runner, List.of(lease), false);
 		}
 	}
 
 	public static RequestWatch requestsOf(Lease lease) {
-		return lease.requests;
+		return lease.requestWatch();
 	}
 
 }

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,9 +31,13 @@ public final class SecondConnection {
 	 */
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-	public final DialOrder order;
+	private final DialSequencer sequencer;
 
-	private final Coordinator coordinator;
+	private final ElectionCoordinator coordinator;
+
+	private final SessionSettings session;
+
+	private final SessionPort port;
 
 	/**
 	 * The pauses between probes while the broker refuses the second connection. Like
@@ -59,9 +63,16 @@ public final class SecondConnection {
 	/** Completes when the latest attempt may connect. */
 	private volatile CompletableFuture<Void> permission = CompletableFuture.completedFuture(null);
 
-	SecondConnection(Coordinator coordinator, BrokerConnector connector) {
+	SecondConnection(ElectionCoordinator coordinator, SessionSettings session, SessionPort port,
+			BrokerConnector connector) {
 		this.coordinator = coordinator;
-		this.order = new DialOrder(connector, coordinator, () -> hurry(Facts::accepted));
+		this.session = session;
+		this.port = port;
+		this.sequencer = new DialSequencer(connector, coordinator, () -> dialSoonAfter(ElectionFacts::accepted));
+	}
+
+	public DialSequencer sequencer() {
+		return this.sequencer;
 	}
 
 	/**
@@ -69,18 +80,18 @@ public final class SecondConnection {
 	 * @param engine starts the session that uses this connection
 	 */
 	public void start(Runnable engine) {
-		this.coordinator.await(Facts::started);
+		this.coordinator.await(ElectionFacts::secondStarted);
 		engine.run();
-		Duration bound = this.coordinator.session.connectTimeout();
+		Duration bound = this.session.connectTimeout();
 		String why = "no answer within " + LogText.duration(bound);
-		this.coordinator.port.schedule(() -> this.coordinator.report((facts) -> facts.startTimedOut(why)), bound);
+		this.port.schedule(() -> this.coordinator.report((facts) -> facts.startTimedOut(why)), bound);
 	}
 
 	/** Returns when the broker has answered, since readiness depends on that. */
 	public void awaitAnswer() {
 		// This wait needs its own timeout, since a stop cancels the timer that start()
 		// has set.
-		Duration bound = this.coordinator.session.connectTimeout().plusSeconds(1);
+		Duration bound = this.session.connectTimeout().plusSeconds(1);
 		this.answered.copy().completeOnTimeout(null, bound.toMillis(), TimeUnit.MILLISECONDS).join();
 		// Wait until the coordinator has also reported the problems that follow from the
 		// answer.
@@ -96,15 +107,15 @@ public final class SecondConnection {
 	}
 
 	private void check(CompletableFuture<Void> awaited) {
-		this.coordinator.submit(UnaryOperator.identity()).thenApply(Decision::of).thenAccept((decision) -> {
+		this.coordinator.submit(UnaryOperator.identity()).thenApply(ElectionDecision::of).thenAccept((decision) -> {
 			if (awaited == this.permission) {
-				this.pending = (decision.dial() != Dial.CLOSED) ? awaited : null;
+				this.pending = (decision.dialMode() != DialMode.CLOSED) ? awaited : null;
 			}
-			if (decision.dial().probes()) {
+			if (decision.dialMode().probes()) {
 				awaited.complete(null);
 			}
-			else if (decision.dial() != Dial.CLOSED && awaited == this.permission && !awaited.isDone()) {
-				this.coordinator.port.schedule(() -> check(awaited), CHECK_INTERVAL);
+			else if (decision.dialMode() != DialMode.CLOSED && awaited == this.permission && !awaited.isDone()) {
+				this.port.schedule(() -> check(awaited), CHECK_INTERVAL);
 			}
 		});
 	}
@@ -113,13 +124,13 @@ public final class SecondConnection {
 	 * Reports an event, and then lets the second connection connect as soon as it may,
 	 * skipping the rest of its back-off.
 	 */
-	private void hurry(UnaryOperator<Facts> event) {
+	private void dialSoonAfter(UnaryOperator<ElectionFacts> event) {
 		CompletableFuture<Void> awaited = this.permission;
 		// Read before the event is reported, since the event may complete the permission.
 		boolean given = awaited.isDone();
 		this.coordinator.report(event);
 		if (given) {
-			this.coordinator.port.reconnectSecond();
+			this.port.reconnectSecond();
 		}
 		check(awaited);
 	}
@@ -128,34 +139,34 @@ public final class SecondConnection {
 	 * Reacts to an event: diverts publishes after a new verdict, lets a waiting attempt
 	 * connect, and ends the startup's wait. Called for one event at a time.
 	 */
-	void follow(Facts before, Facts after) {
-		if (after.verdict() != before.verdict() || (before.has(Mark.RECHECK_DUE) && !after.has(Mark.RECHECK_DUE))) {
-			this.coordinator.port.divert(after.verdict().closes());
-			boolean adopted = after.adopted() != before.adopted();
+	void factsChanged(ElectionFacts before, ElectionFacts after) {
+		if (after.verdict() != before.verdict() || (before.has(ElectionFlag.RECHECK_DUE) && !after.has(ElectionFlag.RECHECK_DUE))) {
+			this.port.divertPublishes(after.verdict().closes());
+			boolean adopted = after.adoptedRow() != before.adoptedRow();
 			if (after.verdict().closes()) {
 				closed(after.verdict(), adopted);
 			}
 			else if (adopted && before.verdict().closes()) {
-				hurry(UnaryOperator.identity());
+				dialSoonAfter(UnaryOperator.identity());
 			}
 		}
 		permitAfter(after);
-		if (!after.has(Mark.STARTING)) {
+		if (!after.has(ElectionFlag.STARTING)) {
 			this.answered.complete(null);
 		}
-		else if (!before.has(Mark.STARTING)) {
+		else if (!before.has(ElectionFlag.STARTING)) {
 			this.answered = new CompletableFuture<>();
 		}
 	}
 
-	private void permitAfter(Facts facts) {
+	private void permitAfter(ElectionFacts facts) {
 		CompletableFuture<Void> awaited = this.pending;
 		if (awaited != null && !awaited.isDone()) {
-			Dial dial = Decision.of(facts).dial();
-			if (dial.probes()) {
+			DialMode dialMode = ElectionDecision.of(facts).dialMode();
+			if (dialMode.probes()) {
 				awaited.complete(null);
 			}
-			else if (dial == Dial.CLOSED) {
+			else if (dialMode == DialMode.CLOSED) {
 				this.pending = null;
 			}
 		}
@@ -167,25 +178,25 @@ public final class SecondConnection {
 			logger.warn("Session '{}': the broker {}, so the second connection stays closed, and only the instance "
 					+ "that has the session publishes. Set {}publish.own-connection=false, or let the broker accept "
 					+ "the session's client identifier with a random suffix as a further client. {}",
-					this.coordinator.session.name(),
+					this.session.name(),
 					(verdict == Verdict.SAME_CLIENT)
 							? "treats the session and the connection for publishing as one client"
 							: "refuses a connection for publishing beside that of the session",
-					SessionSettings.prefix(this.coordinator.session.name()), Runbook.PUBLISH_CONNECTION);
+					SessionSettings.prefix(this.session.name()), Runbook.PUBLISH_CONNECTION);
 		}
 		if (!adopted && verdict == Verdict.SAME_CLIENT) {
 			// Our own probe has ended the session's connection, so the session reconnects
 			// without a back-off.
-			this.coordinator.port.reconnectSession();
+			this.port.reconnectSession();
 		}
 		else if (!adopted) {
-			this.coordinator.port.schedule(this::recheckRefusal, this.whileRefused.next());
+			this.port.schedule(this::recheckRefusal, this.whileRefused.next());
 		}
 	}
 
 	private void recheckRefusal() {
 		if (this.coordinator.latest().verdict() == Verdict.REFUSED) {
-			hurry((facts) -> facts.with(true, Mark.RECHECK_DUE));
+			dialSoonAfter(ElectionFacts::recheckDue);
 		}
 	}
 

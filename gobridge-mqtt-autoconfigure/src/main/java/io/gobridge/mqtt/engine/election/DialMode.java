@@ -1,11 +1,11 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 /**
  * Whether and how the second connection, which is only for publishing, may connect. A
  * {@link ClientIdProbe} first checks that its Clean Start cannot discard the durable
  * session.
  */
-enum Dial {
+enum DialMode {
 
 	/**
 	 * Do not connect: the second connection is disabled, or the broker was found not to
@@ -20,7 +20,7 @@ enum Dial {
 	 * First try to insert the session's first broker row. The replica that succeeds
 	 * probes before the other replicas.
 	 */
-	CLAIM_TURN,
+	CLAIM_FIRST_PROBE,
 
 	/**
 	 * Only probe, to learn whether the broker accepts this instance. Do not open the

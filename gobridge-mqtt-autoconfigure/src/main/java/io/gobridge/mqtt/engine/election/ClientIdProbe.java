@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -26,12 +26,12 @@ import io.gobridge.mqtt.session.SessionSettings;
  * broker ignores identifiers. It sends the durable session's Clean Start flag and expiry,
  * and so neither discards nor shortens that session. For one thread.
  */
-public final class Probe {
+public final class ClientIdProbe {
 
 	/** How long {@link #awaitsConnect} keeps a connection open without a CONNECT. */
 	private static final Duration SILENCE = Duration.ofMillis(500);
 
-	final Wire wire;
+	private final TrackedConnection tracked;
 
 	private final BrokerConnector connector;
 
@@ -43,11 +43,15 @@ public final class Probe {
 	 * the probe uses
 	 * @param wanted asked just before CONNECT is sent; {@code false} cancels the probe
 	 */
-	Probe(BrokerConnector connector, SessionSettings session, ConnectRequest second, BooleanSupplier wanted) {
+	ClientIdProbe(BrokerConnector connector, SessionSettings session, ConnectRequest second, BooleanSupplier wanted) {
 		this.connector = connector;
 		this.request = variant(second, identifier(session, suffix()), !session.mode().isDurable(),
 				session.expirySeconds());
-		this.wire = Wire.dial(connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, wanted);
+		this.tracked = TrackedConnection.dial(connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, wanted);
+	}
+
+	TrackedConnection connection() {
+		return this.tracked;
 	}
 
 	public static String suffix() {
@@ -73,7 +77,7 @@ public final class Probe {
 	 * probe.
 	 */
 	boolean hasFoundSession() {
-		ConnAck ack = this.wire.answer.join();
+		ConnAck ack = this.tracked.awaitConnAck();
 		return ack != null && ack.sessionPresent() && !this.request.cleanStart();
 	}
 
@@ -81,8 +85,8 @@ public final class Probe {
 	 * Whether a connection that was not accepted may have been refused for its client
 	 * identifier.
 	 */
-	boolean isRefusal(Wire unanswered) {
-		Disconnection end = unanswered.end.join();
+	boolean isRefusal(TrackedConnection unanswered) {
+		Disconnection end = unanswered.awaitEnd();
 		return switch (end.kind()) {
 			case REFUSED -> switch (end.reasonCode()) {
 				case ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, ReasonCodes.BAD_USER_NAME_OR_PASSWORD,
@@ -103,10 +107,10 @@ public final class Probe {
 	 * hangs up in any case.
 	 */
 	private boolean awaitsConnect() {
-		return Wire.dial(this.connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, () -> {
+		return TrackedConnection.dial(this.connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, () -> {
 			LockSupport.parkNanos(SILENCE.toNanos());
 			return false;
-		}).end.join().kind() == Disconnection.Kind.CLOSED;
+		}).awaitEnd().kind() == Disconnection.Kind.CLOSED;
 	}
 
 	/**
@@ -114,26 +118,26 @@ public final class Probe {
 	 * a session, which {@link #disconnect} has to end.
 	 */
 	void withdraw() {
-		if (!this.wire.mayHaveSentConnect()) {
-			this.wire.connection().close(Duration.ZERO, 0);
+		if (!this.tracked.mayHaveSentConnect()) {
+			this.tracked.connection().close(Duration.ZERO, 0);
 		}
 	}
 
 	/** Disconnects, and ends the session only if the probe has begun it. */
-	void leave() {
-		if (hasFoundSession() || this.request.cleanStart() || !this.wire.isUp()) {
-			this.wire.leave(0);
+	void disconnect() {
+		if (hasFoundSession() || this.request.cleanStart() || !this.tracked.isUp()) {
+			this.tracked.disconnect(0);
 			return;
 		}
 		if (this.request.protocol() == ProtocolVersion.MQTT_3_1_1) {
 			// In MQTT 3.1.1, only a clean session ends the probe's session. While the
 			// probe is connected, no other client can have that session.
-			Wire clean = Wire.dial(this.connector, variant(this.request, this.request.clientId(), true, 0),
-					new PacketIdentifiers(), ForwardingListener.DEAF, this.wire::isUp);
-			clean.answer.join();
-			clean.leave(0);
+			TrackedConnection clean = TrackedConnection.dial(this.connector, variant(this.request, this.request.clientId(), true, 0),
+					new PacketIdentifiers(), ForwardingListener.DEAF, this.tracked::isUp);
+			clean.awaitConnAck();
+			clean.disconnect(0);
 		}
-		this.wire.leave(BrokerConnection.FOR_GOOD);
+		this.tracked.disconnect(BrokerConnection.FOR_GOOD);
 	}
 
 }

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,15 +12,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.gobridge.mqtt.engine.second.Observation.Link;
+import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Test;
 
-import static io.gobridge.mqtt.engine.second.Situations.BROKER;
-import static io.gobridge.mqtt.engine.second.Situations.OTHER;
+import static io.gobridge.mqtt.engine.election.Situations.BROKER;
+import static io.gobridge.mqtt.engine.election.Situations.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -32,9 +32,9 @@ class DecisionTableTests {
 
 	private static final Path RECORD = Path.of("../docs/adr/0023-a-probe-precedes-the-second-connection.md");
 
-	private static final Map<Dial, String> DIALS = Map.of(Dial.CLOSED, "stays closed", Dial.WAIT, "waits",
-			Dial.CLAIM_TURN, "claims the first probe", Dial.PROBE_ONLY, "only probes", Dial.BESIDE_PROBE,
-			"dials beside its probe", Dial.BESIDE_SESSION, "dials after its probe");
+	private static final Map<DialMode, String> DIALS = Map.of(DialMode.CLOSED, "stays closed", DialMode.WAIT, "waits",
+			DialMode.CLAIM_FIRST_PROBE, "claims the first probe", DialMode.PROBE_ONLY, "only probes", DialMode.BESIDE_PROBE,
+			"dials beside its probe", DialMode.BESIDE_SESSION, "dials after its probe");
 
 	@Test
 	void theSecondConnectionDialsAsDocumented() throws IOException {
@@ -43,8 +43,8 @@ class DecisionTableTests {
 					this::isClosed)
 			.row("The session is connected here, and the instance leads or has the verdict `COEXISTS`",
 					"dials after its probe",
-					(facts) -> facts.observed().link() != Link.DOWN && (leads(facts) || coexists(facts)))
-			.row("The session is connected here", "waits", (facts) -> facts.observed().link() != Link.DOWN)
+					(facts) -> facts.observed().transport() != TransportState.DOWN && (leads(facts) || coexists(facts)))
+			.row("The session is connected here", "waits", (facts) -> facts.observed().transport() != TransportState.DOWN)
 			.row("The instance leads, and its session is dialling or about to", "waits",
 					(facts) -> leads(facts) && !isSessionIdle(facts))
 			.row("The instance leads", "dials beside its probe", this::leads)
@@ -53,7 +53,7 @@ class DecisionTableTests {
 			.row("The replica does not know who leads", "waits", this::isBlind)
 			.row("The leader took over less than a second ago and has no row yet, and the table exists", "waits",
 					(facts) -> hasLeader(facts) && leadersRow(facts) == null && seconds(facts) < 1
-							&& !facts.look().tableMissing())
+							&& !facts.lease().tableMissing())
 			.row("The leader has no row, or uses another broker", "dials beside its probe",
 					(facts) -> hasLeader(facts) && (leadersRow(facts) == null || hasOtherBroker(facts)))
 			.row("The leader is dialling, or its verdict is `PENDING` or closes the connection", "waits",
@@ -61,26 +61,26 @@ class DecisionTableTests {
 							&& !Set.of(Verdict.COEXISTS, Verdict.UNKNOWN).contains(leadersRow(facts).verdict())))
 			.row("The leader is connected", "dials after its probe", (facts) -> leaderIs(facts, Connection.CONNECTED))
 			.row("The leader is disconnected, or the replica is not eligible", "dials beside its probe",
-					(facts) -> hasLeader(facts) || !facts.look().eligible())
+					(facts) -> hasLeader(facts) || !facts.lease().eligible())
 			.row("The replica is proven or worth trying, so its session dials first", "waits",
 					(facts) -> isProven(facts) || isWorthTrying(facts))
 			.row("The table exists, and has no row", "claims the first probe",
-					(facts) -> facts.look().row() == null && !facts.look().tableMissing())
+					(facts) -> facts.lease().brokerRow() == null && !facts.lease().tableMissing())
 			.row("Another replica has claimed the first probe for these addresses, and this replica has waited less than 3 s",
-					"waits", (facts) -> isClaimedByAnother(facts.look().row()) && seconds(facts) < 3)
+					"waits", (facts) -> isClaimedByAnother(facts.lease().brokerRow()) && seconds(facts) < 3)
 			.otherwise("only probes")
-			.check((decision) -> DIALS.get(decision.dial()));
+			.check((decision) -> DIALS.get(decision.dialMode()));
 	}
 
 	@Test
 	void aStandbyMayLeadAsDocumented() throws IOException {
 		new Table()
 			.row("There is a leader, or the replica is not eligible, or has yielded in the last 3 s", "no",
-					(facts) -> hasLeader(facts) || !facts.look().eligible() || facts.deadlines().rest() > 0)
+					(facts) -> hasLeader(facts) || !facts.lease().eligible() || facts.deadlines().yieldUntil() > 0)
 			.row("The replica is proven, or has no second connection", "yes",
-					(facts) -> isProven(facts) || !facts.has(Mark.ENABLED))
+					(facts) -> isProven(facts) || !facts.has(ElectionFlag.SECOND_ENABLED))
 			.row("The replica is worth trying, and has seen no leader for a second, or never", "yes",
-					(facts) -> isWorthTrying(facts) && (!facts.look().sawLeader() || seconds(facts) >= 1))
+					(facts) -> isWorthTrying(facts) && (!facts.lease().sawLeader() || seconds(facts) >= 1))
 			.otherwise("no")
 			.check((decision) -> decision.mayLead() ? "yes" : "no");
 	}
@@ -89,11 +89,11 @@ class DecisionTableTests {
 	void aLeaderGivesUpItsLeaseAsDocumented() throws IOException {
 		new Table()
 			.row("It has no second connection, or its session is not pausing after a failed round", "no",
-					(facts) -> facts.observed().role() == Role.STANDBY || !facts.has(Mark.ENABLED)
-							|| !facts.has(Mark.SESSION_PAUSES))
+					(facts) -> facts.observed().role() == ReplicaRole.STANDBY || !facts.has(ElectionFlag.SECOND_ENABLED)
+							|| !facts.has(ElectionFlag.SESSION_BACKING_OFF))
 			.row("It is refused", "yes", this::isRefused)
 			.row("Its session has not connected within its trial", "yes",
-					(facts) -> facts.deadlines().trial() == 0 && facts.deadlines().epoch() == 0)
+					(facts) -> facts.deadlines().connectBy() == 0 && facts.deadlines().epochAtTakeover() == 0)
 			.otherwise("no")
 			.check((decision) -> decision.mustYield() ? "yes" : "no");
 	}
@@ -102,10 +102,10 @@ class DecisionTableTests {
 	void anInstanceIsReadyAsDocumented() throws IOException {
 		new Table()
 			.row("There is no second connection, or a verdict closes it, or the broker has ever accepted the instance",
-					"yes", (facts) -> !facts.has(Mark.ENABLED) || facts.verdict().closes() || facts.has(Mark.ACCEPTED))
+					"yes", (facts) -> !facts.has(ElectionFlag.SECOND_ENABLED) || facts.verdict().closes() || facts.has(ElectionFlag.ACCEPTED))
 			.row("It is refused", "no", this::isRefused)
 			.row("Its start is still waiting for the broker, or it has read no lease", "yes",
-					(facts) -> facts.has(Mark.STARTING) || !facts.has(Mark.LOOKED))
+					(facts) -> facts.has(ElectionFlag.STARTING) || !facts.has(ElectionFlag.LEASE_READ))
 			.row("Its address has worked before, and either there is no leader or the leader is disconnected", "yes",
 					(facts) -> addressHasWorked(facts)
 							&& (!hasLeader(facts) || leaderIs(facts, Connection.DISCONNECTED)))
@@ -115,12 +115,12 @@ class DecisionTableTests {
 
 	@Test
 	void eachProblemShowsExactlyWhenItsConditionHolds() {
-		Set<Problem> shown = new HashSet<>();
+		Set<ConnectionProblem> shown = new HashSet<>();
 		Situations.all().forEach((facts) -> {
-			Decision decision = Decision.of(facts);
-			for (Problem problem : Problem.values()) {
+			ElectionDecision decision = ElectionDecision.of(facts);
+			for (ConnectionProblem problem : ConnectionProblem.values()) {
 				boolean expected = switch (problem) {
-					case OTHER_BROKER -> facts.has(Mark.WATCHING) && hasOtherBroker(facts);
+					case OTHER_BROKER -> facts.has(ElectionFlag.WATCHING_LEASE) && hasOtherBroker(facts);
 					case DOWN -> facts.failure() != null && !isRefused(facts);
 					case REFUSED -> isRefused(facts);
 					case UNREACHED -> !decision.ready() && !isRefused(facts);
@@ -131,57 +131,57 @@ class DecisionTableTests {
 			}
 			shown.addAll(decision.problems());
 		});
-		assertThat(shown).containsExactlyInAnyOrder(Problem.values());
+		assertThat(shown).containsExactlyInAnyOrder(ConnectionProblem.values());
 	}
 
-	private boolean isClosed(Facts facts) {
-		boolean due = facts.has(Mark.RECHECK_DUE)
-				&& (facts.verdict() == Verdict.REFUSED || facts.observed().link() == Link.NEW);
-		return !facts.has(Mark.ENABLED) || (facts.verdict().closes() && !due);
+	private boolean isClosed(ElectionFacts facts) {
+		boolean due = facts.has(ElectionFlag.RECHECK_DUE)
+				&& (facts.verdict() == Verdict.REFUSED || facts.observed().transport() == TransportState.NEW);
+		return !facts.has(ElectionFlag.SECOND_ENABLED) || (facts.verdict().closes() && !due);
 	}
 
-	private boolean leads(Facts facts) {
-		return facts.observed().role() == Role.LEADER;
+	private boolean leads(ElectionFacts facts) {
+		return facts.observed().role() == ReplicaRole.LEADER;
 	}
 
-	private boolean coexists(Facts facts) {
+	private boolean coexists(ElectionFacts facts) {
 		return facts.verdict() == Verdict.COEXISTS;
 	}
 
-	private boolean isSessionIdle(Facts facts) {
+	private boolean isSessionIdle(ElectionFacts facts) {
 		SessionState state = facts.observed().state();
 		return state == SessionState.STANDBY || state == SessionState.MIGRATION_REQUIRED || state == SessionState.FAILED
-				|| (facts.has(Mark.SESSION_PAUSES)
+				|| (facts.has(ElectionFlag.SESSION_BACKING_OFF)
 						&& (state == SessionState.CONNECTING || state == SessionState.RECONNECTING));
 	}
 
-	private boolean isBlind(Facts facts) {
-		return !facts.has(Mark.WATCHING) || facts.has(Mark.LOOK_FAILED);
+	private boolean isBlind(ElectionFacts facts) {
+		return !facts.has(ElectionFlag.WATCHING_LEASE) || facts.has(ElectionFlag.LEASE_READ_FAILED);
 	}
 
-	private boolean hasLeader(Facts facts) {
-		return facts.look().leader() != null;
+	private boolean hasLeader(ElectionFacts facts) {
+		return facts.lease().leader() != null;
 	}
 
-	private long seconds(Facts facts) {
-		return facts.look().age().toSeconds();
+	private long seconds(ElectionFacts facts) {
+		return facts.lease().leaderAge().toSeconds();
 	}
 
-	private BrokerRow leadersRow(Facts facts) {
-		BrokerRow row = facts.look().row();
+	private BrokerRow leadersRow(ElectionFacts facts) {
+		BrokerRow row = facts.lease().brokerRow();
 		return (hasLeader(facts) && row != null && row.holder().equals(OTHER)) ? row : null;
 	}
 
-	private boolean leaderIs(Facts facts, Connection connection) {
+	private boolean leaderIs(ElectionFacts facts, Connection connection) {
 		return leadersRow(facts) != null && leadersRow(facts).connection() == connection;
 	}
 
-	private boolean hasOtherBroker(Facts facts) {
+	private boolean hasOtherBroker(ElectionFacts facts) {
 		return leadersRow(facts) != null && !leadersRow(facts).broker().clusterId().equals(BROKER.clusterId());
 	}
 
-	private boolean addressHasWorked(Facts facts) {
-		BrokerRow row = facts.look().row();
+	private boolean addressHasWorked(ElectionFacts facts) {
+		BrokerRow row = facts.lease().brokerRow();
 		return row != null && row.reached() && row.broker().addresses().equals(BROKER.addresses());
 	}
 
@@ -190,22 +190,22 @@ class DecisionTableTests {
 				&& row.connection() != Connection.DISCONNECTED;
 	}
 
-	private boolean isRefused(Facts facts) {
-		return facts.has(Mark.REFUSED) && !facts.verdict().closes();
+	private boolean isRefused(ElectionFacts facts) {
+		return facts.has(ElectionFlag.REFUSED) && !facts.verdict().closes();
 	}
 
-	private boolean isProven(Facts facts) {
-		return facts.verdict().closes() || (facts.has(Mark.ACCEPTED) && !facts.has(Mark.REFUSED));
+	private boolean isProven(ElectionFacts facts) {
+		return facts.verdict().closes() || (facts.has(ElectionFlag.ACCEPTED) && !facts.has(ElectionFlag.REFUSED));
 	}
 
-	private boolean isWorthTrying(Facts facts) {
-		BrokerRow row = facts.look().row();
-		boolean blamesLogin = facts.look().sawLeader() && seconds(facts) < 60
+	private boolean isWorthTrying(ElectionFacts facts) {
+		BrokerRow row = facts.lease().brokerRow();
+		boolean blamesLogin = facts.lease().sawLeader() && seconds(facts) < 60
 				&& (row == null || row.verdict() == Verdict.COEXISTS);
-		return (addressHasWorked(facts) && !isRefused(facts)) || (facts.has(Mark.TURNED_AWAY) && !blamesLogin);
+		return (addressHasWorked(facts) && !isRefused(facts)) || (facts.has(ElectionFlag.PROBE_TURNED_AWAY) && !blamesLogin);
 	}
 
-	private record Row(String when, String outcome, Predicate<Facts> applies) {
+	private record Row(String when, String outcome, Predicate<ElectionFacts> applies) {
 	}
 
 	/** A decision table, in which the first matching row gives the outcome. */
@@ -213,7 +213,7 @@ class DecisionTableTests {
 
 		private final List<Row> rows = new ArrayList<>();
 
-		Table row(String when, String outcome, Predicate<Facts> applies) {
+		Table row(String when, String outcome, Predicate<ElectionFacts> applies) {
 			this.rows.add(new Row(when, outcome, applies));
 			return this;
 		}
@@ -222,7 +222,7 @@ class DecisionTableTests {
 			return row("Otherwise", outcome, (facts) -> true);
 		}
 
-		void check(Function<Decision, String> outcome) throws IOException {
+		void check(Function<ElectionDecision, String> outcome) throws IOException {
 			boolean[] used = new boolean[this.rows.size()];
 			Situations.all().forEach((facts) -> {
 				int first = 0;
@@ -230,7 +230,7 @@ class DecisionTableTests {
 					first++;
 				}
 				used[first] = true;
-				String decided = outcome.apply(Decision.of(facts));
+				String decided = outcome.apply(ElectionDecision.of(facts));
 				if (!decided.equals(this.rows.get(first).outcome())) {
 					fail("The row '%s' applies, but the decision is '%s' for %s", this.rows.get(first).when(), decided,
 							facts);

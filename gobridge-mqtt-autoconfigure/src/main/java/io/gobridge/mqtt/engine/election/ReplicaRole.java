@@ -1,10 +1,10 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 /**
  * The role of an instance among the replicas of a session. The replica that holds the
  * lease in the database leads.
  */
-public enum Role {
+public enum ReplicaRole {
 
 	/** A replica that has no lease, or is still taking over. */
 	STANDBY,

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,15 +25,15 @@ import org.slf4j.LoggerFactory;
  * leader records its broker, as seldom as possible. For the thread that reads the lease,
  * unless a method says otherwise.
  */
-public final class RowReader {
+public final class LeaderTracker {
 
-	private static final Logger logger = LoggerFactory.getLogger(RowReader.class);
+	private static final Logger logger = LoggerFactory.getLogger(LeaderTracker.class);
 
-	private final Coordinator coordinator;
+	private final ElectionCoordinator coordinator;
 
 	private final BrokerTable table;
 
-	private final String self;
+	private final String replicaName;
 
 	private final BrokerName broker;
 
@@ -41,7 +41,7 @@ public final class RowReader {
 	 * The pauses between reads of the broker row while the second connection (for
 	 * publishing) waits for the result of the leader's probe.
 	 */
-	private final Backoff whileAwaited = new Backoff(LeaseCandidate.LOOK_INTERVAL, Decision.HEAD_START);
+	private final Backoff whileAwaited = new Backoff(LeaseCandidate.LOOK_INTERVAL, ElectionDecision.HEAD_START);
 
 	/**
 	 * The longer pauses between reads while the broker row is unlikely to change: the
@@ -68,12 +68,12 @@ public final class RowReader {
 
 	/**
 	 * Creates a tracker, without reading from the database.
-	 * @param self the name of this replica in the lease
+	 * @param replicaName the name of this replica in the lease
 	 */
-	public RowReader(Coordinator coordinator, BrokerTable table, String self, BrokerName broker) {
+	public LeaderTracker(ElectionCoordinator coordinator, BrokerTable table, String replicaName, BrokerName broker) {
 		this.coordinator = coordinator;
 		this.table = table;
-		this.self = self;
+		this.replicaName = replicaName;
 		this.broker = broker;
 	}
 
@@ -84,25 +84,25 @@ public final class RowReader {
 	 * @param eligible whether nothing but the broker keeps this replica from leading
 	 * @return whether this replica may take the lease
 	 */
-	public boolean look(@Nullable String leader, boolean eligible) throws SQLException {
-		Decision decision = report(leader, eligible);
-		if (decision.dial() == Dial.CLAIM_TURN) {
-			this.table.offer(new BrokerRow(this.self, this.broker, false, Connection.DIALLING, Verdict.PENDING));
+	public boolean leaseRead(@Nullable String leader, boolean eligible) throws SQLException {
+		ElectionDecision decision = report(leader, eligible);
+		if (decision.dialMode() == DialMode.CLAIM_FIRST_PROBE) {
+			this.table.offer(new BrokerRow(this.replicaName, this.broker, false, Connection.DIALLING, Verdict.PENDING));
 			this.outdated = true;
 			report(leader, eligible);
 		}
 		return decision.mayLead();
 	}
 
-	private Decision report(@Nullable String leader, boolean eligible) throws SQLException {
+	private ElectionDecision report(@Nullable String leader, boolean eligible) throws SQLException {
 		BrokerRow row = read(leader);
-		Duration age = Duration.ofNanos(this.coordinator.clock.nanoTime() - this.leaderSince);
-		Look look = new Look(this.self, this.broker, leader, age, this.sawLeader, row, this.table.isMissing(),
+		Duration age = Duration.ofNanos(this.coordinator.nanoTime() - this.leaderSince);
+		LeaseSnapshot lease = new LeaseSnapshot(this.replicaName, this.broker, leader, age, this.sawLeader, row, this.table.isMissing(),
 				eligible);
-		if (look.leaderIs(Connection.CONNECTED)) {
+		if (lease.leaderIs(Connection.CONNECTED)) {
 			this.trials.reset();
 		}
-		return Decision.of(this.coordinator.await((facts) -> facts.looked(look)));
+		return ElectionDecision.of(this.coordinator.await((facts) -> facts.leaseRead(lease)));
 	}
 
 	/**
@@ -110,11 +110,11 @@ public final class RowReader {
 	 * intervals while the leader has no row or the second connection is down.
 	 */
 	private @Nullable BrokerRow read(@Nullable String leader) throws SQLException {
-		long now = this.coordinator.clock.nanoTime();
-		Facts facts = this.coordinator.latest();
-		boolean awaiting = facts.look().leadersRow() == null
-				|| (facts.has(Mark.ENABLED) && !this.coordinator.port.isSecondConnected());
-		boolean changed = !Objects.equals(leader, facts.look().leader());
+		long now = this.coordinator.nanoTime();
+		ElectionFacts facts = this.coordinator.latest();
+		boolean awaiting = facts.lease().leadersRow() == null
+				|| (facts.has(ElectionFlag.SECOND_ENABLED) && !this.coordinator.isSecondConnected());
+		boolean changed = !Objects.equals(leader, facts.lease().leader());
 		if (changed) {
 			// If the lease has become free and the row is known, another read would only
 			// delay the takeover.
@@ -125,7 +125,7 @@ public final class RowReader {
 		}
 		this.leaderSince = (changed || this.outdated) ? now : this.leaderSince;
 		if (!this.outdated && (leader == null || !awaiting || now - this.nextRead < 0)) {
-			return facts.look().row();
+			return facts.lease().brokerRow();
 		}
 		BrokerRow row = this.table.isMissing() ? null : this.table.read();
 		this.outdated = false;
@@ -141,9 +141,9 @@ public final class RowReader {
 	 * @param running {@code true} if the replica only changes its role, {@code false} if
 	 * it stops
 	 */
-	public void stopLooking(boolean running) {
+	public void stopTracking(boolean running) {
 		this.outdated = true;
-		this.coordinator.report((facts) -> facts.roleChanged().with(running && facts.has(Mark.LOOKED), Mark.LOOKED));
+		this.coordinator.report(running ? ElectionFacts::roleChanged : ElectionFacts::stopped);
 	}
 
 	/**
@@ -152,20 +152,21 @@ public final class RowReader {
 	 * @param writer runs the statements that store the broker row
 	 * @return the reporter that must be told of each renewal
 	 */
-	public RowWriter tookLease(Executor writer) {
+	public RenewalReporter tookLease(Executor writer) {
 		Duration trial = this.trials.next();
-		BrokerRow earlier = this.coordinator.await((facts) -> facts.tookLease(trial)).look().row();
+		BrokerRow earlier = this.coordinator.await((facts) -> facts.tookLease(trial)).lease().brokerRow();
 		this.sawLeader = true;
 		if (earlier != null && earlier.reached() && !this.broker.isSameBroker(earlier.broker())) {
 			logger.warn(
 					"Session '{}': its lease and inbox were last used by {} with {}, and this replica takes them over "
 							+ "with {}. Unless the application is moving there, stop it, and give it a database or a "
 							+ "{}client-id of its own. {}",
-					this.coordinator.session.name(), LogText.escaped(earlier.holder()),
+					this.coordinator.sessionName(), LogText.escaped(earlier.holder()),
 					LogText.escaped(earlier.broker().toString()), this.broker,
-					SessionSettings.prefix(this.coordinator.session.name()), Runbook.OTHER_BROKER);
+					SessionSettings.prefix(this.coordinator.sessionName()), Runbook.OTHER_BROKER);
 		}
-		return new RowWriter(this.coordinator, this.table, writer);
+		return new RenewalReporter(this.coordinator, new BrokerRowWriter(this.table, writer),
+				new LeaseYielder(this.coordinator));
 	}
 
 }

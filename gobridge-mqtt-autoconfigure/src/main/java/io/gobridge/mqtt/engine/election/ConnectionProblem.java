@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.util.Objects;
 
@@ -10,7 +10,7 @@ import io.gobridge.mqtt.session.Degradation.Reason;
  * A problem with reaching the broker that an {@link ElectionDecision} finds, with the
  * text and the remedy that operators see.
  */
-enum Problem {
+enum ConnectionProblem {
 
 	OTHER_BROKER(Reason.OTHER_BROKER, ""),
 
@@ -20,20 +20,28 @@ enum Problem {
 
 	UNREACHED(Reason.PUBLISH_CONNECTION, "standby");
 
-	final Reason reason;
+	private final Reason reason;
 
-	final String subject;
+	private final String subject;
 
-	Problem(Reason reason, String subject) {
+	ConnectionProblem(Reason reason, String subject) {
 		this.reason = reason;
 		this.subject = subject;
 	}
 
-	String text(Facts facts, boolean provided) {
+	Reason reason() {
+		return this.reason;
+	}
+
+	String subject() {
+		return this.subject;
+	}
+
+	String text(ElectionFacts facts, boolean provided) {
 		return switch (this) {
 			case OTHER_BROKER -> {
-				BrokerRow leader = Objects.requireNonNull(facts.look().row());
-				yield "this replica is set up for " + facts.look().broker() + ", but the leader " + leader.holder()
+				BrokerRow leader = Objects.requireNonNull(facts.lease().brokerRow());
+				yield "this replica is set up for " + facts.lease().broker() + ", but the leader " + leader.holder()
 						+ " uses " + leader.broker() + ", so nobody receives the messages of this replica's broker";
 			}
 			case DOWN -> "the connection for publishing is down, so publishes wait: " + facts.failure();
@@ -49,16 +57,16 @@ enum Problem {
 	 * Returns the advice for operators.
 	 * @param prefix the prefix of the session's configuration properties
 	 */
-	String remedy(Facts facts, String prefix) {
+	String remedy(ElectionFacts facts, String prefix) {
 		String disable = "set " + prefix + "publish.own-connection=false. ";
-		boolean turnedAway = facts.has(Mark.TURNED_AWAY);
+		boolean turnedAway = facts.has(ElectionFlag.PROBE_TURNED_AWAY);
 		return switch (this) {
 			case OTHER_BROKER -> "Unless the application is moving to another broker, give the replicas of each "
 					+ "broker a " + prefix + "client-id of their own. If both addresses are one broker, give all "
 					+ "replicas the same cluster-id. " + Runbook.OTHER_BROKER;
 			case DOWN -> (turnedAway ? "If the broker allows each user only one session or identifier, " + disable
 					: "It connects again by itself. ") + Runbook.PUBLISH_CONNECTION;
-			case REFUSED -> facts.has(Mark.TLS_FAILED)
+			case REFUSED -> facts.has(ElectionFlag.TLS_FAILED)
 					? "Check the port and the certificates. A load balancer whose broker is away ends the handshake "
 							+ "too. " + Runbook.TLS
 					: "Correct the credentials. If the broker allows them only one client identifier, " + disable

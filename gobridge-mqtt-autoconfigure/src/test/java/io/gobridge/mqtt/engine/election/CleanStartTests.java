@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -48,25 +48,25 @@ class CleanStartTests {
 	private final List<String> packets = new CopyOnWriteArrayList<>();
 
 	static Stream<Arguments> attempts() {
-		Map<Dial, Facts> examples = Situations.standbys()
-			.collect(Collectors.toMap((facts) -> Decision.of(facts).dial(), Function.identity(), (one, next) -> one));
-		return Stream.of(Dial.values())
-			.flatMap((dial) -> Stream.of(Answer.values())
-				.map((answer) -> Arguments.of(dial, answer, examples.get(dial))));
+		Map<DialMode, ElectionFacts> examples = Situations.standbys()
+			.collect(Collectors.toMap((facts) -> ElectionDecision.of(facts).dialMode(), Function.identity(), (one, next) -> one));
+		return Stream.of(DialMode.values())
+			.flatMap((dialMode) -> Stream.of(Answer.values())
+				.map((answer) -> Arguments.of(dialMode, answer, examples.get(dialMode))));
 	}
 
 	@ParameterizedTest(name = "{0}, {1}")
 	@MethodSource("attempts")
-	void aCleanStartFollowsOnlyAProbeThatWasAcceptedAndFoundNoSession(Dial dial, Answer answer, Facts facts) {
-		try (Coordinator coordinator = new Coordinator(SESSION, null, new Standby(), SessionClock.SYSTEM)) {
+	void aCleanStartFollowsOnlyAProbeThatWasAcceptedAndFoundNoSession(DialMode dialMode, Answer answer, ElectionFacts facts) {
+		try (ElectionCoordinator coordinator = new ElectionCoordinator(SESSION, null, new Standby(), SessionClock.SYSTEM)) {
 			coordinator.await((initial) -> facts);
 			ProbedAttempt attempt = new ProbedAttempt((request, ids, listener) -> connect(request, listener, answer),
 					ConnectRequest.of(SESSION, "tcp://localhost:1883", ProtocolVersion.MQTT_5, true), coordinator);
 			attempt.begin(() -> null, new PacketIdentifiers(), ForwardingListener.DEAF);
-			attempt.probed.join();
+			attempt.probeEnded().join();
 		}
-		assertThat(this.packets).isEqualTo(switch (dial) {
-			case CLOSED, WAIT, CLAIM_TURN -> List.of();
+		assertThat(this.packets).isEqualTo(switch (dialMode) {
+			case CLOSED, WAIT, CLAIM_FIRST_PROBE -> List.of();
 			case PROBE_ONLY -> probe(answer);
 			case BESIDE_PROBE ->
 				(answer == Answer.NEW_SESSION) ? List.of("probe", "clean start", "probe leaves") : probe(answer);
@@ -131,8 +131,8 @@ class CleanStartTests {
 		private final Degradations degradations = new Degradations("default", SessionClock.SYSTEM);
 
 		@Override
-		public Role role() {
-			return Role.STANDBY;
+		public ReplicaRole role() {
+			return ReplicaRole.STANDBY;
 		}
 
 		@Override
@@ -160,7 +160,7 @@ class CleanStartTests {
 		}
 
 		@Override
-		public void divert(boolean toSession) {
+		public void divertPublishes(boolean toSession) {
 		}
 
 		@Override

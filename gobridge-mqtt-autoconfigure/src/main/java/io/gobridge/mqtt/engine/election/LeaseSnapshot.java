@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.time.Duration;
 
@@ -13,36 +13,33 @@ import org.jspecify.annotations.Nullable;
  * {@link BrokerRow}, in which a leader records its broker and the state of its
  * connection.
  *
- * @param self the name of this replica in the lease
+ * @param replicaName the name of this replica in the lease
  * @param broker the broker that this replica is configured for
  * @param leader the holder of the lease, or {@code null} if the lease is free or has run
  * out
- * @param age for how long {@code leader} has been the same
+ * @param leaderAge for how long {@code leader} has been the same
  * @param sawLeader whether the lease has had a leader in the life of this process
- * @param row what the latest leader that records its broker has written
+ * @param brokerRow the latest broker row, which a former leader may have written
  * @param tableMissing whether the table of broker rows is missing or forbidden
  * @param eligible whether nothing but the broker keeps this replica from leading
- * @param replicaName the name of this replica in the lease
- * @param leaderAge for how long {@code leader} has been the same
- * @param brokerRow the latest broker row, which a former leader may have written
  */
-record Look(String self, BrokerName broker, @Nullable String leader, Duration age, boolean sawLeader,
-		@Nullable BrokerRow row, boolean tableMissing, boolean eligible) {
+record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String leader, Duration leaderAge, boolean sawLeader,
+		@Nullable BrokerRow brokerRow, boolean tableMissing, boolean eligible) {
 
 	/**
 	 * The placeholder before the first read of the lease, and for an instance that is no
 	 * replica.
 	 */
-	static final Look NONE = new Look("", new BrokerName("", null), null, Duration.ZERO, false, null, false, false);
+	static final LeaseSnapshot NONE = new LeaseSnapshot("", new BrokerName("", null), null, Duration.ZERO, false, null, false, false);
 
 	/** The broker row if the current leader has written it, otherwise {@code null}. */
 	@Nullable BrokerRow leadersRow() {
-		return (this.row != null && this.row.holder().equals(this.leader)) ? this.row : null;
+		return (this.brokerRow != null && this.brokerRow.holder().equals(this.leader)) ? this.brokerRow : null;
 	}
 
 	/** The broker row if it names this replica's broker, otherwise {@code null}. */
 	@Nullable BrokerRow rowOfSameBroker() {
-		return (this.row != null && this.broker.isSameBroker(this.row.broker())) ? this.row : null;
+		return (this.brokerRow != null && this.broker.isSameBroker(this.brokerRow.broker())) ? this.brokerRow : null;
 	}
 
 	boolean leaderIs(Connection connection) {
@@ -63,11 +60,11 @@ record Look(String self, BrokerName broker, @Nullable String leader, Duration ag
 
 	/** Whether some replica has connected to this replica's addresses before. */
 	boolean addressHasWorked() {
-		return this.row != null && this.row.reached() && this.row.broker().addresses().equals(this.broker.addresses());
+		return this.brokerRow != null && this.brokerRow.reached() && this.brokerRow.broker().addresses().equals(this.broker.addresses());
 	}
 
 	boolean hasLasted(Duration time) {
-		return this.age.compareTo(time) >= 0;
+		return this.leaderAge.compareTo(time) >= 0;
 	}
 
 }

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * A connection to the broker that tracks its CONNACK and its end, so that a thread can
  * wait for them. The transport's timeouts bound each wait. Thread-safe.
  */
-final class Wire extends ForwardingListener {
+final class TrackedConnection extends ForwardingListener {
 
 	/**
 	 * Completes with the CONNACK, or with {@code null} if the connection ends without
 	 * being accepted.
 	 */
-	final CompletableFuture<@Nullable ConnAck> answer = new CompletableFuture<>();
+	private final CompletableFuture<@Nullable ConnAck> connAck = new CompletableFuture<>();
 
-	final CompletableFuture<Disconnection> end = new CompletableFuture<>();
+	private final CompletableFuture<Disconnection> end = new CompletableFuture<>();
 
 	private final CompletableFuture<BrokerConnection> connection = new CompletableFuture<>();
 
@@ -36,7 +36,7 @@ final class Wire extends ForwardingListener {
 
 	private volatile boolean connectBegun;
 
-	private Wire(ConnectionListener listener, BooleanSupplier wanted) {
+	private TrackedConnection(ConnectionListener listener, BooleanSupplier wanted) {
 		super(listener);
 		this.wanted = wanted;
 	}
@@ -46,23 +46,36 @@ final class Wire extends ForwardingListener {
 	 * @param wanted asked just before CONNECT is sent; {@code false} closes the
 	 * connection instead
 	 */
-	static Wire dial(BrokerConnector connector, ConnectRequest request, PacketIdentifiers identifiers,
+	static TrackedConnection dial(BrokerConnector connector, ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener, BooleanSupplier wanted) {
-		Wire wire = new Wire(listener, wanted);
-		wire.connection.complete(connector.connect(request, identifiers, wire));
-		return wire;
+		TrackedConnection tracked = new TrackedConnection(listener, wanted);
+		tracked.connection.complete(connector.connect(request, identifiers, tracked));
+		return tracked;
 	}
 
 	BrokerConnection connection() {
 		return this.connection.join();
 	}
 
+	/** Returns {@code null} if the connection ends without being accepted. */
+	@Nullable ConnAck awaitConnAck() {
+		return this.connAck.join();
+	}
+
+	Disconnection awaitEnd() {
+		return this.end.join();
+	}
+
+	CompletableFuture<Disconnection> ended() {
+		return this.end;
+	}
+
 	void whenAccepted(Runnable task) {
-		this.answer.thenAccept((ack) -> Optional.ofNullable(ack).ifPresent((accepted) -> task.run()));
+		this.connAck.thenAccept((ack) -> Optional.ofNullable(ack).ifPresent((accepted) -> task.run()));
 	}
 
 	boolean isUp() {
-		return this.answer.getNow(null) != null && !this.end.isDone() && !connection().isOver();
+		return this.connAck.getNow(null) != null && !this.end.isDone() && !connection().isOver();
 	}
 
 	boolean mayHaveSentConnect() {
@@ -73,7 +86,7 @@ final class Wire extends ForwardingListener {
 	 * Sends a PINGREQ, and returns whether the broker answers in time. The wait has its
 	 * own timeout, since keep alive may be off.
 	 */
-	boolean answers(Duration bound) {
+	boolean answersPing(Duration bound) {
 		return connection().ping()
 			.thenApply((none) -> isUp())
 			.completeOnTimeout(false, bound.toMillis(), TimeUnit.MILLISECONDS)
@@ -81,12 +94,12 @@ final class Wire extends ForwardingListener {
 	}
 
 	/** Why the connection has ended, or {@code null} if it has not. */
-	@Nullable Disconnection reason() {
+	@Nullable Disconnection endReason() {
 		return (this.end.isDone() || connection().isOver()) ? this.end.join() : null;
 	}
 
 	/** Disconnects, and waits until the connection has ended. */
-	void leave(int reasonCode) {
+	void disconnect(int reasonCode) {
 		connection().close(Duration.ofSeconds(1), reasonCode);
 		this.end.join();
 	}
@@ -106,14 +119,14 @@ final class Wire extends ForwardingListener {
 
 	@Override
 	public void connected(ConnAck ack) {
-		this.answer.complete(ack);
+		this.connAck.complete(ack);
 		super.connected(ack);
 	}
 
 	@Override
 	public void closed(Disconnection reason) {
 		this.end.complete(reason);
-		this.answer.complete(null);
+		this.connAck.complete(null);
 		super.closed(reason);
 	}
 

@@ -1,10 +1,10 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-import io.gobridge.mqtt.engine.second.Observation.Link;
+import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  * other, since the {@link ClientIdProbe} that precedes the second connection could take
  * the session over. The session has priority. Thread-safe.
  */
-public final class DialOrder {
+public final class DialSequencer {
 
 	/** How long the session waits for a probe that the broker does not answer. */
-	private static final Duration PATIENCE = Duration.ofSeconds(1);
+	private static final Duration MAX_WAIT_FOR_PROBE = Duration.ofSeconds(1);
 
 	private final BrokerConnector connector;
 
-	private final Coordinator coordinator;
+	private final ElectionCoordinator coordinator;
 
 	private final Runnable connected;
 
-	private volatile @Nullable Wire own;
+	private volatile @Nullable TrackedConnection session;
 
 	private volatile @Nullable ProbedAttempt second;
 
@@ -41,7 +41,7 @@ public final class DialOrder {
 	 * @param connected called on the transport's thread whenever the session has
 	 * connected
 	 */
-	DialOrder(BrokerConnector connector, Coordinator coordinator, Runnable connected) {
+	DialSequencer(BrokerConnector connector, ElectionCoordinator coordinator, Runnable connected) {
 		this.connector = connector;
 		this.coordinator = coordinator;
 		this.connected = connected;
@@ -51,22 +51,22 @@ public final class DialOrder {
 	 * Withdraws a running attempt of the second connection. The result completes when the
 	 * session may connect.
 	 */
-	public CompletableFuture<Void> makeWay() {
+	public CompletableFuture<Void> makeWayForSession() {
 		// Report first, so that an attempt that begins after the check below sees that it
 		// must wait.
-		this.coordinator.report((facts) -> facts.with(false, Mark.SESSION_PAUSES));
+		this.coordinator.report(ElectionFacts::sessionDialling);
 		ProbedAttempt attempt = this.second;
 		if (attempt == null) {
 			return CompletableFuture.completedFuture(null);
 		}
 		attempt.withdraw();
-		return attempt.probed.copy().completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+		return attempt.probeEnded().copy().completeOnTimeout(null, MAX_WAIT_FOR_PROBE.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	/** Dials the session's own connection. */
 	public BrokerConnection dialSession(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		Wire wire = Wire.dial(this.connector, request, identifiers, new ForwardingListener(listener) {
+		TrackedConnection tracked = TrackedConnection.dial(this.connector, request, identifiers, new ForwardingListener(listener) {
 
 			@Override
 			public void closed(Disconnection reason) {
@@ -74,9 +74,9 @@ public final class DialOrder {
 			}
 
 		}, () -> true);
-		this.own = wire;
-		wire.whenAccepted(this.connected);
-		return wire.connection();
+		this.session = tracked;
+		tracked.whenAccepted(this.connected);
+		return tracked.connection();
 	}
 
 	/** Dials the second connection, after a probe. */
@@ -84,7 +84,7 @@ public final class DialOrder {
 			ConnectionListener listener) {
 		ProbedAttempt attempt = new ProbedAttempt(this.connector, request, this.coordinator);
 		this.second = attempt;
-		attempt.begin(this::own, identifiers, listener);
+		attempt.begin(this::connectedSession, identifiers, listener);
 		return attempt;
 	}
 
@@ -94,7 +94,7 @@ public final class DialOrder {
 	 */
 	private Disconnection explained(Disconnection reason) {
 		ProbedAttempt attempt = this.second;
-		boolean probed = attempt != null && attempt.mayHaveEnded(this.own)
+		boolean probed = attempt != null && attempt.mayHaveEnded(this.session)
 				&& reason.kind() == Disconnection.Kind.SERVER_DISCONNECT
 				&& reason.reasonCode() == ReasonCodes.SESSION_TAKEN_OVER;
 		return probed ? new Disconnection(Disconnection.Kind.CLOSED, -1, "a probe has taken the session over", null)
@@ -102,15 +102,15 @@ public final class DialOrder {
 	}
 
 	/** The session's connection, if it is up. */
-	private @Nullable Wire own() {
-		Wire wire = this.own;
-		return (wire != null && wire.isUp()) ? wire : null;
+	private @Nullable TrackedConnection connectedSession() {
+		TrackedConnection tracked = this.session;
+		return (tracked != null && tracked.isUp()) ? tracked : null;
 	}
 
-	Link link() {
-		Wire wire = own();
-		ConnAck ack = (wire != null) ? wire.answer.join() : null;
-		return (ack == null) ? Link.DOWN : ack.sessionPresent() ? Link.RESUMED : Link.NEW;
+	TransportState transport() {
+		TrackedConnection tracked = connectedSession();
+		ConnAck ack = (tracked != null) ? tracked.awaitConnAck() : null;
+		return (ack == null) ? TransportState.DOWN : ack.sessionPresent() ? TransportState.RESUMED : TransportState.NEW;
 	}
 
 }

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.time.Duration;
 import java.util.Queue;
@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.UnaryOperator;
 
-import io.gobridge.mqtt.engine.second.Observation.Link;
+import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
@@ -28,20 +28,16 @@ import org.jspecify.annotations.Nullable;
  * itself; otherwise the coordinator's thread does. No event waits for the broker, the
  * database or the session.
  */
-public final class Coordinator implements AutoCloseable {
+public final class ElectionCoordinator implements AutoCloseable {
 
-	/**
-	 * The connection for publishing, or {@code null} unless
-	 * {@code publish.own-connection} is set.
-	 */
-	public final @Nullable SecondConnection second;
+	private final @Nullable SecondConnection second;
 
 	/** The settings of the durable session. */
-	final SessionSettings session;
+	private final SessionSettings session;
 
-	final SessionPort port;
+	private final SessionPort port;
 
-	final SessionClock clock;
+	private final SessionClock clock;
 
 	private final ThreadPoolExecutor thread;
 
@@ -49,25 +45,53 @@ public final class Coordinator implements AutoCloseable {
 
 	private final Mutex applying = new Mutex();
 
-	private volatile Facts facts;
+	private volatile ElectionFacts facts;
 
 	/**
 	 * Does not call the port yet, so the session may still be under construction.
 	 * @param connector opens both the session's connection and the second connection, or
 	 * is {@code null} if there is no second connection
 	 */
-	public Coordinator(SessionSettings session, @Nullable BrokerConnector connector, SessionPort port,
+	public ElectionCoordinator(SessionSettings session, @Nullable BrokerConnector connector, SessionPort port,
 			SessionClock clock) {
 		this.session = session;
 		this.port = port;
 		this.clock = clock;
-		this.facts = Facts.initial(connector != null, clock.nanoTime());
+		this.facts = ElectionFacts.initial(connector != null, clock.nanoTime());
 		this.thread = Threads.pool(1, Duration.ofSeconds(10),
 				(task) -> Threads.daemon("gobridge-mqtt-" + session.name() + "-coordinator", null, task));
 		// After close(), the caller applies its own event, or it would wait forever for
 		// the result.
 		this.thread.setRejectedExecutionHandler((task, closed) -> task.run());
-		this.second = (connector != null) ? new SecondConnection(this, connector) : null;
+		this.second = (connector != null) ? new SecondConnection(this, session, port, connector) : null;
+	}
+
+	/**
+	 * The connection for publishing, or {@code null} unless
+	 * {@code publish.own-connection} is set.
+	 */
+	public @Nullable SecondConnection secondConnection() {
+		return this.second;
+	}
+
+	SessionSettings sessionSettings() {
+		return this.session;
+	}
+
+	String sessionName() {
+		return this.session.name();
+	}
+
+	long nanoTime() {
+		return this.clock.nanoTime();
+	}
+
+	boolean isLeader() {
+		return this.port.role() == ReplicaRole.LEADER;
+	}
+
+	boolean isSecondConnected() {
+		return this.port.isSecondConnected();
 	}
 
 	/**
@@ -82,7 +106,7 @@ public final class Coordinator implements AutoCloseable {
 	 * Queues an event. Does not wait, so the threads of a session and of the transport
 	 * may call this method.
 	 */
-	public void report(UnaryOperator<Facts> event) {
+	public void report(UnaryOperator<ElectionFacts> event) {
 		enqueue(() -> apply(event));
 	}
 
@@ -100,54 +124,54 @@ public final class Coordinator implements AutoCloseable {
 	}
 
 	/** Queues an event, and returns a future of the facts after that event. */
-	CompletableFuture<Facts> submit(UnaryOperator<Facts> event) {
+	CompletableFuture<ElectionFacts> submit(UnaryOperator<ElectionFacts> event) {
 		return CompletableFuture.supplyAsync(() -> apply(event), this::enqueue);
 	}
 
 	/** Applies an event after all queued events, and returns the resulting facts. */
-	Facts await(UnaryOperator<Facts> event) {
-		CompletableFuture<Facts> after = CompletableFuture.supplyAsync(() -> apply(event), this.events::add);
+	ElectionFacts await(UnaryOperator<ElectionFacts> event) {
+		CompletableFuture<ElectionFacts> after = CompletableFuture.supplyAsync(() -> apply(event), this.events::add);
 		applyAll();
 		return after.join();
 	}
 
 	/** Applies all queued events, and returns the decision for the resulting facts. */
-	Decision decide() {
-		return Decision.of(await(UnaryOperator.identity()));
+	ElectionDecision decide() {
+		return ElectionDecision.of(await(UnaryOperator.identity()));
 	}
 
 	/** The facts after the last event that was applied. */
-	Facts latest() {
+	ElectionFacts latest() {
 		return this.facts;
 	}
 
 	/** Whether nothing but the time has changed since these facts. Does not wait. */
-	boolean isCurrent(Facts known) {
+	boolean isCurrent(ElectionFacts known) {
 		return known == this.facts && observe(known.observed().now()).equals(known.observed());
 	}
 
-	private Facts apply(UnaryOperator<Facts> event) {
-		Facts before = this.facts;
-		Facts after = event.apply(before.observing(observe(this.clock.nanoTime())));
+	private ElectionFacts apply(UnaryOperator<ElectionFacts> event) {
+		ElectionFacts before = this.facts;
+		ElectionFacts after = event.apply(before.withObservation(observe(this.clock.nanoTime())));
 		this.facts = after;
 		if (this.second != null) {
-			this.second.follow(before, after);
+			this.second.factsChanged(before, after);
 		}
 		// Beginning or ending a problem publishes an event, which rechecks readiness.
-		Set<Problem> shown = Decision.of(after).problems();
+		Set<ConnectionProblem> shown = ElectionDecision.of(after).problems();
 		String prefix = SessionSettings.prefix(this.session.name());
-		Set<Problem> over = Decision.of(before).problems();
+		Set<ConnectionProblem> over = ElectionDecision.of(before).problems();
 		over.removeAll(shown);
-		over.forEach((old) -> this.port.degradations().end(old.reason, old.subject));
+		over.forEach((old) -> this.port.degradations().end(old.reason(), old.subject()));
 		shown.forEach((now) -> this.port.degradations()
-			.begin(now.reason, now.subject, now.text(after, this.port.isProvided()), now.remedy(after, prefix)));
+			.begin(now.reason(), now.subject(), now.text(after, this.port.isProvided()), now.remedy(after, prefix)));
 		return after;
 	}
 
-	private Observation observe(long now) {
+	private SessionObservation observe(long now) {
 		SessionSnapshot durable = this.port.session();
-		return new Observation(now, this.port.role(), durable.state(), durable.connAck() != null, durable.epoch(),
-				(this.second != null) ? this.second.order.link() : Link.DOWN, this.port.isSecondConnected());
+		return new SessionObservation(now, this.port.role(), durable.state(), durable.connAck() != null, durable.epoch(),
+				(this.second != null) ? this.second.sequencer().transport() : TransportState.DOWN, this.port.isSecondConnected());
 	}
 
 	@Override

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.time.Duration;
 
@@ -12,7 +12,7 @@ import io.gobridge.mqtt.session.SessionSnapshot;
  */
 public interface SessionPort {
 
-	Role role();
+	ReplicaRole role();
 
 	/**
 	 * Whether the session comes from a provider at run time, and not from properties. The
@@ -40,7 +40,7 @@ public interface SessionPort {
 	 * Sets whether the template publishes over the connection of the durable session,
 	 * instead of the second connection.
 	 */
-	void divert(boolean toSession);
+	void divertPublishes(boolean toSession);
 
 	/** Runs a task later, unless the second connection is stopped by then. */
 	void schedule(Runnable task, Duration delay);

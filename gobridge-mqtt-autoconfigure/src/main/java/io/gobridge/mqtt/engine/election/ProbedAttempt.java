@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import java.time.Duration;
 import java.util.List;
@@ -44,25 +44,25 @@ final class ProbedAttempt implements BrokerConnection {
 	private static final Duration SHORT_PING_TIMEOUT = Duration.ofMillis(250);
 
 	/** Completes when the probe has disconnected, or has turned out not to be allowed. */
-	final CompletableFuture<Void> probed = new CompletableFuture<>();
+	private final CompletableFuture<Void> probed = new CompletableFuture<>();
 
 	private final BrokerConnector connector;
 
 	private final ConnectRequest request;
 
-	private final Coordinator coordinator;
+	private final ElectionCoordinator coordinator;
 
 	private final CompletableFuture<Void> withdrawn = new CompletableFuture<>();
 
-	private final CompletableFuture<Wire> wire = new CompletableFuture<>();
+	private final CompletableFuture<TrackedConnection> second = new CompletableFuture<>();
 
 	/**
 	 * The session's connection while the probe might take it over, otherwise
 	 * {@code null}.
 	 */
-	private volatile @Nullable Wire exposed;
+	private volatile @Nullable TrackedConnection sessionAtRisk;
 
-	ProbedAttempt(BrokerConnector connector, ConnectRequest request, Coordinator coordinator) {
+	ProbedAttempt(BrokerConnector connector, ConnectRequest request, ElectionCoordinator coordinator) {
 		this.connector = connector;
 		this.request = request;
 		this.coordinator = coordinator;
@@ -70,17 +70,17 @@ final class ProbedAttempt implements BrokerConnection {
 
 	/**
 	 * Starts the thread that probes and then connects.
-	 * @param own supplies the session's connection, or {@code null} if this process has
+	 * @param session supplies the session's connection, or {@code null} if this process has
 	 * none
 	 */
-	void begin(Supplier<@Nullable Wire> own, PacketIdentifiers identifiers, ConnectionListener listener) {
-		Threads.daemon("gobridge-mqtt-" + this.coordinator.session.name() + "-probe", null, () -> {
+	void begin(Supplier<@Nullable TrackedConnection> session, PacketIdentifiers identifiers, ConnectionListener listener) {
+		Threads.daemon("gobridge-mqtt-" + this.coordinator.sessionName() + "-probe", null, () -> {
 			CompletableFuture<Disconnection> end = CompletableFuture.completedFuture(GIVEN_UP);
 			try {
-				end = run(this.coordinator.decide().dial(), own.get(), identifiers, listener);
+				end = run(this.coordinator.decide().dialMode(), session.get(), identifiers, listener);
 			}
 			catch (RuntimeException ex) {
-				logger.debug("Session '{}': the probe has failed", this.coordinator.session.name(), ex);
+				logger.debug("Session '{}': the probe has failed", this.coordinator.sessionName(), ex);
 				close(Duration.ZERO, 0);
 				end = CompletableFuture.completedFuture(new Disconnection(Disconnection.Kind.UNREACHABLE, -1,
 						"the attempt could not be made: " + ex.getClass().getName(), ex));
@@ -92,49 +92,49 @@ final class ProbedAttempt implements BrokerConnection {
 		}).start();
 	}
 
-	private CompletableFuture<Disconnection> run(Dial dial, @Nullable Wire own, PacketIdentifiers identifiers,
+	private CompletableFuture<Disconnection> run(DialMode dialMode, @Nullable TrackedConnection session, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		if (!dial.probes()) {
+		if (!dialMode.probes()) {
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
-		BooleanSupplier wanted = () -> this.coordinator.decide().dial() == dial && !this.withdrawn.isDone()
-				&& (own == null || own.isUp());
-		this.exposed = own;
-		Probe probe = new Probe(this.connector, this.coordinator.session, this.request, wanted);
+		BooleanSupplier wanted = () -> this.coordinator.decide().dialMode() == dialMode && !this.withdrawn.isDone()
+				&& (session == null || session.isUp());
+		this.sessionAtRisk = session;
+		ClientIdProbe probe = new ClientIdProbe(this.connector, this.coordinator.sessionSettings(), this.request, wanted);
 		this.withdrawn.thenRun(probe::withdraw);
-		if (probe.wire.answer.join() == null) {
-			this.exposed = null;
-			boolean turnedAway = probe.isRefusal(probe.wire);
-			boolean besideSession = own != null && own.isUp();
+		if (probe.connection().awaitConnAck() == null) {
+			this.sessionAtRisk = null;
+			boolean turnedAway = probe.isRefusal(probe.connection());
+			boolean besideSession = session != null && session.isUp();
 			this.coordinator.report((facts) -> facts.probeFailed(turnedAway, besideSession));
-			return probe.wire.end;
+			return probe.connection().ended();
 		}
 		if (probe.hasFoundSession()) {
-			probe.leave();
-			found(Verdict.SAME_CLIENT);
+			probe.disconnect();
+			verdictFound(Verdict.SAME_CLIENT);
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
-		if (own != null && !hasSurvived(own)) {
+		if (session != null && !hasSurvived(session)) {
 			// Without a confirmed lease, a new leader may have ended the session's
 			// connection, and not the probe.
-			if (this.coordinator.port.role() == Role.LEADER) {
-				judge(own, probe.wire);
+			if (this.coordinator.isLeader()) {
+				reportIfEvicted(session, probe.connection());
 			}
-			probe.leave();
+			probe.disconnect();
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
-		this.exposed = null;
-		if (dial == Dial.BESIDE_PROBE) {
+		this.sessionAtRisk = null;
+		if (dialMode == DialMode.BESIDE_PROBE) {
 			return dialBeside(probe, identifiers, listener, wanted);
 		}
-		probe.leave();
-		this.coordinator.report((dial == Dial.PROBE_ONLY) ? Facts::connected : Facts::accepted);
-		if (dial == Dial.PROBE_ONLY) {
+		probe.disconnect();
+		this.coordinator.report((dialMode == DialMode.PROBE_ONLY) ? ElectionFacts::secondConnected : ElectionFacts::accepted);
+		if (dialMode == DialMode.PROBE_ONLY) {
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
-		Wire second = dialSecond(identifiers, listener, wanted);
-		second.whenAccepted(() -> found(Verdict.COEXISTS));
-		return second.end;
+		TrackedConnection second = dialSecond(identifiers, listener, wanted);
+		second.whenAccepted(() -> verdictFound(Verdict.COEXISTS));
+		return second.ended();
 	}
 
 	/**
@@ -142,30 +142,30 @@ final class ProbedAttempt implements BrokerConnection {
 	 * may not exist yet, so finding no session has proved nothing. But while the probe is
 	 * connected, a broker that ignores identifiers can discard only the probe's session.
 	 */
-	private CompletableFuture<Disconnection> dialBeside(Probe probe, PacketIdentifiers identifiers,
+	private CompletableFuture<Disconnection> dialBeside(ClientIdProbe probe, PacketIdentifiers identifiers,
 			ConnectionListener listener, BooleanSupplier wanted) {
-		Wire second = dialSecond(identifiers, listener, () -> wanted.getAsBoolean() && probe.wire.isUp());
+		TrackedConnection second = dialSecond(identifiers, listener, () -> wanted.getAsBoolean() && probe.connection().isUp());
 		Verdict verdict = Verdict.PENDING;
-		if (second.answer.join() == null) {
+		if (second.awaitConnAck() == null) {
 			verdict = probe.isRefusal(second) ? Verdict.REFUSED : verdict;
 		}
-		else if (answers(probe.wire)) {
+		else if (answersPing(probe.connection())) {
 			verdict = Verdict.COEXISTS;
 		}
 		else {
-			judge(probe.wire, second);
-			second.leave(0);
+			reportIfEvicted(probe.connection(), second);
+			second.disconnect(0);
 		}
-		probe.leave();
-		this.coordinator.report(Facts::accepted);
+		probe.disconnect();
+		this.coordinator.report(ElectionFacts::accepted);
 		if (verdict != Verdict.PENDING) {
-			found(verdict);
+			verdictFound(verdict);
 		}
-		return second.end;
+		return second.ended();
 	}
 
-	private Wire dialSecond(PacketIdentifiers identifiers, ConnectionListener listener, BooleanSupplier wanted) {
-		Wire second = Wire.dial(this.connector, this.request, identifiers, new ForwardingListener(listener) {
+	private TrackedConnection dialSecond(PacketIdentifiers identifiers, ConnectionListener listener, BooleanSupplier wanted) {
+		TrackedConnection second = TrackedConnection.dial(this.connector, this.request, identifiers, new ForwardingListener(listener) {
 
 			@Override
 			public void closed(Disconnection reason) {
@@ -174,38 +174,42 @@ final class ProbedAttempt implements BrokerConnection {
 			}
 
 		}, wanted);
-		this.wire.complete(second);
+		this.second.complete(second);
 		return second;
 	}
 
-	private void found(Verdict verdict) {
-		this.coordinator.report((facts) -> facts.found(verdict));
+	private void verdictFound(Verdict verdict) {
+		this.coordinator.report((facts) -> facts.verdictFound(verdict));
 	}
 
 	/** Whether the session's connection is still up after the probe's CONNECT. */
-	private boolean hasSurvived(Wire own) {
+	private boolean hasSurvived(TrackedConnection session) {
 		boolean coexisted = this.coordinator.latest().verdict() == Verdict.COEXISTS;
-		return coexisted ? own.answers(SHORT_PING_TIMEOUT) || own.isUp() : answers(own);
+		return coexisted ? session.answersPing(SHORT_PING_TIMEOUT) || session.isUp() : answersPing(session);
 	}
 
-	private boolean answers(Wire wire) {
-		return wire.answers(this.request.connectTimeout());
+	private boolean answersPing(TrackedConnection tracked) {
+		return tracked.answersPing(this.request.connectTimeout());
 	}
 
 	/**
 	 * Reports an eviction if the broker has ended the older connection and kept the newer
 	 * connection.
 	 */
-	private void judge(Wire older, Wire newer) {
-		Disconnection end = older.reason();
+	private void reportIfEvicted(TrackedConnection older, TrackedConnection newer) {
+		Disconnection end = older.endReason();
 		if (end != null && (end.kind() == Disconnection.Kind.LOST || end.kind() == Disconnection.Kind.SERVER_DISCONNECT)
-				&& answers(newer)) {
+				&& answersPing(newer)) {
 			this.coordinator.report((facts) -> facts.evicted(end.reasonCode() == ReasonCodes.SESSION_TAKEN_OVER));
 		}
 	}
 
-	boolean mayHaveEnded(@Nullable Wire own) {
-		return own != null && own == this.exposed;
+	boolean mayHaveEnded(@Nullable TrackedConnection session) {
+		return session != null && session == this.sessionAtRisk;
+	}
+
+	CompletableFuture<Void> probeEnded() {
+		return this.probed;
 	}
 
 	/**
@@ -218,7 +222,7 @@ final class ProbedAttempt implements BrokerConnection {
 	@Override
 	public void close(Duration bound, int reasonCode) {
 		withdraw();
-		this.wire.thenAccept((second) -> second.connection().close(bound, reasonCode));
+		this.second.thenAccept((second) -> second.connection().close(bound, reasonCode));
 	}
 
 	/**
@@ -226,7 +230,7 @@ final class ProbedAttempt implements BrokerConnection {
 	 * only after the broker has accepted it.
 	 */
 	private BrokerConnection connection() {
-		return this.wire.join().connection();
+		return this.second.join().connection();
 	}
 
 	@Override

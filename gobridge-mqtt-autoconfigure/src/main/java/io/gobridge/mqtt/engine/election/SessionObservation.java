@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import io.gobridge.mqtt.session.SessionState;
 
@@ -13,11 +13,11 @@ import io.gobridge.mqtt.session.SessionState;
  * @param transport the state of that connection in the transport, which learns of a
  * change before the session does
  */
-record Observation(long now, Role role, SessionState state, boolean connected, long epoch, Link link,
+record SessionObservation(long now, ReplicaRole role, SessionState state, boolean connected, long epoch, TransportState transport,
 		boolean secondConnected) {
 
 	/** The connection of the durable session in this process. */
-	enum Link {
+	enum TransportState {
 
 		DOWN,
 

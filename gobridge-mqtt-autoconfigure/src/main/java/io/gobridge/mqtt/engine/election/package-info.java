@@ -6,6 +6,6 @@
  * results as events. Internal.
  */
 @NullMarked
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 import org.jspecify.annotations.NullMarked;

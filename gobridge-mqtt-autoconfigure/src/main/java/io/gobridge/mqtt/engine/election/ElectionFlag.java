@@ -1,14 +1,14 @@
-package io.gobridge.mqtt.engine.second;
+package io.gobridge.mqtt.engine.election;
 
 /**
  * A condition in the {@link ElectionFacts} that events set and clear. The <i>second
  * connection</i> is the connection for publishing, which a {@link ClientIdProbe}
  * precedes.
  */
-enum Mark {
+enum ElectionFlag {
 
 	/** The session has a second connection: {@code publish.own-connection} is set. */
-	ENABLED,
+	SECOND_ENABLED,
 
 	/** The startup is waiting for the broker's first answer to the second connection. */
 	STARTING,
@@ -30,7 +30,7 @@ enum Mark {
 	 * Only a connection with the session's own identifier can then show whether the
 	 * credentials work. Cleared when the replica's role changes.
 	 */
-	TURNED_AWAY,
+	PROBE_TURNED_AWAY,
 
 	/**
 	 * This process has found, at any time, that the broker allows the second connection
@@ -54,7 +54,7 @@ enum Mark {
 	 * The session has failed at every broker address, and waits before it tries them
 	 * again.
 	 */
-	SESSION_PAUSES,
+	SESSION_BACKING_OFF,
 
 	/**
 	 * Since this replica took the lease, the session has failed at every broker address,
@@ -63,12 +63,12 @@ enum Mark {
 	SESSION_FAILED,
 
 	/** The replica has read the lease since it was started. */
-	LOOKED,
+	LEASE_READ,
 
 	/** The replica has read the lease since its role last changed. */
-	WATCHING,
+	WATCHING_LEASE,
 
 	/** The replica's last attempt to read the lease has failed. */
-	LOOK_FAILED
+	LEASE_READ_FAILED
 
 }

@@ -1,0 +1,64 @@
+package io.gobridge.mqtt.engine.election;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.gobridge.mqtt.replica.lease.BrokerRow;
+import io.gobridge.mqtt.replica.lease.BrokerTable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the {@link BrokerRow}, in which the leading replica records its broker and the
+ * state of its connection, whenever that row changes. Thread-safe.
+ */
+final class BrokerRowWriter {
+
+	private static final Logger logger = LoggerFactory.getLogger(BrokerRowWriter.class);
+
+	private final BrokerTable table;
+
+	private final Executor writer;
+
+	private final AtomicBoolean writing = new AtomicBoolean();
+
+	/** The number of the lease, and the row that was stored with it. */
+	private volatile List<Object> stored = List.of();
+
+	BrokerRowWriter(BrokerTable table, Executor writer) {
+		this.table = table;
+		this.writer = writer;
+	}
+
+	boolean isStored(BrokerRow row, long leaseNumber) {
+		return this.stored.equals(List.of(leaseNumber, row));
+	}
+
+	/**
+	 * Stores a changed row in the background, unless a write is already running. A new
+	 * lease number counts as a change, since the database may then have lost the row.
+	 */
+	void store(BrokerRow row, long leaseNumber) {
+		List<Object> wanted = List.of(leaseNumber, row);
+		if (!this.table.isMissing() && !wanted.equals(this.stored) && this.writing.compareAndSet(false, true)) {
+			this.writer.execute(() -> write(row, wanted));
+		}
+	}
+
+	private void write(BrokerRow row, List<Object> wanted) {
+		try {
+			this.table.write(row);
+			this.stored = wanted;
+		}
+		catch (SQLException ex) {
+			this.stored = List.of();
+			logger.debug("The broker of the lease is recorded after the next renewal", ex);
+		}
+		finally {
+			this.writing.set(false);
+		}
+	}
+
+}

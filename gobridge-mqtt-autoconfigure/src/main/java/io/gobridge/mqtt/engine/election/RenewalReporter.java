@@ -1,0 +1,52 @@
+package io.gobridge.mqtt.engine.election;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the renewals of a leader's lease to the {@link ElectionCoordinator}, and passes
+ * the resulting facts to the {@link BrokerRowWriter} and the {@link LeaseYielder}.
+ * Thread-safe.
+ */
+public final class RenewalReporter {
+
+	private final ElectionCoordinator coordinator;
+
+	private final BrokerRowWriter rowWriter;
+
+	private final LeaseYielder yielder;
+
+	/** The facts after the last renewal that was reported. */
+	private volatile @Nullable ElectionFacts reported;
+
+	RenewalReporter(ElectionCoordinator coordinator, BrokerRowWriter rowWriter, LeaseYielder yielder) {
+		this.coordinator = coordinator;
+		this.rowWriter = rowWriter;
+		this.yielder = yielder;
+	}
+
+	/**
+	 * Reports that the lease has been taken or renewed. Does not wait, since the calling
+	 * thread reports the renewals of other sessions too.
+	 * @param release gives up the lease, if this replica has to yield
+	 */
+	public void renewed(long leaseNumber, Runnable release) {
+		if (isUnchanged(leaseNumber)) {
+			return;
+		}
+		this.coordinator.submit(ElectionFacts::leaseRenewed).thenAccept((facts) -> {
+			this.reported = facts;
+			this.rowWriter.store(facts.ownRow(), leaseNumber);
+			this.yielder.yieldIfDue(facts, release);
+		});
+	}
+
+	/** Whether a report would change nothing, and so need not wake a thread. */
+	private boolean isUnchanged(long leaseNumber) {
+		ElectionFacts last = this.reported;
+		// While the session waits to reconnect, the leader's time to connect may run out
+		// without any event, so every renewal is reported.
+		return last != null && !last.has(ElectionFlag.SESSION_BACKING_OFF) && this.coordinator.isCurrent(last)
+				&& this.rowWriter.isStored(last.ownRow(), leaseNumber);
+	}
+
+}
