@@ -1,24 +1,23 @@
 package io.gobridge.mqtt.runtime;
 
 /**
- * Parts of remedies that depend on the session. An exclusive one refuses an inbox, and
- * whatever else only one instance could reach.
+ * Phrases for the advice in error messages, which depends on the kind of session. An exclusive session refuses an inbox, and any store that only one instance can reach.
  */
 public final class Remedies {
 
-	/** Follows advice to use the embedded store, where the session is unknown. */
+	/** Appended to advice to use the embedded store, if the kind of session is unknown. */
 	public static final String UNLESS_SHARED = " (an exclusive or replicated session cannot use embedded)";
 
-	/** Follows advice to start clean, which an elected session refuses. */
+	/** Appended to advice to start clean, which an exclusive or replicated session refuses. */
 	public static final String UNLESS_ELECTED = " (an exclusive or replicated session takes another client-id instead, "
 			+ "and ends the old one by gobridge.mqtt.retired)";
 
-	/** What gives an exclusive session an inbox. */
+	/** The setting that gives an exclusive session an inbox. */
 	public static final String REPLICATED = "preset=replicated instead of session.mode=exclusive";
 
 	private static final String PRESETS = "preset=resilient or preset=replicated";
 
-	/** What takes QoS 0 messages through an inbox, unless the session is exclusive. */
+	/** The settings that take QoS 0 messages through an inbox, unless the session is exclusive. */
 	public static final String QOS0_INBOX = PRESETS + " (which set inbox.min-qos=0)";
 
 	private Remedies() {
@@ -26,7 +25,7 @@ public final class Remedies {
 
 	/**
 	 * The setting that gives a session an inbox.
-	 * @param prefix that of its keys, or empty
+	 * @param prefix the prefix of the session's properties, or empty
 	 */
 	public static String inbox(String prefix, boolean exclusive) {
 		return prefix + (exclusive ? REPLICATED : PRESETS + " (without inbox.enabled=false)");
@@ -34,7 +33,7 @@ public final class Remedies {
 
 	/**
 	 * The stores that a session can keep records in.
-	 * @param shared whether it is exclusive or replicated
+	 * @param shared whether the session is exclusive or replicated
 	 */
 	public static String stores(boolean shared) {
 		return shared ? "jdbc" : "embedded or jdbc";

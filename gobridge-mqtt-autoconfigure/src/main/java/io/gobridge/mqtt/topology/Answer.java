@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects the entries of one round of calls to the providers. */
+/** Collects the routes and sessions that the topology providers declare in one poll. */
 final class Answer {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
 
-	/** From {@code ProvidedRoutes.mark()}, before the providers were asked. */
+	/** The route registry's {@code ProvidedRoutes.mark()} before the providers were asked. It shows which local changes are newer than this answer. */
 	final long mark;
 
 	final Entries<MqttRouteDefinitionBuilder> routes = new Entries<>("route", "id");
@@ -58,7 +58,7 @@ final class Answer {
 		}
 		else if (value != null) {
 			String text = value.toString();
-			// Such a text differs in each answer, and would restart the session each
+			// The default toString() differs in each answer, and would restart the session each
 			// time.
 			if (text.startsWith(value.getClass().getName() + "@")) {
 				throw ValueFreeText.mark(new IllegalArgumentException(
@@ -68,7 +68,7 @@ final class Answer {
 		}
 	}
 
-	/** The entries of one kind. */
+	/** The declared routes or the declared sessions, by id or name. */
 	static final class Entries<T> {
 
 		final Map<String, T> valid = new LinkedHashMap<>();
@@ -77,7 +77,7 @@ final class Answer {
 
 		private final String kind;
 
-		/** What the key of an entry is called. */
+		/** The word for an entry's key in error messages: "id" or "name". */
 		private final String key;
 
 		private Entries(String kind, String key) {
@@ -94,7 +94,7 @@ final class Answer {
 				this.invalid.put(id, new Cause("it has no " + this.key, null));
 			}
 			else if (this.valid.remove(id) != null || this.invalid.containsKey(id)) {
-				// Neither wins, since the order of rows may differ between instances.
+				// Both duplicates are refused, since the order of rows may differ between instances.
 				this.invalid.put(id, new Cause("the providers declare its " + this.key + " more than once", null));
 			}
 			else if (failure != null) {
@@ -158,7 +158,7 @@ final class Answer {
 			String text = "The provider " + this.provider + " declares a " + kind + " after its call has returned, so "
 					+ "the " + kind + " is not in the answer. Wait for the data inside provide()";
 			if (!this.warned) {
-				// An asynchronous caller may swallow the exception.
+				// Log it too, since an asynchronous caller may swallow the exception.
 				this.warned = true;
 				logger.warn(text);
 			}

@@ -79,7 +79,7 @@ class RetryAnnotationTests {
 	@EnabledIfPostgreSql
 	@CsvSource({ "retried, keys, 220", "retried, size, 220", "transactional, keys, 200", "transactional, size, 200",
 			"transactional, both, 200", "plain, keys, 200", "plain, size, 200" })
-	void bothRemediesPreventTheDoubledRows(String method, String setting, int rows, @TempDir Path folder,
+	void rowsAreDoubledUnlessOneOfTheRemediesIsApplied(String method, String setting, int rows, @TempDir Path folder,
 			CapturedOutput output) {
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				SharingApplication application = new SharingApplication(broker, DatabaseKind.POSTGRESQL.createEmpty(),

@@ -83,7 +83,7 @@ class RandomInboxTests {
 	}
 
 	@Test
-	void withThePresetADiscardOrMoveLosesAndRepeatsNoOtherMessage() {
+	void aDiscardOrMoveWithThePresetLosesAndRepeatsNoOtherMessage() {
 		search(true, InboxStep::withOrders, SKIP_RUNS, EnumSet.of(InboxEvent.DISCARD_STORED));
 	}
 
@@ -96,7 +96,7 @@ class RandomInboxTests {
 	}
 
 	@Test
-	void noMessageIsLostWhenH2LosesItsLastCommits() {
+	void lostCommitsOfH2LoseNoMessage() {
 		search(DatabaseKind.H2, true, InboxStep::withFailovers, 40,
 				EnumSet.range(InboxEvent.FAILOVER, InboxEvent.HANDLER_COMMIT_LOST));
 	}
@@ -117,7 +117,7 @@ class RandomInboxTests {
 
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
-	void noMessageIsLostWhenADatabaseServerLosesItsLastCommits(DatabaseKind kind) {
+	void lostCommitsOfADatabaseServerLoseNoMessage(DatabaseKind kind) {
 		search(kind, true, InboxStep::withFailovers, 4, Set.of(InboxEvent.FAILOVER));
 	}
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.gobridge.mqtt.broker.TcpTap;
 
-/** One replica's way to one server. Faults of one kind may overlap on it. Thread-safe. */
+/** A TCP proxy between one replica and one server, which injects network faults. Faults of one kind may overlap on it. Thread-safe. */
 final class Link implements AutoCloseable {
 
 	private final TcpTap tap;
@@ -17,7 +17,10 @@ final class Link implements AutoCloseable {
 
 	private int delays;
 
-	/** Takes the delay of each segment while it is slow. */
+	/**
+	 * Creates a link without faults.
+	 * @param slowness the delay of each TCP segment while the link is {@link #slow}
+	 */
 	Link(TcpTap tap, Duration slowness) {
 		this.tap = tap;
 		this.slowness = slowness;

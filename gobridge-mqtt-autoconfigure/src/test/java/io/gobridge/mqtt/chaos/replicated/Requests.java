@@ -20,15 +20,15 @@ final class Requests {
 
 	private final Set<Integer> redriven = ConcurrentHashMap.newKeySet();
 
-	/** Takes {@code pause} or {@code resume}, and returns whether it was confirmed. */
+	/** Pauses or resumes a route, and returns whether the request was confirmed. */
 	boolean change(ReplicaProcess through, String route, String action) {
 		return post(through, action, route, 0, "mqtt/" + route + "/routes/" + route + "/" + action,
 				action.equals("pause") ? "{'persist': true}" : "{}");
 	}
 
 	/**
-	 * Corrects and redrives the oldest dead letter that has had no request.
-	 * @return whether there was one
+	 * Corrects and redrives the oldest dead letter that has not been redriven yet.
+	 * @return whether there was such a dead letter
 	 */
 	boolean redrive(ReplicaProcess through, Map<String, Integer> deadLetters) {
 		for (Map.Entry<String, Integer> letter : deadLetters.entrySet()) {
@@ -42,7 +42,7 @@ final class Requests {
 	}
 
 	/**
-	 * Records that the route is paused although its pauses have ended, and resumes it.
+	 * If a route is still paused after its scheduled pauses, records that and resumes it.
 	 */
 	void resumeIfPaused(ReplicaProcess through, String route) {
 		long now = System.currentTimeMillis();
@@ -53,7 +53,7 @@ final class Requests {
 		}
 	}
 
-	/** Lets the guest continue, if it waits because the ledger has no record of it. */
+	/** Posts a ledger baseline for the provided session ({@link Guest}), if the ledger has no record of that session. Without a baseline, the session would stay suspended. */
 	void offerBaseline(Cluster cluster) {
 		try {
 			if (!cluster.inbox.hasLedgerOfGuest()) {
@@ -61,12 +61,12 @@ final class Requests {
 			}
 		}
 		catch (DataAccessException | UncheckedIOException ex) {
-			// The database is down, or the replica has ended. Another offer follows.
+			// The database is down, or the replica has ended. The caller tries again later.
 		}
 	}
 
 	/**
-	 * Names each filter that the guest may have had. Only a suspended session takes it.
+	 * Posts every filter that the provided session may have had. Only a suspended session accepts a baseline.
 	 */
 	private void offerBaseline(ReplicaProcess through) {
 		long now = System.currentTimeMillis();

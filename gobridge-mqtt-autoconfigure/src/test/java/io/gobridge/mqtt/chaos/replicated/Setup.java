@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 import org.springframework.util.Assert;
 
 /**
- * The service of one round, and its devices. Each message is a number, from which its
- * device follows.
+ * The configuration of the service and the devices in one chaos round. Each message is a number, which determines its device.
  *
  * @param platform {@code postgresql} or {@code mariadb}
  * @param handler {@code single}, {@code shared} for {@code transactionSize}, or
@@ -32,11 +31,11 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 
 	static final int BATCH_SIZE = 20;
 
-	/** A prime, so that the bad messages visit every device. */
+	/** The handler rejects one message in this many. It is a prime, so that the bad messages visit every device. */
 	private static final int BAD_EVERY = 211;
 
 	/**
-	 * A guest leaves each route so few devices that all can reach a bad message in one
+	 * How many devices send bad messages in a round with a provided session. That session leaves each route so few devices that all can reach a bad message in one
 	 * backlog. The route would infer an outage, and wait for minutes. So more than a
 	 * third of each route's devices then send none.
 	 */
@@ -72,7 +71,7 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 		return this.platform.equals("postgresql");
 	}
 
-	/** Each has one route, whose id is the session's name. */
+	/** The names of all sessions. Each has one route, whose id is the session's name. */
 	List<String> sessionNames() {
 		return this.guest ? Stream.concat(configuredSessions().stream(), Stream.of(Guest.NAME)).toList()
 				: configuredSessions();
@@ -99,7 +98,7 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 		return 1 + device(number) % 2;
 	}
 
-	/** Whether the handler refuses it. A redrive corrects it to its negative. */
+	/** Whether the handler rejects the message. A redrive corrects it by negating the number. */
 	boolean isBad(int number) {
 		return number > 0 && number % BAD_EVERY == 0 && (!this.guest || device(number) < UNRELIABLE_DEVICES);
 	}

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * One fault of a schedule, such as {@code 4.5 cut leader database 12.0}.
  *
  * @param at seconds after the start of the round
- * @param replica whom it strikes, or {@code null} if the action takes no replica
- * @param server the same for a server
- * @param seconds how long it lasts; for a failover, how long the standby lags before it
+ * @param replica the replica that the fault strikes, or {@code null} if the action takes no replica
+ * @param server the server that the fault strikes, or {@code null} if the action takes none
+ * @param seconds how long the fault lasts; for a failover, how long the standby database lags beforehand
  */
 record Step(double at, Action action, Role replica, Server server, double seconds) {
 
@@ -55,7 +55,7 @@ record Step(double at, Action action, Role replica, Server server, double second
 
 	enum Action {
 
-		/** A new replica starts after the duration. */
+		/** Kills the replica, and starts a new one after the step's duration. */
 		KILL(true, false),
 
 		FREEZE(true, false),
@@ -72,7 +72,7 @@ record Step(double at, Action action, Role replica, Server server, double second
 
 		RESTART(false, true),
 
-		/** Only for a database. */
+		/** Crashes a server, which must be a database. */
 		CRASH(false, true),
 
 		/** Blocks a database's writes, and counts its connections. */
@@ -81,22 +81,22 @@ record Step(double at, Action action, Role replica, Server server, double second
 		/** Promotes a lagging standby, and resets the old connections. */
 		FAILOVER(false, true),
 
-		/** The same, but the old connections go silent. */
+		/** Promotes a lagging standby, and lets the old connections go silent. */
 		SILENT_FAILOVER(false, true),
 
 		/** A silent failover in which the leader dies with the primary. */
 		ZONE(false, true),
 
-		/** Pauses a route through the replica, and resumes it through any. */
+		/** Pauses a route through the replica, and resumes it through any replica. */
 		PAUSE(true, false),
 
 		REDRIVE(true, false),
 
-		/** Has the replica publish durably at full speed. It only builds up work. */
+		/** Has the replica publish durably at full speed. This is load, and counts as no fault. */
 		BURST(true, false),
 
 		/**
-		 * Has the replica edit the provided routes. The others find that in the table.
+		 * Has the replica edit the provided routes. The other replicas find the edit in the table.
 		 */
 		EDIT(true, false),
 
@@ -131,7 +131,7 @@ record Step(double at, Action action, Role replica, Server server, double second
 
 	}
 
-	/** In the default session, at the time of the step. */
+	/** A replica's role in the default session when the step begins. */
 	enum Role {
 
 		LEADER, STANDBY
@@ -142,7 +142,7 @@ record Step(double at, Action action, Role replica, Server server, double second
 
 		BROKER,
 
-		/** The application's. */
+		/** The application's database. */
 		DATABASE,
 
 		/** The database of the inbox, which may be the application's. */

@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the {@link Checker} finds in a history. */
+/** The violations that the {@link Checker} finds in a chaos round, and how often each documented limit excused one. */
 final class Verdict {
 
 	private static final int EXAMPLES = 8;
@@ -23,7 +23,7 @@ final class Verdict {
 		}
 	}
 
-	/** Counts the excuse, and returns whether there is one. */
+	/** Counts a use of the excuse, or returns {@code false} if it is {@code null}. */
 	boolean accept(Excuse excuse) {
 		if (excuse != null) {
 			this.excuses.merge(excuse, 1, Integer::sum);
