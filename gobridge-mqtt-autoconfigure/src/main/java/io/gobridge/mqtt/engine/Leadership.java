@@ -192,7 +192,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
-			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(), this.precondition.allows(row));
+			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(),
+					this.precondition.allows(row));
 			Lease won = fit ? standby.take(this::renewed) : null;
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			if (won != null) {

@@ -341,8 +341,7 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		try {
 			SecondConnection second = this.assembly.coordinator.secondConnection();
-			if (second != null && this.publisher != null
-					&& !this.publisher.session().isRunning()) {
+			if (second != null && this.publisher != null && !this.publisher.session().isRunning()) {
 				second.start(this.publisher::start);
 			}
 			this.takeover.start(this);

@@ -32,8 +32,8 @@ interface StagedHandler {
 	 * A message that is ready for its handler.
 	 *
 	 * @param method the method that gets it, or {@code null} for a lambda
-	 * @param payload the payload as the handler gets it, if it
-	 * {@link #takesPayload takes one}
+	 * @param payload the payload as the handler gets it, if it {@link #takesPayload takes
+	 * one}
 	 * @param element for a batch handler, the result of {@link BatchRouteHandler#read};
 	 * otherwise the {@link Call} that handles the message
 	 */

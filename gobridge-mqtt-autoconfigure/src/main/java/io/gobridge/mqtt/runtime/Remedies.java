@@ -1,14 +1,20 @@
 package io.gobridge.mqtt.runtime;
 
 /**
- * Phrases for the advice in error messages, which depends on the kind of session. An exclusive session refuses an inbox, and any store that only one instance can reach.
+ * Phrases for the advice in error messages, which depends on the kind of session. An
+ * exclusive session refuses an inbox, and any store that only one instance can reach.
  */
 public final class Remedies {
 
-	/** Appended to advice to use the embedded store, if the kind of session is unknown. */
+	/**
+	 * Appended to advice to use the embedded store, if the kind of session is unknown.
+	 */
 	public static final String UNLESS_SHARED = " (an exclusive or replicated session cannot use embedded)";
 
-	/** Appended to advice to start clean, which an exclusive or replicated session refuses. */
+	/**
+	 * Appended to advice to start clean, which an exclusive or replicated session
+	 * refuses.
+	 */
 	public static final String UNLESS_ELECTED = " (an exclusive or replicated session takes another client-id instead, "
 			+ "and ends the old one by gobridge.mqtt.retired)";
 
@@ -17,7 +23,10 @@ public final class Remedies {
 
 	private static final String PRESETS = "preset=resilient or preset=replicated";
 
-	/** The settings that take QoS 0 messages through an inbox, unless the session is exclusive. */
+	/**
+	 * The settings that take QoS 0 messages through an inbox, unless the session is
+	 * exclusive.
+	 */
 	public static final String QOS0_INBOX = PRESETS + " (which set inbox.min-qos=0)";
 
 	private Remedies() {

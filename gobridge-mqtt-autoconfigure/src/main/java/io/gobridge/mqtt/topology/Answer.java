@@ -22,7 +22,10 @@ final class Answer {
 
 	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
 
-	/** The route registry's {@code ProvidedRoutes.mark()} before the providers were asked. It shows which local changes are newer than this answer. */
+	/**
+	 * The route registry's {@code ProvidedRoutes.mark()} before the providers were asked.
+	 * It shows which local changes are newer than this answer.
+	 */
 	final long mark;
 
 	final Entries<MqttRouteDefinitionBuilder> routes = new Entries<>("route", "id");
@@ -58,7 +61,8 @@ final class Answer {
 		}
 		else if (value != null) {
 			String text = value.toString();
-			// The default toString() differs in each answer, and would restart the session each
+			// The default toString() differs in each answer, and would restart the
+			// session each
 			// time.
 			if (text.startsWith(value.getClass().getName() + "@")) {
 				throw ValueFreeText.mark(new IllegalArgumentException(
@@ -94,7 +98,8 @@ final class Answer {
 				this.invalid.put(id, new Cause("it has no " + this.key, null));
 			}
 			else if (this.valid.remove(id) != null || this.invalid.containsKey(id)) {
-				// Both duplicates are refused, since the order of rows may differ between instances.
+				// Both duplicates are refused, since the order of rows may differ between
+				// instances.
 				this.invalid.put(id, new Cause("the providers declare its " + this.key + " more than once", null));
 			}
 			else if (failure != null) {

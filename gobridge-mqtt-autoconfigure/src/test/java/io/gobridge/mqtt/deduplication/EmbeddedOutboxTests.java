@@ -39,8 +39,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The embedded outbox is outside the handler's transaction. If a de-duplication key committed
- * before its durable publish was stored, the retry would be skipped and the publish lost.
+ * The embedded outbox is outside the handler's transaction. If a de-duplication key
+ * committed before its durable publish was stored, the retry would be skipped and the
+ * publish lost.
  */
 @EnabledIfMosquitto
 class EmbeddedOutboxTests {
@@ -76,7 +77,9 @@ class EmbeddedOutboxTests {
 			}), 1, "two");
 	}
 
-	/** Forwards three messages, of which two are equal. The outbox's first write fails. */
+	/**
+	 * Forwards three messages, of which two are equal. The outbox's first write fails.
+	 */
 	private void forward(Consumer<Runnable> handler, int deadLetters, String... expected) {
 		DataSource database = DatabaseKind.H2.createEmpty();
 		AtomicBoolean full = new AtomicBoolean(true);

@@ -30,7 +30,8 @@ class ExpirySweepTests {
 
 	@ParameterizedTest
 	@CsvSource({ "1, 100", "1, 1000000000", "9, 100" })
-	void theCleanUpReadsFewIndexEntriesPerKeyBesideALongTransaction(int rounds, int keysPerMillisecond) throws Exception {
+	void theCleanUpReadsFewIndexEntriesPerKeyBesideALongTransaction(int rounds, int keysPerMillisecond)
+			throws Exception {
 		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
 		try (HikariDataSource pool = new HikariDataSource();
 				Connection report = database.getConnection();

@@ -115,8 +115,8 @@ class IdleTimeoutTests {
 	@CsvSource({ "POSTGRESQL, deduplicate-by=payload, slow", "POSTGRESQL, deduplicate-by=payload, slow and writing",
 			"POSTGRESQL, transaction-size=10, slow", "MARIADB, deduplicate-by=payload, slow and writing",
 			"MARIADB, transaction-size=10, slow" })
-	void aMessageThatAlwaysOutlastsTheTimeoutIsGivenUpAndTheLogNamesTheProperty(DatabaseKind kind, String setting, String message,
-			CapturedOutput output) {
+	void aMessageThatAlwaysOutlastsTheTimeoutIsGivenUpAndTheLogNamesTheProperty(DatabaseKind kind, String setting,
+			String message, CapturedOutput output) {
 		DataSource database = kind.createEmpty();
 		JdbcTemplate other = new JdbcTemplate(database);
 		other.execute("create table counter (id int primary key, total int)");

@@ -56,7 +56,8 @@ class DifferingCopiesRecipeTests {
 
 	@ParameterizedTest
 	@CsvSource({ "single,resilient", "shared,resilient", "batch,resilient", "later,resilient", "single,none" })
-	void differingCopiesCountAsDuplicatesAndNotAsLosses(String route, String preset, CapturedOutput log) throws Exception {
+	void differingCopiesCountAsDuplicatesAndNotAsLosses(String route, String preset, CapturedOutput log)
+			throws Exception {
 		DataSource database = DatabaseKind.H2.createEmpty();
 		Uplinks uplinks = new Uplinks(new JdbcTemplate(database), new AtomicInteger());
 		uplinks.sql.execute("create table uplink (counter int)");

@@ -137,7 +137,8 @@ class GuessedValueTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void aGuessInAnUnusualPlaceIsAnnounced(Type type, String payload, String property, String problem, CapturedOutput output) {
+	void aGuessInAnUnusualPlaceIsAnnounced(Type type, String payload, String property, String problem,
+			CapturedOutput output) {
 		assertThat(warnings(output, () -> application.read(type, text(payload))))
 			.singleElement(InstanceOfAssertFactories.STRING)
 			.contains("For " + property + " in the payload", problem)

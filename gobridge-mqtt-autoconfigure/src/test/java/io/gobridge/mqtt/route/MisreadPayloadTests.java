@@ -122,7 +122,8 @@ class MisreadPayloadTests {
 
 	@ParameterizedTest
 	@MethodSource
-	void aTimeInAnUnexpectedUnitGetsAdviceThatConvertsIt(Class<?> type, String payload, CapturedOutput output) throws Exception {
+	void aTimeInAnUnexpectedUnitGetsAdviceThatConvertsIt(Class<?> type, String payload, CapturedOutput output)
+			throws Exception {
 		plain.read(type, of(payload));
 		Matcher advice = Pattern.compile("Declare a (long|double) .* ChronoUnit\\.(\\w+)").matcher(output.getAll());
 		assertThat(advice.find()).isTrue();

@@ -47,7 +47,8 @@ public final class ClientIdProbe {
 		this.connector = connector;
 		this.request = variant(second, identifier(session, suffix()), !session.mode().isDurable(),
 				session.expirySeconds());
-		this.tracked = TrackedConnection.dial(connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, wanted);
+		this.tracked = TrackedConnection.dial(connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF,
+				wanted);
 	}
 
 	TrackedConnection connection() {
@@ -107,10 +108,13 @@ public final class ClientIdProbe {
 	 * hangs up in any case.
 	 */
 	private boolean awaitsConnect() {
-		return TrackedConnection.dial(this.connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, () -> {
-			LockSupport.parkNanos(SILENCE.toNanos());
-			return false;
-		}).awaitEnd().kind() == Disconnection.Kind.CLOSED;
+		return TrackedConnection
+			.dial(this.connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, () -> {
+				LockSupport.parkNanos(SILENCE.toNanos());
+				return false;
+			})
+			.awaitEnd()
+			.kind() == Disconnection.Kind.CLOSED;
 	}
 
 	/**
@@ -132,8 +136,9 @@ public final class ClientIdProbe {
 		if (this.request.protocol() == ProtocolVersion.MQTT_3_1_1) {
 			// In MQTT 3.1.1, only a clean session ends the probe's session. While the
 			// probe is connected, no other client can have that session.
-			TrackedConnection clean = TrackedConnection.dial(this.connector, variant(this.request, this.request.clientId(), true, 0),
-					new PacketIdentifiers(), ForwardingListener.DEAF, this.tracked::isUp);
+			TrackedConnection clean = TrackedConnection.dial(this.connector,
+					variant(this.request, this.request.clientId(), true, 0), new PacketIdentifiers(),
+					ForwardingListener.DEAF, this.tracked::isUp);
 			clean.awaitConnAck();
 			clean.disconnect(0);
 		}

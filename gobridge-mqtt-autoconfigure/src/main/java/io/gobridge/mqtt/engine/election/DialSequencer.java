@@ -60,20 +60,23 @@ public final class DialSequencer {
 			return CompletableFuture.completedFuture(null);
 		}
 		attempt.withdraw();
-		return attempt.probeEnded().copy().completeOnTimeout(null, MAX_WAIT_FOR_PROBE.toMillis(), TimeUnit.MILLISECONDS);
+		return attempt.probeEnded()
+			.copy()
+			.completeOnTimeout(null, MAX_WAIT_FOR_PROBE.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	/** Dials the session's own connection. */
 	public BrokerConnection dialSession(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		TrackedConnection tracked = TrackedConnection.dial(this.connector, request, identifiers, new ForwardingListener(listener) {
+		TrackedConnection tracked = TrackedConnection.dial(this.connector, request, identifiers,
+				new ForwardingListener(listener) {
 
-			@Override
-			public void closed(Disconnection reason) {
-				super.closed(explained(reason));
-			}
+					@Override
+					public void closed(Disconnection reason) {
+						super.closed(explained(reason));
+					}
 
-		}, () -> true);
+				}, () -> true);
 		this.session = tracked;
 		tracked.whenAccepted(this.connected);
 		return tracked.connection();

@@ -170,8 +170,9 @@ public final class ElectionCoordinator implements AutoCloseable {
 
 	private SessionObservation observe(long now) {
 		SessionSnapshot durable = this.port.session();
-		return new SessionObservation(now, this.port.role(), durable.state(), durable.connAck() != null, durable.epoch(),
-				(this.second != null) ? this.second.sequencer().transport() : TransportState.DOWN, this.port.isSecondConnected());
+		return new SessionObservation(now, this.port.role(), durable.state(), durable.connAck() != null,
+				durable.epoch(), (this.second != null) ? this.second.sequencer().transport() : TransportState.DOWN,
+				this.port.isSecondConnected());
 	}
 
 	@Override

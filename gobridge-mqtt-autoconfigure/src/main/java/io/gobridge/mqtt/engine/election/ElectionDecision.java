@@ -35,7 +35,8 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
  * @param ready whether a deployment may stop the instance that this instance replaces
  * @param problems the problems to show to operators
  */
-record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, boolean ready, Set<ConnectionProblem> problems) {
+record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, boolean ready,
+		Set<ConnectionProblem> problems) {
 
 	/**
 	 * How long a replica waits for a new leader to write its broker row, or for a
@@ -61,7 +62,8 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 		TransportState transport = facts.observed().transport();
 		// Check the verdict again only where that is harmless: a refused probe disturbs
 		// no session, and a new session has no messages to lose.
-		boolean recheck = facts.has(RECHECK_DUE) && (facts.verdict() == Verdict.REFUSED || transport == TransportState.NEW);
+		boolean recheck = facts.has(RECHECK_DUE)
+				&& (facts.verdict() == Verdict.REFUSED || transport == TransportState.NEW);
 		if (!facts.has(SECOND_ENABLED) || (facts.verdict().closes() && !recheck)) {
 			return DialMode.CLOSED;
 		}
@@ -125,7 +127,8 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 
 	private static boolean mayLead(ElectionFacts facts) {
 		LeaseSnapshot lease = facts.lease();
-		if (lease.leader() != null || !lease.eligible() || facts.observed().now() - facts.deadlines().yieldUntil() < 0) {
+		if (lease.leader() != null || !lease.eligible()
+				|| facts.observed().now() - facts.deadlines().yieldUntil() < 0) {
 			return false;
 		}
 		// A replica that the broker has not accepted may have wrong settings, so the
@@ -163,9 +166,10 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 	 * have working credentials, or a working network path to the broker.
 	 */
 	private static boolean mustYield(ElectionFacts facts) {
-		boolean failedTrial = !facts.hasConnectedAsLeader() && facts.observed().now() - facts.deadlines().connectBy() >= 0;
-		return facts.has(SECOND_ENABLED) && facts.observed().role() != ReplicaRole.STANDBY && facts.has(SESSION_BACKING_OFF)
-				&& (facts.isRefused() || failedTrial);
+		boolean failedTrial = !facts.hasConnectedAsLeader()
+				&& facts.observed().now() - facts.deadlines().connectBy() >= 0;
+		return facts.has(SECOND_ENABLED) && facts.observed().role() != ReplicaRole.STANDBY
+				&& facts.has(SESSION_BACKING_OFF) && (facts.isRefused() || failedTrial);
 	}
 
 	/**
@@ -175,9 +179,10 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 	 */
 	private static boolean isUnreached(ElectionFacts facts) {
 		LeaseSnapshot lease = facts.lease();
-		boolean outage = lease.addressHasWorked() && (lease.leader() == null || lease.leaderIs(Connection.DISCONNECTED));
-		return facts.has(SECOND_ENABLED) && facts.has(LEASE_READ) && !facts.has(STARTING) && !outage && !facts.has(ACCEPTED)
-				&& !facts.isRefused() && !facts.verdict().closes();
+		boolean outage = lease.addressHasWorked()
+				&& (lease.leader() == null || lease.leaderIs(Connection.DISCONNECTED));
+		return facts.has(SECOND_ENABLED) && facts.has(LEASE_READ) && !facts.has(STARTING) && !outage
+				&& !facts.has(ACCEPTED) && !facts.isRefused() && !facts.verdict().closes();
 	}
 
 	private static Set<ConnectionProblem> problems(ElectionFacts facts) {

@@ -44,18 +44,18 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
  * @param adoptedRow the leader's row whose verdict this replica has last copied
  * @param deadlines the time limits for taking and keeping the lease
  */
-public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<ElectionFlag> flags, @Nullable String failure, LeaseSnapshot lease,
-		@Nullable BrokerRow adoptedRow, Deadlines deadlines) {
+public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<ElectionFlag> flags,
+		@Nullable String failure, LeaseSnapshot lease, @Nullable BrokerRow adoptedRow, Deadlines deadlines) {
 
 	/**
 	 * The facts before the first event. Their observation is a placeholder, which the
 	 * first event replaces.
 	 */
 	static ElectionFacts initial(boolean enabled, long now) {
-		SessionObservation none = new SessionObservation(now, ReplicaRole.STANDBY, SessionState.STOPPED, false, 0, SessionObservation.TransportState.DOWN,
-				false);
-		return new ElectionFacts(none, Verdict.PENDING, enabled ? Set.of(SECOND_ENABLED) : Set.of(), null, LeaseSnapshot.NONE, null,
-				new Deadlines(now, now, 0));
+		SessionObservation none = new SessionObservation(now, ReplicaRole.STANDBY, SessionState.STOPPED, false, 0,
+				SessionObservation.TransportState.DOWN, false);
+		return new ElectionFacts(none, Verdict.PENDING, enabled ? Set.of(SECOND_ENABLED) : Set.of(), null,
+				LeaseSnapshot.NONE, null, new Deadlines(now, now, 0));
 	}
 
 	boolean has(ElectionFlag flag) {
@@ -75,7 +75,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	ElectionFacts withObservation(SessionObservation now) {
-		return new ElectionFacts(now, this.verdict, this.flags, this.failure, this.lease, this.adoptedRow, this.deadlines);
+		return new ElectionFacts(now, this.verdict, this.flags, this.failure, this.lease, this.adoptedRow,
+				this.deadlines);
 	}
 
 	/** The second connection is started. */
@@ -240,8 +241,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 
 	/** The leader gives up its lease, so that another replica tries. */
 	ElectionFacts yielded() {
-		return withDeadlines(new Deadlines(this.observed.now() + Lease.DURATION.toNanos(),
-				this.deadlines.connectBy(), this.deadlines.epochAtTakeover()));
+		return withDeadlines(new Deadlines(this.observed.now() + Lease.DURATION.toNanos(), this.deadlines.connectBy(),
+				this.deadlines.epochAtTakeover()));
 	}
 
 	/**
@@ -279,15 +280,18 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	private ElectionFacts withOnlyFlags(Set<ElectionFlag> next) {
-		return new ElectionFacts(this.observed, this.verdict, Collections.unmodifiableSet(next), this.failure, this.lease, this.adoptedRow, this.deadlines);
+		return new ElectionFacts(this.observed, this.verdict, Collections.unmodifiableSet(next), this.failure,
+				this.lease, this.adoptedRow, this.deadlines);
 	}
 
 	private ElectionFacts withVerdict(Verdict next) {
-		return new ElectionFacts(this.observed, next, this.flags, this.failure, this.lease, this.adoptedRow, this.deadlines);
+		return new ElectionFacts(this.observed, next, this.flags, this.failure, this.lease, this.adoptedRow,
+				this.deadlines);
 	}
 
 	private ElectionFacts withFailure(@Nullable String why) {
-		return new ElectionFacts(this.observed, this.verdict, this.flags, why, this.lease, this.adoptedRow, this.deadlines);
+		return new ElectionFacts(this.observed, this.verdict, this.flags, why, this.lease, this.adoptedRow,
+				this.deadlines);
 	}
 
 	private ElectionFacts withoutFailure() {
@@ -295,15 +299,18 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	private ElectionFacts withLease(LeaseSnapshot next) {
-		return new ElectionFacts(this.observed, this.verdict, this.flags, this.failure, next, this.adoptedRow, this.deadlines);
+		return new ElectionFacts(this.observed, this.verdict, this.flags, this.failure, next, this.adoptedRow,
+				this.deadlines);
 	}
 
 	private ElectionFacts withAdoptedRow(BrokerRow row) {
-		return new ElectionFacts(this.observed, this.verdict, this.flags, this.failure, this.lease, row, this.deadlines);
+		return new ElectionFacts(this.observed, this.verdict, this.flags, this.failure, this.lease, row,
+				this.deadlines);
 	}
 
 	private ElectionFacts withDeadlines(Deadlines next) {
-		return new ElectionFacts(this.observed, this.verdict, this.flags, this.failure, this.lease, this.adoptedRow, next);
+		return new ElectionFacts(this.observed, this.verdict, this.flags, this.failure, this.lease, this.adoptedRow,
+				next);
 	}
 
 	/**

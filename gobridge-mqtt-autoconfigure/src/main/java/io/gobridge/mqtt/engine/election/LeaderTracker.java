@@ -97,8 +97,8 @@ public final class LeaderTracker {
 	private ElectionDecision report(@Nullable String leader, boolean eligible) throws SQLException {
 		BrokerRow row = read(leader);
 		Duration age = Duration.ofNanos(this.coordinator.nanoTime() - this.leaderSince);
-		LeaseSnapshot lease = new LeaseSnapshot(this.replicaName, this.broker, leader, age, this.sawLeader, row, this.table.isMissing(),
-				eligible);
+		LeaseSnapshot lease = new LeaseSnapshot(this.replicaName, this.broker, leader, age, this.sawLeader, row,
+				this.table.isMissing(), eligible);
 		if (lease.leaderIs(Connection.CONNECTED)) {
 			this.trials.reset();
 		}

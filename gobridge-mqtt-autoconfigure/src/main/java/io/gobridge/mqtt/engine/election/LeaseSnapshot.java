@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param tableMissing whether the table of broker rows is missing or forbidden
  * @param eligible whether nothing but the broker keeps this replica from leading
  */
-record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String leader, Duration leaderAge, boolean sawLeader,
-		@Nullable BrokerRow brokerRow, boolean tableMissing, boolean eligible) {
+record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String leader, Duration leaderAge,
+		boolean sawLeader, @Nullable BrokerRow brokerRow, boolean tableMissing, boolean eligible) {
 
 	/**
 	 * The placeholder before the first read of the lease, and for an instance that is no
 	 * replica.
 	 */
-	static final LeaseSnapshot NONE = new LeaseSnapshot("", new BrokerName("", null), null, Duration.ZERO, false, null, false, false);
+	static final LeaseSnapshot NONE = new LeaseSnapshot("", new BrokerName("", null), null, Duration.ZERO, false, null,
+			false, false);
 
 	/** The broker row if the current leader has written it, otherwise {@code null}. */
 	@Nullable BrokerRow leadersRow() {
@@ -60,7 +61,8 @@ record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String lea
 
 	/** Whether some replica has connected to this replica's addresses before. */
 	boolean addressHasWorked() {
-		return this.brokerRow != null && this.brokerRow.reached() && this.brokerRow.broker().addresses().equals(this.broker.addresses());
+		return this.brokerRow != null && this.brokerRow.reached()
+				&& this.brokerRow.broker().addresses().equals(this.broker.addresses());
 	}
 
 	boolean hasLasted(Duration time) {

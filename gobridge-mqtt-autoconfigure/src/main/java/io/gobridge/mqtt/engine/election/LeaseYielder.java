@@ -19,9 +19,8 @@ final class LeaseYielder {
 
 	void yieldIfDue(ElectionFacts facts, Runnable release) {
 		if (ElectionDecision.of(facts).mustYield()) {
-			logger.warn("Session '{}': {}, so it gives up its lease", this.coordinator.sessionName(),
-					facts.isRefused() ? "the broker refuses this replica"
-							: "this replica has not reached the broker as the leader");
+			logger.warn("Session '{}': {}, so it gives up its lease", this.coordinator.sessionName(), facts.isRefused()
+					? "the broker refuses this replica" : "this replica has not reached the broker as the leader");
 			this.coordinator.report(ElectionFacts::yielded);
 			release.run();
 		}

@@ -70,10 +70,11 @@ final class ProbedAttempt implements BrokerConnection {
 
 	/**
 	 * Starts the thread that probes and then connects.
-	 * @param session supplies the session's connection, or {@code null} if this process has
-	 * none
+	 * @param session supplies the session's connection, or {@code null} if this process
+	 * has none
 	 */
-	void begin(Supplier<@Nullable TrackedConnection> session, PacketIdentifiers identifiers, ConnectionListener listener) {
+	void begin(Supplier<@Nullable TrackedConnection> session, PacketIdentifiers identifiers,
+			ConnectionListener listener) {
 		Threads.daemon("gobridge-mqtt-" + this.coordinator.sessionName() + "-probe", null, () -> {
 			CompletableFuture<Disconnection> end = CompletableFuture.completedFuture(GIVEN_UP);
 			try {
@@ -92,15 +93,16 @@ final class ProbedAttempt implements BrokerConnection {
 		}).start();
 	}
 
-	private CompletableFuture<Disconnection> run(DialMode dialMode, @Nullable TrackedConnection session, PacketIdentifiers identifiers,
-			ConnectionListener listener) {
+	private CompletableFuture<Disconnection> run(DialMode dialMode, @Nullable TrackedConnection session,
+			PacketIdentifiers identifiers, ConnectionListener listener) {
 		if (!dialMode.probes()) {
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
 		BooleanSupplier wanted = () -> this.coordinator.decide().dialMode() == dialMode && !this.withdrawn.isDone()
 				&& (session == null || session.isUp());
 		this.sessionAtRisk = session;
-		ClientIdProbe probe = new ClientIdProbe(this.connector, this.coordinator.sessionSettings(), this.request, wanted);
+		ClientIdProbe probe = new ClientIdProbe(this.connector, this.coordinator.sessionSettings(), this.request,
+				wanted);
 		this.withdrawn.thenRun(probe::withdraw);
 		if (probe.connection().awaitConnAck() == null) {
 			this.sessionAtRisk = null;
@@ -128,7 +130,8 @@ final class ProbedAttempt implements BrokerConnection {
 			return dialBeside(probe, identifiers, listener, wanted);
 		}
 		probe.disconnect();
-		this.coordinator.report((dialMode == DialMode.PROBE_ONLY) ? ElectionFacts::secondConnected : ElectionFacts::accepted);
+		this.coordinator
+			.report((dialMode == DialMode.PROBE_ONLY) ? ElectionFacts::secondConnected : ElectionFacts::accepted);
 		if (dialMode == DialMode.PROBE_ONLY) {
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
@@ -144,7 +147,8 @@ final class ProbedAttempt implements BrokerConnection {
 	 */
 	private CompletableFuture<Disconnection> dialBeside(ClientIdProbe probe, PacketIdentifiers identifiers,
 			ConnectionListener listener, BooleanSupplier wanted) {
-		TrackedConnection second = dialSecond(identifiers, listener, () -> wanted.getAsBoolean() && probe.connection().isUp());
+		TrackedConnection second = dialSecond(identifiers, listener,
+				() -> wanted.getAsBoolean() && probe.connection().isUp());
 		Verdict verdict = Verdict.PENDING;
 		if (second.awaitConnAck() == null) {
 			verdict = probe.isRefusal(second) ? Verdict.REFUSED : verdict;
@@ -164,16 +168,19 @@ final class ProbedAttempt implements BrokerConnection {
 		return second.ended();
 	}
 
-	private TrackedConnection dialSecond(PacketIdentifiers identifiers, ConnectionListener listener, BooleanSupplier wanted) {
-		TrackedConnection second = TrackedConnection.dial(this.connector, this.request, identifiers, new ForwardingListener(listener) {
+	private TrackedConnection dialSecond(PacketIdentifiers identifiers, ConnectionListener listener,
+			BooleanSupplier wanted) {
+		TrackedConnection second = TrackedConnection.dial(this.connector, this.request, identifiers,
+				new ForwardingListener(listener) {
 
-			@Override
-			public void closed(Disconnection reason) {
-				// begin() tells the listener later, after the verdict that explains the
-				// close.
-			}
+					@Override
+					public void closed(Disconnection reason) {
+						// begin() tells the listener later, after the verdict that
+						// explains the
+						// close.
+					}
 
-		}, wanted);
+				}, wanted);
 		this.second.complete(second);
 		return second;
 	}

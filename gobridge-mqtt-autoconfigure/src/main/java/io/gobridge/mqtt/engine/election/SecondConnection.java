@@ -140,7 +140,8 @@ public final class SecondConnection {
 	 * connect, and ends the startup's wait. Called for one event at a time.
 	 */
 	void factsChanged(ElectionFacts before, ElectionFacts after) {
-		if (after.verdict() != before.verdict() || (before.has(ElectionFlag.RECHECK_DUE) && !after.has(ElectionFlag.RECHECK_DUE))) {
+		if (after.verdict() != before.verdict()
+				|| (before.has(ElectionFlag.RECHECK_DUE) && !after.has(ElectionFlag.RECHECK_DUE))) {
 			this.port.divertPublishes(after.verdict().closes());
 			boolean adopted = after.adoptedRow() != before.adoptedRow();
 			if (after.verdict().closes()) {

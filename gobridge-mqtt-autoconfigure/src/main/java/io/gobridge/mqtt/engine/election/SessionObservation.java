@@ -13,8 +13,8 @@ import io.gobridge.mqtt.session.SessionState;
  * @param transport the state of that connection in the transport, which learns of a
  * change before the session does
  */
-record SessionObservation(long now, ReplicaRole role, SessionState state, boolean connected, long epoch, TransportState transport,
-		boolean secondConnected) {
+record SessionObservation(long now, ReplicaRole role, SessionState state, boolean connected, long epoch,
+		TransportState transport, boolean secondConnected) {
 
 	/** The connection of the durable session in this process. */
 	enum TransportState {

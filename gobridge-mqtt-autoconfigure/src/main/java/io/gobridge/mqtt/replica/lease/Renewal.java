@@ -78,7 +78,10 @@ final class Renewal {
 		SessionClock clock = leases.get(0).clock();
 		long askedAt = clock.nanoTime();
 		Renewal renewal = new Renewal(connection, leases);
-		List<RequestWatch> watches = leases.stream().map((lease) -> lease.requestWatch()).filter(Objects::nonNull).toList();
+		List<RequestWatch> watches = leases.stream()
+			.map((lease) -> lease.requestWatch())
+			.filter(Objects::nonNull)
+			.toList();
 		try {
 			boolean all = connection.update((jdbc) -> renewal.statement(jdbc, skipsLocked),
 					renewal.renewableArguments.toArray()) == leases.size();

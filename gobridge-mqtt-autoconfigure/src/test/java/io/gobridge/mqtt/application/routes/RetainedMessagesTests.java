@@ -101,7 +101,8 @@ class RetainedMessagesTests {
 	@ParameterizedTest
 	@CsvSource({ "routes.second.retain-handling=send, 20", "session.protocol=3.1.1, 20",
 			"routes.second.formerly=first, 0", "routes.second.retain-handling=do-not-send, 0" })
-	void noNoticeForARouteThatGetsHasHadOrDeclinesTheRetainedMessages(String setting, int count, CapturedOutput output) {
+	void noNoticeForARouteThatGetsHasHadOrDeclinesTheRetainedMessages(String setting, int count,
+			CapturedOutput output) {
 		retainTwenty();
 		run(List.of("first"), setting);
 		run(List.of("second"), setting);

@@ -4,7 +4,10 @@ import java.time.Duration;
 
 import io.gobridge.mqtt.broker.TcpTap;
 
-/** A TCP proxy between one replica and one server, which injects network faults. Faults of one kind may overlap on it. Thread-safe. */
+/**
+ * A TCP proxy between one replica and one server, which injects network faults. Faults of
+ * one kind may overlap on it. Thread-safe.
+ */
 final class Link implements AutoCloseable {
 
 	private final TcpTap tap;

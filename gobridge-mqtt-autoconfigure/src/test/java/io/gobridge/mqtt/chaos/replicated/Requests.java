@@ -53,7 +53,10 @@ final class Requests {
 		}
 	}
 
-	/** Posts a ledger baseline for the provided session ({@link Guest}), if the ledger has no record of that session. Without a baseline, the session would stay suspended. */
+	/**
+	 * Posts a ledger baseline for the provided session ({@link Guest}), if the ledger has
+	 * no record of that session. Without a baseline, the session would stay suspended.
+	 */
 	void offerBaseline(Cluster cluster) {
 		try {
 			if (!cluster.inbox.hasLedgerOfGuest()) {
@@ -61,12 +64,14 @@ final class Requests {
 			}
 		}
 		catch (DataAccessException | UncheckedIOException ex) {
-			// The database is down, or the replica has ended. The caller tries again later.
+			// The database is down, or the replica has ended. The caller tries again
+			// later.
 		}
 	}
 
 	/**
-	 * Posts every filter that the provided session may have had. Only a suspended session accepts a baseline.
+	 * Posts every filter that the provided session may have had. Only a suspended session
+	 * accepts a baseline.
 	 */
 	private void offerBaseline(ReplicaProcess through) {
 		long now = System.currentTimeMillis();

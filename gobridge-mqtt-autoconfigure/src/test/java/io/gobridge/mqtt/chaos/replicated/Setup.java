@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.springframework.util.Assert;
 
 /**
- * The configuration of the service and the devices in one chaos round. Each message is a number, which determines its device.
+ * The configuration of the service and the devices in one chaos round. Each message is a
+ * number, which determines its device.
  *
  * @param platform {@code postgresql} or {@code mariadb}
  * @param handler {@code single}, {@code shared} for {@code transactionSize}, or
@@ -31,13 +32,17 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 
 	static final int BATCH_SIZE = 20;
 
-	/** The handler rejects one message in this many. It is a prime, so that the bad messages visit every device. */
+	/**
+	 * The handler rejects one message in this many. It is a prime, so that the bad
+	 * messages visit every device.
+	 */
 	private static final int BAD_EVERY = 211;
 
 	/**
-	 * How many devices send bad messages in a round with a provided session. That session leaves each route so few devices that all can reach a bad message in one
-	 * backlog. The route would infer an outage, and wait for minutes. So more than a
-	 * third of each route's devices then send none.
+	 * How many devices send bad messages in a round with a provided session. That session
+	 * leaves each route so few devices that all can reach a bad message in one backlog.
+	 * The route would infer an outage, and wait for minutes. So more than a third of each
+	 * route's devices then send none.
 	 */
 	private static final int UNRELIABLE_DEVICES = 30;
 
@@ -98,7 +103,10 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 		return 1 + device(number) % 2;
 	}
 
-	/** Whether the handler rejects the message. A redrive corrects it by negating the number. */
+	/**
+	 * Whether the handler rejects the message. A redrive corrects it by negating the
+	 * number.
+	 */
 	boolean isBad(int number) {
 		return number > 0 && number % BAD_EVERY == 0 && (!this.guest || device(number) < UNRELIABLE_DEVICES);
 	}

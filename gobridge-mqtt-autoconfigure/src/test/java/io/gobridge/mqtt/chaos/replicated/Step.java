@@ -12,9 +12,12 @@ import java.util.stream.Stream;
  * One fault of a schedule, such as {@code 4.5 cut leader database 12.0}.
  *
  * @param at seconds after the start of the round
- * @param replica the replica that the fault strikes, or {@code null} if the action takes no replica
- * @param server the server that the fault strikes, or {@code null} if the action takes none
- * @param seconds how long the fault lasts; for a failover, how long the standby database lags beforehand
+ * @param replica the replica that the fault strikes, or {@code null} if the action takes
+ * no replica
+ * @param server the server that the fault strikes, or {@code null} if the action takes
+ * none
+ * @param seconds how long the fault lasts; for a failover, how long the standby database
+ * lags beforehand
  */
 record Step(double at, Action action, Role replica, Server server, double seconds) {
 
@@ -92,11 +95,15 @@ record Step(double at, Action action, Role replica, Server server, double second
 
 		REDRIVE(true, false),
 
-		/** Has the replica publish durably at full speed. This is load, and counts as no fault. */
+		/**
+		 * Has the replica publish durably at full speed. This is load, and counts as no
+		 * fault.
+		 */
 		BURST(true, false),
 
 		/**
-		 * Has the replica edit the provided routes. The other replicas find the edit in the table.
+		 * Has the replica edit the provided routes. The other replicas find the edit in
+		 * the table.
 		 */
 		EDIT(true, false),
 

@@ -6,7 +6,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** The violations that the {@link Checker} finds in a chaos round, and how often each documented limit excused one. */
+/**
+ * The violations that the {@link Checker} finds in a chaos round, and how often each
+ * documented limit excused one.
+ */
 final class Verdict {
 
 	private static final int EXAMPLES = 8;

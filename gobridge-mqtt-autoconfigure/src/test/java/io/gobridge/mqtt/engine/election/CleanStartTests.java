@@ -49,7 +49,8 @@ class CleanStartTests {
 
 	static Stream<Arguments> attempts() {
 		Map<DialMode, ElectionFacts> examples = Situations.standbys()
-			.collect(Collectors.toMap((facts) -> ElectionDecision.of(facts).dialMode(), Function.identity(), (one, next) -> one));
+			.collect(Collectors.toMap((facts) -> ElectionDecision.of(facts).dialMode(), Function.identity(),
+					(one, next) -> one));
 		return Stream.of(DialMode.values())
 			.flatMap((dialMode) -> Stream.of(Answer.values())
 				.map((answer) -> Arguments.of(dialMode, answer, examples.get(dialMode))));
@@ -57,8 +58,10 @@ class CleanStartTests {
 
 	@ParameterizedTest(name = "{0}, {1}")
 	@MethodSource("attempts")
-	void aCleanStartFollowsOnlyAProbeThatWasAcceptedAndFoundNoSession(DialMode dialMode, Answer answer, ElectionFacts facts) {
-		try (ElectionCoordinator coordinator = new ElectionCoordinator(SESSION, null, new Standby(), SessionClock.SYSTEM)) {
+	void aCleanStartFollowsOnlyAProbeThatWasAcceptedAndFoundNoSession(DialMode dialMode, Answer answer,
+			ElectionFacts facts) {
+		try (ElectionCoordinator coordinator = new ElectionCoordinator(SESSION, null, new Standby(),
+				SessionClock.SYSTEM)) {
 			coordinator.await((initial) -> facts);
 			ProbedAttempt attempt = new ProbedAttempt((request, ids, listener) -> connect(request, listener, answer),
 					ConnectRequest.of(SESSION, "tcp://localhost:1883", ProtocolVersion.MQTT_5, true), coordinator);

@@ -33,8 +33,8 @@ class DecisionTableTests {
 	private static final Path RECORD = Path.of("../docs/adr/0023-a-probe-precedes-the-second-connection.md");
 
 	private static final Map<DialMode, String> DIALS = Map.of(DialMode.CLOSED, "stays closed", DialMode.WAIT, "waits",
-			DialMode.CLAIM_FIRST_PROBE, "claims the first probe", DialMode.PROBE_ONLY, "only probes", DialMode.BESIDE_PROBE,
-			"dials beside its probe", DialMode.BESIDE_SESSION, "dials after its probe");
+			DialMode.CLAIM_FIRST_PROBE, "claims the first probe", DialMode.PROBE_ONLY, "only probes",
+			DialMode.BESIDE_PROBE, "dials beside its probe", DialMode.BESIDE_SESSION, "dials after its probe");
 
 	@Test
 	void theSecondConnectionDialsAsDocumented() throws IOException {
@@ -44,7 +44,8 @@ class DecisionTableTests {
 			.row("The session is connected here, and the instance leads or has the verdict `COEXISTS`",
 					"dials after its probe",
 					(facts) -> facts.observed().transport() != TransportState.DOWN && (leads(facts) || coexists(facts)))
-			.row("The session is connected here", "waits", (facts) -> facts.observed().transport() != TransportState.DOWN)
+			.row("The session is connected here", "waits",
+					(facts) -> facts.observed().transport() != TransportState.DOWN)
 			.row("The instance leads, and its session is dialling or about to", "waits",
 					(facts) -> leads(facts) && !isSessionIdle(facts))
 			.row("The instance leads", "dials beside its probe", this::leads)
@@ -102,7 +103,9 @@ class DecisionTableTests {
 	void anInstanceIsReadyAsDocumented() throws IOException {
 		new Table()
 			.row("There is no second connection, or a verdict closes it, or the broker has ever accepted the instance",
-					"yes", (facts) -> !facts.has(ElectionFlag.SECOND_ENABLED) || facts.verdict().closes() || facts.has(ElectionFlag.ACCEPTED))
+					"yes",
+					(facts) -> !facts.has(ElectionFlag.SECOND_ENABLED) || facts.verdict().closes()
+							|| facts.has(ElectionFlag.ACCEPTED))
 			.row("It is refused", "no", this::isRefused)
 			.row("Its start is still waiting for the broker, or it has read no lease", "yes",
 					(facts) -> facts.has(ElectionFlag.STARTING) || !facts.has(ElectionFlag.LEASE_READ))
@@ -202,7 +205,8 @@ class DecisionTableTests {
 		BrokerRow row = facts.lease().brokerRow();
 		boolean blamesLogin = facts.lease().sawLeader() && seconds(facts) < 60
 				&& (row == null || row.verdict() == Verdict.COEXISTS);
-		return (addressHasWorked(facts) && !isRefused(facts)) || (facts.has(ElectionFlag.PROBE_TURNED_AWAY) && !blamesLogin);
+		return (addressHasWorked(facts) && !isRefused(facts))
+				|| (facts.has(ElectionFlag.PROBE_TURNED_AWAY) && !blamesLogin);
 	}
 
 	private record Row(String when, String outcome, Predicate<ElectionFacts> applies) {

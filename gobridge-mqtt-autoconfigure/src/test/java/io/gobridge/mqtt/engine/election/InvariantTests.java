@@ -44,9 +44,9 @@ class InvariantTests {
 	@Test
 	void aProbeLeavesBeforeTheCleanStartOnlyIfTheDurableSessionIsConnected() {
 		forAll(Situations.all().filter((facts) -> ElectionDecision.of(facts).dialMode() == DialMode.BESIDE_SESSION),
-				(facts) -> facts.observed().transport() != TransportState.DOWN
-						|| (hasConnectedLeader(facts) && facts.has(ElectionFlag.WATCHING_LEASE) && !facts.has(ElectionFlag.LEASE_READ_FAILED)
-								&& BROKER.isSameBroker(facts.lease().brokerRow().broker())));
+				(facts) -> facts.observed().transport() != TransportState.DOWN || (hasConnectedLeader(facts)
+						&& facts.has(ElectionFlag.WATCHING_LEASE) && !facts.has(ElectionFlag.LEASE_READ_FAILED)
+						&& BROKER.isSameBroker(facts.lease().brokerRow().broker())));
 	}
 
 	@Test
@@ -71,15 +71,16 @@ class InvariantTests {
 	 */
 	@Test
 	void aRefusedReplicaWaitsAMinuteForALeaderThatHadBothConnections() {
-		forAll(refusedStandbys()
-			.filter((facts) -> facts.isRefused() && facts.lease().sawLeader() && facts.lease().leaderAge().toMinutes() < 1
-					&& facts.lease().brokerRow() != null && facts.lease().brokerRow().verdict() == Verdict.COEXISTS),
+		forAll(refusedStandbys().filter((facts) -> facts.isRefused() && facts.lease().sawLeader()
+				&& facts.lease().leaderAge().toMinutes() < 1 && facts.lease().brokerRow() != null
+				&& facts.lease().brokerRow().verdict() == Verdict.COEXISTS),
 				(facts) -> !ElectionDecision.of(facts).mayLead());
 	}
 
 	private static Stream<ElectionFacts> refusedStandbys() {
 		return Situations.standbys()
-			.filter((facts) -> (facts.has(ElectionFlag.REFUSED) || facts.has(ElectionFlag.PROBE_TURNED_AWAY)) && !facts.verdict().closes());
+			.filter((facts) -> (facts.has(ElectionFlag.REFUSED) || facts.has(ElectionFlag.PROBE_TURNED_AWAY))
+					&& !facts.verdict().closes());
 	}
 
 	private static boolean hasConnectedLeader(ElectionFacts facts) {
@@ -91,7 +92,8 @@ class InvariantTests {
 	@EnumSource
 	void aReplicaWhoseSessionTheBrokerAcceptsEventuallyLeads(Broker broker) {
 		forAll(Situations.standbys()
-			.filter((facts) -> facts.lease().leader() == null && facts.lease().eligible() && facts.lease().leaderAge().isZero()),
+			.filter((facts) -> facts.lease().leader() == null && facts.lease().eligible()
+					&& facts.lease().leaderAge().isZero()),
 				(facts) -> eventuallyLeads(facts, broker));
 	}
 
@@ -107,7 +109,8 @@ class InvariantTests {
 		for (int step = 0; step < 3 * Situations.AGES.size(); step++) {
 			Duration age = Situations.AGES.get(step / 3);
 			facts = facts.withObservation(Situations.standby(age.toNanos()))
-				.leaseRead(new LeaseSnapshot(SELF, BROKER, null, age, lease.sawLeader(), row, lease.tableMissing(), true));
+				.leaseRead(
+						new LeaseSnapshot(SELF, BROKER, null, age, lease.sawLeader(), row, lease.tableMissing(), true));
 			ElectionDecision decision = ElectionDecision.of(facts);
 			if (decision.mayLead()) {
 				return true;

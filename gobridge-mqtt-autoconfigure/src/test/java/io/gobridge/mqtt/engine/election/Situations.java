@@ -61,15 +61,17 @@ final class Situations {
 	 */
 	static Stream<ElectionFacts> standbys() {
 		SessionObservation standby = standby(0);
-		List<Set<ElectionFlag>> flags = subsets(EnumSet.of(ElectionFlag.SECOND_ENABLED, ElectionFlag.LEASE_READ, ElectionFlag.WATCHING_LEASE), ElectionFlag.ACCEPTED,
-				ElectionFlag.REFUSED, ElectionFlag.PROBE_TURNED_AWAY);
+		List<Set<ElectionFlag>> flags = subsets(
+				EnumSet.of(ElectionFlag.SECOND_ENABLED, ElectionFlag.LEASE_READ, ElectionFlag.WATCHING_LEASE),
+				ElectionFlag.ACCEPTED, ElectionFlag.REFUSED, ElectionFlag.PROBE_TURNED_AWAY);
 		return leases().stream()
 			.flatMap((lease) -> flags.stream()
 				.flatMap((set) -> VERDICTS.stream().map((verdict) -> facts(standby, verdict, set, lease, PASSED))));
 	}
 
 	static SessionObservation standby(long now) {
-		return new SessionObservation(now, ReplicaRole.STANDBY, SessionState.STANDBY, false, 0, TransportState.DOWN, false);
+		return new SessionObservation(now, ReplicaRole.STANDBY, SessionState.STANDBY, false, 0, TransportState.DOWN,
+				false);
 	}
 
 	/**
@@ -77,14 +79,17 @@ final class Situations {
 	 * leader on another broker.
 	 */
 	private static Stream<ElectionFacts> instances() {
-		List<Set<ElectionFlag>> flags = new ArrayList<>(List.of(Set.of(), Set.of(ElectionFlag.SESSION_BACKING_OFF, ElectionFlag.LEASE_READ)));
-		for (Set<ElectionFlag> sight : List.of(Set.of(ElectionFlag.SECOND_ENABLED), Set.of(ElectionFlag.SECOND_ENABLED, ElectionFlag.LEASE_READ),
-				Set.of(ElectionFlag.SECOND_ENABLED, ElectionFlag.LEASE_READ, ElectionFlag.WATCHING_LEASE, ElectionFlag.LEASE_READ_FAILED))) {
-			flags.addAll(
-					subsets(sight, ElectionFlag.STARTING, ElectionFlag.ACCEPTED, ElectionFlag.REFUSED, ElectionFlag.RECHECK_DUE, ElectionFlag.SESSION_BACKING_OFF));
+		List<Set<ElectionFlag>> flags = new ArrayList<>(
+				List.of(Set.of(), Set.of(ElectionFlag.SESSION_BACKING_OFF, ElectionFlag.LEASE_READ)));
+		for (Set<ElectionFlag> sight : List.of(Set.of(ElectionFlag.SECOND_ENABLED),
+				Set.of(ElectionFlag.SECOND_ENABLED, ElectionFlag.LEASE_READ), Set.of(ElectionFlag.SECOND_ENABLED,
+						ElectionFlag.LEASE_READ, ElectionFlag.WATCHING_LEASE, ElectionFlag.LEASE_READ_FAILED))) {
+			flags.addAll(subsets(sight, ElectionFlag.STARTING, ElectionFlag.ACCEPTED, ElectionFlag.REFUSED,
+					ElectionFlag.RECHECK_DUE, ElectionFlag.SESSION_BACKING_OFF));
 		}
 		BrokerRow foreign = new BrokerRow(OTHER, BROKERS.get(2), true, Connection.CONNECTED, Verdict.COEXISTS);
-		List<LeaseSnapshot> leases = List.of(new LeaseSnapshot(SELF, BROKER, null, Duration.ZERO, false, null, false, true),
+		List<LeaseSnapshot> leases = List.of(
+				new LeaseSnapshot(SELF, BROKER, null, Duration.ZERO, false, null, false, true),
 				new LeaseSnapshot(SELF, BROKER, OTHER, Duration.ZERO, true, foreign, false, true));
 		List<Deadlines> deadlines = List.of(PASSED, new Deadlines(1, 1, 0), new Deadlines(0, 0, 1));
 		return observations().flatMap((observed) -> flags.stream()
@@ -95,15 +100,20 @@ final class Situations {
 
 	private static Stream<SessionObservation> observations() {
 		return Stream.of(ReplicaRole.values())
-			.flatMap((role) -> Stream.concat(
-					Stream.of(SessionState.values())
-						.map((state) -> new SessionObservation(0, role, state, false, 0, TransportState.DOWN, false)),
-					Stream.of(TransportState.NEW, TransportState.RESUMED)
-						.map((transport) -> new SessionObservation(0, role, SessionState.ACTIVE, true, 0, transport, false))));
+			.flatMap(
+					(role) -> Stream.concat(
+							Stream.of(SessionState.values())
+								.map((state) -> new SessionObservation(0, role, state, false, 0, TransportState.DOWN,
+										false)),
+							Stream.of(TransportState.NEW, TransportState.RESUMED)
+								.map((transport) -> new SessionObservation(0, role, SessionState.ACTIVE, true, 0,
+										transport, false))));
 	}
 
-	private static ElectionFacts facts(SessionObservation observed, Verdict verdict, Set<ElectionFlag> flags, LeaseSnapshot lease, Deadlines due) {
-		boolean failed = !verdict.closes() && (flags.contains(ElectionFlag.REFUSED) || flags.contains(ElectionFlag.PROBE_TURNED_AWAY));
+	private static ElectionFacts facts(SessionObservation observed, Verdict verdict, Set<ElectionFlag> flags,
+			LeaseSnapshot lease, Deadlines due) {
+		boolean failed = !verdict.closes()
+				&& (flags.contains(ElectionFlag.REFUSED) || flags.contains(ElectionFlag.PROBE_TURNED_AWAY));
 		return new ElectionFacts(observed, verdict, flags, failed ? "refused" : null, lease, null, due);
 	}
 

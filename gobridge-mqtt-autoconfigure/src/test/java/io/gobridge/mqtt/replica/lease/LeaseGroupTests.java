@@ -291,8 +291,8 @@ class LeaseGroupTests {
 		Connection connection = this.database.getConnection();
 		connection.setAutoCommit(false);
 		try (Statement statement = connection.createStatement()) {
-			statement.execute(
-					"SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = " + lease.identity().inbox() + " FOR UPDATE");
+			statement.execute("SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = " + lease.identity().inbox()
+					+ " FOR UPDATE");
 		}
 		return connection;
 	}

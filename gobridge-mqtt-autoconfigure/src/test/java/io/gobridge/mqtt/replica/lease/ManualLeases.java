@@ -45,7 +45,8 @@ public final class ManualLeases {
 	}
 
 	public static void renew(Lease lease) {
-		try (StatementRunner runner = new StatementRunner(lease.dataSource(), Lease.DURATION, SharedConnections.Use.LEASE)) {
+		try (StatementRunner runner = new StatementRunner(lease.dataSource(), Lease.DURATION,
+				SharedConnections.Use.LEASE)) {
 			Renewal.run(runner, List.of(lease), false);
 		}
 	}

@@ -36,8 +36,8 @@ class ReleasedBrokersTests {
 	@CsvSource({ "2658347e, H2, 10222, f7782ca8", "2658347e, POSTGRESQL, 10224, be5f234f",
 			"2658347e, MARIADB, 10225, 0ec48714", "5448114b, H2, 10397, debab394",
 			"5448114b, POSTGRESQL, 10399, 46ae0522", "5448114b, MARIADB, 10400, 3cc415b1" })
-	void theBrokersThatAReleaseRecordedForALeaseAndAnOutboxAreRead(String release, DatabaseKind kind, int port, String holder, CapturedOutput output)
-			throws SQLException {
+	void theBrokersThatAReleaseRecordedForALeaseAndAnOutboxAreRead(String release, DatabaseKind kind, int port,
+			String holder, CapturedOutput output) throws SQLException {
 		DataSource database = kind.createAsOf(release);
 		new ResourceDatabasePopulator(kind.released(release + "/brokers")).execute(database);
 		String address = "tcp://127.0.0.1:" + port;
