@@ -133,6 +133,7 @@ class KeyExpiryTests extends ResourceFixture {
 	private Replica split() {
 		Replica first = withTwoSessions().awaitLeading();
 		SessionEngine moved = first.context.getBean(SessionEngines.class).get("added");
+		SessionAwait.awaitActive(moved.session());
 		SessionEngine.await(moved.stop());
 		SessionAwait.awaitActive(withTwoSessions().context.getBean(SessionEngines.class).session("added"));
 		moved.start();
