@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
@@ -40,6 +41,13 @@ public final class RouteHistory {
 	 * the restart continues its registration.
 	 */
 	private final Map<RouteIdentity, Registration> resumable = new HashMap<>();
+
+	/**
+	 * The routes that ended last, if the checkpoint has no running route. Opening the
+	 * inbox writes such a checkpoint, so a process that gets no further would otherwise
+	 * hide the routes from its successor.
+	 */
+	private List<RouteIdentity> endedLast = List.of();
 
 	private long tick;
 
@@ -89,11 +97,14 @@ public final class RouteHistory {
 		}
 	}
 
-	/** The routes that ran when the inbox was last used. Ask before any route begins. */
+	/**
+	 * Returns the routes that ran when the inbox last had routes. Call it before any
+	 * route begins.
+	 */
 	public synchronized List<QueueKey> routesOfPreviousRun() {
 		endRecovery();
-		return this.resumable.keySet()
-			.stream()
+		return Stream.concat(this.resumable.keySet().stream(), this.endedLast.stream())
+			.distinct()
 			.map((route) -> QueueKey.ofRoute(route.id, route.filters, route.declared))
 			.toList();
 	}
@@ -263,6 +274,13 @@ public final class RouteHistory {
 			RouteIdentity route = new RouteIdentity(id, QueueKey.readTexts(fields), declared);
 			Set<String> takenFrom = new HashSet<>(QueueKey.readTexts(fields));
 			put(new Registration(route, fields.readLong(), takenFrom, fields.readBoolean()), fields.readLong());
+		}
+		if (!this.lastTicks.containsValue(PRESENT)) {
+			this.endedLast = this.lastTicks.entrySet()
+				.stream()
+				.filter((entry) -> entry.getValue() == this.tick && entry.getKey().takenFrom.isEmpty())
+				.map((entry) -> entry.getKey().route)
+				.toList();
 		}
 	}
 

@@ -59,6 +59,20 @@ class AddedRouteCrashTests extends InboxRouterFixture {
 	}
 
 	@Test
+	void routeIsStillAwaitedAfterALeaderEndedWhileItOpenedTheInbox() throws IOException {
+		deploy(running("audit", "site/#"));
+		answer();
+		settle();
+		publish("site/2", "other");
+		crash();
+		this.router.start(inbox(), inboxThread());
+		this.router.closeInbox();
+		work();
+		crashAndStart();
+		assertBothRoutesGetAMessage();
+	}
+
+	@Test
 	void subscribingWaitsForTheInboxOnlyUntilItCountsAsHanging() {
 		deploy();
 		this.hangs = true;
