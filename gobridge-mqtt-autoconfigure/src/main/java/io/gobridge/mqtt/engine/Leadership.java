@@ -100,6 +100,11 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.precondition = precondition;
 	}
 
+	/** See {@link LeaseCandidate#continueFrom}. */
+	void continueFrom(Leadership previous) {
+		this.candidate.continueFrom(previous.candidate);
+	}
+
 	@Override
 	public void standBy(String session) {
 		if (!this.wanted) {
@@ -251,6 +256,11 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			reportBlockedTakeover();
 			LeaseGrant held = this.grant;
 			if (held != null) {
+				// Until it leads, the replica has acknowledged no message that could be
+				// lost.
+				if (held.isLeading()) {
+					this.candidate.recordRenewal(held.lease());
+				}
 				held.renewalReporter.renewed(held.lease().number(), held::release);
 			}
 			return;

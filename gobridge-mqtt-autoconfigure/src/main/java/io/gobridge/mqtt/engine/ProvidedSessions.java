@@ -152,6 +152,10 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 		this.routes.addSession(name);
 		SessionEngine engine = this.factory.create(version.settings());
+		SessionEngine previous = this.engines.set().find(name);
+		if (previous != null && previous.leadership() != null && engine.leadership() != null) {
+			engine.leadership().continueFrom(previous.leadership());
+		}
 		this.engines.directory().ifPresent((directory) -> directory.admit(engine));
 		if (this.running) {
 			engine.openPublishing();

@@ -49,7 +49,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final LeaseWatch watch = new LeaseWatch();
 
-	private final LeaseHistory history = new LeaseHistory();
+	private volatile LeaseHistory history = new LeaseHistory();
 
 	private volatile @Nullable Function<Lease, RequestWatch> requestWatches;
 
@@ -66,6 +66,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	private @Nullable LostRenewals lost;
 
 	private long highestNumber;
+
+	/** The lease number of the last {@link #take}, until that is known to have worked. */
+	private long unconfirmedNumber;
 
 	/** The value of {@link LeaseGroup#recoveries} at the last poll. */
 	private long recoveries;
@@ -121,6 +124,23 @@ public final class LeaseCandidate implements AutoCloseable {
 	/** Removes this candidate from its group, once its session has stopped for good. */
 	public void leaveGroup() {
 		this.group.leave(this);
+	}
+
+	/**
+	 * Continues the record of the lease's progress that the session's previous version
+	 * has kept, so that a change of keys hides no lost commits. Called before the first
+	 * poll.
+	 */
+	public void continueFrom(LeaseCandidate previous) {
+		this.history = previous.history;
+	}
+
+	/**
+	 * Records a renewal by this replica. If its session restarts during a failover, the
+	 * next {@link #take} then finds the lost commits. Any thread.
+	 */
+	public void recordRenewal(Lease lease) {
+		this.history.renewed(lease.fence(), this.clock.now());
 	}
 
 	/** The name of this replica in the lease. */
@@ -282,9 +302,10 @@ public final class LeaseCandidate implements AutoCloseable {
 		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, holder(), row.firstBeatOfNext(), 0, 0);
 		// If the answer to an earlier take() was lost, the row is already ours, and the
 		// loss found then still applies.
-		if (!holder().equals(row.holder())) {
+		if (!holder().equals(row.holder()) || row.number() != this.unconfirmedNumber) {
 			this.lost = this.history.lostBy(row);
 		}
+		this.unconfirmedNumber = fence.number();
 		long askedAt = this.clock.nanoTime();
 		try {
 			if (!this.table.take(row, fence)) {
@@ -298,6 +319,7 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;
 		}
+		this.unconfirmedNumber = 0;
 		remember(new LeaseRow(fence.number(), fence.beat(), holder(), null));
 		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, renewals);
 		Function<Lease, RequestWatch> watches = this.requestWatches;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers how far one replica has seen a lease advance, to detect that the database has
  * lost commits. The lease's number rises whenever the lease is taken, and its counter
- * with each renewal. For one thread at a time.
+ * with each renewal. Thread-safe.
  */
 final class LeaseHistory {
 
@@ -35,7 +35,7 @@ final class LeaseHistory {
 	 * @return whether the database has forgotten a change of leader, which no leader can
 	 * recover from
 	 */
-	boolean saw(LeaseRow row, Instant now) {
+	synchronized boolean saw(LeaseRow row, Instant now) {
 		Sample sample = new Sample(row.number(), LeaseRow.renewals(row.beat()), now);
 		Sample known = this.furthest;
 		boolean sameLeader = Objects.equals(row.holder(), this.leader);
@@ -57,6 +57,14 @@ final class LeaseHistory {
 		return forgotten;
 	}
 
+	/** Records a renewal by this replica, unless a later tenure has been seen since. */
+	synchronized void renewed(Fence fence, Instant now) {
+		Sample sample = new Sample(fence.number(), LeaseRow.renewals(fence.beat()), now);
+		if (this.furthest != null && this.furthest.number == sample.number && this.furthest.isBefore(sample)) {
+			advance(sample);
+		}
+	}
+
 	private void advance(Sample sample) {
 		this.furthest = sample;
 		Sample last = this.samples.peekLast();
@@ -72,7 +80,7 @@ final class LeaseHistory {
 	 * Returns the renewals that this replica has seen but the row lacks, or {@code null}
 	 * if there are none.
 	 */
-	@Nullable LostRenewals lostBy(LeaseRow row) {
+	synchronized @Nullable LostRenewals lostBy(LeaseRow row) {
 		Sample known = this.furthest;
 		Sample surviving = new Sample(row.number(), LeaseRow.renewals(row.beat()), Instant.EPOCH);
 		if (known == null || !surviving.isBefore(known)) {

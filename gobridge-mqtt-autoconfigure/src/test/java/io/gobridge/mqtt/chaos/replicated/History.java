@@ -90,7 +90,7 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 		/**
 		 * Whether this replica started or restarted the session in the given time. A
 		 * newly started session has no copies of acknowledged messages to store again
-		 * after a failover, and remembers no lease renewals.
+		 * after a failover, and may have missed lease renewals.
 		 */
 		boolean started(String session, Span time) {
 			return session.equals(Guest.NAME) && this.guestStarts.stream().anyMatch(time::contains);
