@@ -1,13 +1,10 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.util.function.UnaryOperator;
-
 import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.topology.DefaultMqttTopologyManager;
 import io.gobridge.mqtt.topology.LocalChangeWarning;
@@ -43,14 +40,11 @@ class TopologyConfiguration {
 	}
 
 	@Bean
-	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
-			RouteConfiguration mqttRouteConfiguration) {
-		// Take a name that a provider has declared literally. If its session was refused,
-		// the name must not resolve to a configured session with a similar name.
-		UnaryOperator<String> exact = (name) -> (mqttSessionEngines.isAnswered() && mqttSessionEngines.isDeclared(name))
-				? name : mqttRouteConfiguration.session(name);
-		return new DefaultMqttTopologyManager(mqttProviderPoll, (name) -> mqttSessionEngines.session(exact.apply(name)),
-				(name) -> mqttSessionEngines.template(exact.apply(name)));
+	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines) {
+		// Names must match exactly: a name from a user's row must not find a configured
+		// session that is spelled similarly.
+		return new DefaultMqttTopologyManager(mqttProviderPoll, mqttSessionEngines::session,
+				mqttSessionEngines::template);
 	}
 
 	@Bean

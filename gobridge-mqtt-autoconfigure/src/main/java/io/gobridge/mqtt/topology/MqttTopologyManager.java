@@ -34,7 +34,7 @@ public interface MqttTopologyManager {
 	/**
 	 * Returns a session. A provided session is replaced when its keys change, so do not
 	 * keep the result.
-	 * @param name its name, which is {@code default} for the keys directly under
+	 * @param name its exact name, which is {@code default} for the keys directly under
 	 * {@code gobridge.mqtt}
 	 * @return the session, in any state
 	 * @throws IllegalArgumentException if there is no such session
@@ -45,7 +45,7 @@ public interface MqttTopologyManager {
 	 * Returns the template that publishes through a session. Ask again for each use: the
 	 * template of a provided session stops sending when the session is changed or
 	 * removed.
-	 * @param name the name of the session
+	 * @param name the exact name of the session
 	 * @return the template
 	 * @throws IllegalArgumentException if there is no such session
 	 */

@@ -95,6 +95,12 @@ class SessionEntryTests extends SiteFixture {
 	}
 
 	@Test
+	void aNameThatNoAnswerHasDoesNotFindAConfiguredSessionWithASimilarName() {
+		Instance instance = subscribed(start("sessions.plant.url=" + this.url));
+		assertThatThrownBy(() -> manager(instance).template("Plant_")).hasMessageContaining("no session 'Plant_'");
+	}
+
+	@Test
 	void keysThatNameAStoreImportRecordsOrStopTheProcessAreRefused() {
 		Instance instance = start();
 		for (String key : List.of("store.path", "store.import-from", "jdbc.url", "preset", "publish.outbox.name",
