@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.transaction.RoutingTargets;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -91,14 +92,7 @@ final class KeyDatabases {
 			targets.putIfAbsent(dataSource, name);
 			return;
 		}
-		try {
-			router.getResolvedDataSources()
-				.forEach((key, target) -> collect(target, "database '" + key + "'", targets));
-		}
-		catch (IllegalStateException ex) {
-			// The router's targets are not initialized, as in a subclass that finds its
-			// targets by itself.
-		}
+		RoutingTargets.of(router).forEach((key, target) -> collect(target, "database '" + key + "'", targets));
 		DataSource fallback = router.getResolvedDefaultDataSource();
 		if (fallback != null) {
 			collect(fallback, "the default database", targets);

@@ -109,7 +109,7 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 		static Stream<DataSource> targets(DataSource source) {
 			if (source instanceof AbstractRoutingDataSource routing) {
 				return Stream
-					.concat(routing.getResolvedDataSources().values().stream(),
+					.concat(RoutingTargets.of(routing).values().stream(),
 							Stream.ofNullable(routing.getResolvedDefaultDataSource()))
 					.flatMap(Spring::targets);
 			}
