@@ -19,6 +19,7 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.runtime.ValueFreeText;
+import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,7 +112,7 @@ final class DeadLetterRedriver {
 	}
 
 	private String sessionFor(DeadLetterMetadata metadata, @Nullable String targetRoute) {
-		String own = configuredSession(metadata.session());
+		String own = SessionSettings.configured(metadata.session());
 		return (targetRoute != null) ? this.routes.apply(metadata.topic()).getOrDefault(targetRoute, own) : own;
 	}
 
@@ -125,7 +126,7 @@ final class DeadLetterRedriver {
 	 * @param selected the only session of the run, if it names one
 	 */
 	boolean takesOnlyOwnSessions(@Nullable String selected) {
-		Redrive only = (selected != null) ? redriveOf(configuredSession(selected)) : null;
+		Redrive only = (selected != null) ? redriveOf(SessionSettings.configured(selected)) : null;
 		return hasRole(Role.LEADER) && (only == null || isReplica(only.role()))
 				&& this.sessions.all()
 					.stream()
@@ -192,7 +193,7 @@ final class DeadLetterRedriver {
 	private CompletableFuture<Attempt> deliver(DeadLetter deadLetter, @Nullable Correction correction) {
 		String id = deadLetter.id();
 		String session = deadLetter.metadata().session();
-		Redrive redrive = redriveOf(configuredSession(session));
+		Redrive redrive = redriveOf(SessionSettings.configured(session));
 		if (redrive == null) {
 			return refused(id, "There is no session '" + session + "' in this application" + remedy(deadLetter));
 		}
@@ -228,12 +229,6 @@ final class DeadLetterRedriver {
 		return ". Raise session.max-payload-size, and have it sent again. If it is retained, gobridge.mqtt.routes["
 				+ ((routes.size() == 1) ? routes.iterator().next() : "<id>")
 				+ "].retain-handling=send fetches it again";
-	}
-
-	/** A session that was ended is named after the one that it belonged to. */
-	static String configuredSession(String session) {
-		int slash = session.indexOf('/');
-		return (slash > 0) ? session.substring(0, slash) : session;
 	}
 
 	/** Deletes the record or notes the failure, off the handler's thread. */
@@ -289,7 +284,7 @@ final class DeadLetterRedriver {
 		if (deadLetter.metadata().direction() == DeadLetterDirection.OUT) {
 			return ". If the session was renamed, set its store.import-from";
 		}
-		String own = configuredSession(deadLetter.metadata().session());
+		String own = SessionSettings.configured(deadLetter.metadata().session());
 		Set<String> candidates = new TreeSet<>();
 		this.routes.apply(deadLetter.metadata().topic()).forEach((route, session) -> {
 			RedriveTarget target = this.sessions.find(session);

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.PollPace;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -247,7 +248,7 @@ public final class DeadLetterRetention implements SmartLifecycle {
 				.stream()
 				.map(DeadLetterGroup::session)
 				.distinct()
-				.filter((session) -> DeadLetterRedriver.configuredSession(session).equals(this.rule.session))
+				.filter((session) -> SessionSettings.configured(session).equals(this.rule.session))
 				.forEach((session) -> delete(store, search.apply(DeadLetterQuery.of(old.withSession(session))),
 						stopped));
 		}
