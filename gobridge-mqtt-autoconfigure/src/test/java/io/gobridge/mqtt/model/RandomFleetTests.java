@@ -68,7 +68,7 @@ class RandomFleetTests {
 			1110, futures that passed their bad messages do not make a run look long
 			6402, dead letters that are being written are no messages behind a tested one
 			9019, a message that passes the tested one does not end the test
-			9331, nor does it count as the tested one
+			9331, a message that passes the tested one does not count as the tested one
 			""")
 	void faultThatWasFoundStaysFixed(long seed, String rule) {
 		assertThat(Scenario.withRuns(seed).firstViolation()).as(rule).isNull();

@@ -104,8 +104,8 @@ class RandomInboxTests {
 	@ParameterizedTest(name = "{1}")
 	@CsvSource(textBlock = """
 			498, a route that is removed during a recovery gets the messages that came before
-			5876, and its backlog goes to no route that ran beside it
-			6729, nor after a second failover, when the history has forgotten it
+			5876, the backlog of a removed route goes to no route that ran beside it
+			6729, the backlog of a removed route goes to no peer after a second failover
 			""")
 	void faultThatWasFoundInARecoveryStaysFixed(long seed, String rule) {
 		Violations violations = InboxRun.play(DatabaseKind.H2, seed, true, script(seed, true, InboxStep::withFailovers),
@@ -154,11 +154,11 @@ class RandomInboxTests {
 			124, a checkpoint after a failure of the volume needs no room
 			204, damage that a start finds is reported although a kill prevents its repair
 			665, a frame whose sync has failed is not found after a stop
-			1553, nor after a kill
+			1553, a frame whose sync has failed is not found after a kill
 			1233, a first start on a full volume reports no damage after a kill
 			1441, a stop flushes the journal
 			8336, records that become readable before a repair share no number with newer ones
-			8545, the same
+			8545, records that become readable before a repair share no number with newer ones
 			1556, a pause flushes the journal
 			""")
 	void faultThatWasFoundStaysFixed(long seed, String rule) {
@@ -172,9 +172,9 @@ class RandomInboxTests {
 	@ParameterizedTest(name = "{1}")
 	@CsvSource(textBlock = """
 			6210, a route that is removed during a takeover does not pass the older records
-			9523, the same
+			9523, a route that is removed during a takeover does not pass the older records
 			7230, a route that is registered again does not get a message whose dead letter waits
-			8226, the same
+			8226, a route that is registered again does not get a message whose dead letter waits
 			""")
 	void faultThatWasFoundWithThePresetStaysFixed(long seed, String rule) {
 		Violations violations = InboxRun.play(seed, true, script(seed, true, identity()),
