@@ -157,7 +157,7 @@ record SessionMeters(MeterBinding meters, SessionClock clock) {
 				Event.BUFFERED);
 		event("covered.retained", "Wanted messages that waited for a route past the grace window, each counted once",
 				Event.COVERED_RETAINED);
-		event("covered.dropped", "Wanted QoS 0 messages that were dropped past the grace window for want of room",
+		event("covered.dropped", "Wanted messages that were dropped while they waited for a route",
 				Event.COVERED_DROPPED);
 		event("unmatched.dropped", "Messages that nobody wants, acknowledged and dropped", Event.UNMATCHED_DROPPED);
 		event("late", "Messages that came after their filter was removed, acknowledged and dropped", Event.LATE);

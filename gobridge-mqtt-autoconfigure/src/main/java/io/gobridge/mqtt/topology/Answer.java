@@ -24,7 +24,7 @@ final class Answer {
 
 	/**
 	 * The route registry's {@code ProvidedRoutes.mark()} before the providers were asked.
-	 * It shows which local changes are newer than this answer.
+	 * It shows which sessions have begun to lead since then.
 	 */
 	final long mark;
 

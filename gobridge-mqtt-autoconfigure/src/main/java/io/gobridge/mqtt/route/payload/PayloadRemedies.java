@@ -25,7 +25,7 @@ public record PayloadRemedies(@Nullable String route) {
 	}
 
 	String notCompressed() {
-		return "With " + key("content-encoding=deflate") + ", every payload has to be, also a corrected one";
+		return "With " + key("content-encoding=deflate") + ", every payload must be compressed, even a corrected one";
 	}
 
 	String tooLarge() {
