@@ -13,6 +13,7 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * Auto-configuration of the endpoint {@code mqttconsole}, on Spring MVC and WebFlux.
+ * Internal.
  */
 @AutoConfiguration(after = MqttEndpointWebAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)

@@ -26,6 +26,7 @@ import org.springframework.web.servlet.DispatcherServlet;
 
 /**
  * Auto-configuration of the beans that adapt the MQTT endpoints to the web stack.
+ * Internal.
  */
 @AutoConfiguration(after = GoBridgeMqttAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.store.PollPace;
 /**
  * Polls the retry stores of all sessions in one database with one statement. It tells a
  * session whose store was empty that another instance has added messages. Thread-safe.
+ * Internal.
  */
 public final class RetryWatch {
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ledger of one session, whose <i>history</i> (its recorded subscriptions) follows it
- * when {@code cluster-id} is set, renamed or removed.
+ * when {@code cluster-id} is set, renamed or removed. Internal.
  * <p>
  * A cluster takes over the history of each of its broker addresses, and leaves a
  * <i>forward</i> there, which points to the cluster's history (see

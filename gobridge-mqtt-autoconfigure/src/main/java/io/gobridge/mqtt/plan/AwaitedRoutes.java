@@ -5,7 +5,7 @@ import java.util.Set;
 /**
  * The routes of topology providers that a session may still lack. The filters, backlogs
  * and stored retries that an earlier process has left for these routes are kept without a
- * time limit.
+ * time limit. Internal.
  *
  * @param all whether any route may be missing, because the providers have not answered
  * since the session became active in this process

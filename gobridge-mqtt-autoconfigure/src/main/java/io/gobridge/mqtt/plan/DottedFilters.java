@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Undoes RabbitMQ's rewriting of topics. It treats a dot as a level separator and
  * delivers {@code spBv1.0/g} as {@code spBv1/0/g}, which no longer matches the filter
- * that asked for it.
+ * that asked for it. Internal.
  */
 public final class DottedFilters {
 

@@ -2,7 +2,7 @@ package io.gobridge.mqtt.route;
 
 /**
  * What a rollback inside a batch handler means for the messages before the index of its
- * {@link MqttBatchException}.
+ * {@link MqttBatchException}. Internal.
  */
 public enum BatchRollback {
 

@@ -2,7 +2,7 @@ package io.gobridge.mqtt.route;
 
 /**
  * How a route that de-duplicates stores the keys of new messages. Both kinds fit the same
- * table, and keys of the other kind are looked up until they have expired.
+ * table, and keys of the other kind are looked up until they have expired. Internal.
  */
 public enum DeduplicationKeys {
 

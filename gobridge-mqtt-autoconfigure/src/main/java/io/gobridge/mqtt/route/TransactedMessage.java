@@ -21,7 +21,7 @@ import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A converted message whose handler is called in a transaction of the engine.
+ * A converted message whose handler is called in a transaction of the engine. Internal.
  */
 public final class TransactedMessage {
 

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls a handler in a transaction that the engine begins: for one message, a batch, or
  * several messages that share it. If the route de-duplicates, that transaction also
- * records their keys. Thread-safe.
+ * records their keys. Thread-safe. Internal.
  */
 public final class TransactionalHandler {
 

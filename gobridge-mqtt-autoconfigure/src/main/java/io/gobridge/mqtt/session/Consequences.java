@@ -9,7 +9,7 @@ import io.gobridge.mqtt.session.Degradation.Reason;
 /**
  * Hides the problems of a session that only follow from another problem. An operator is
  * shown the cause, since no other remedy helps while it lasts. A problem that outlasts
- * its cause is shown again.
+ * its cause is shown again. Internal.
  */
 public final class Consequences {
 

@@ -5,7 +5,7 @@ import io.gobridge.mqtt.RunsOn;
 /**
  * An {@link InboundFlow} that can keep storing messages in its inbox while its session
  * stops. The handlers then end separately from the intake, which is the receiving of
- * messages.
+ * messages. Internal.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 public interface ContinuedIntake {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listener that forwards every call to another listener, so that a subclass only
- * overrides the calls that it wants to observe.
+ * overrides the calls that it wants to observe. Internal.
  */
 public abstract class ForwardingListener implements ConnectionListener {
 

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The lease that decides which of several replicas of the application, the leader, may
- * use a session. Thread-safe.
+ * use a session. Thread-safe. Internal.
  */
 public interface SessionLease {
 

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker that a lease or an outbox is used with.
+ * The broker that a lease or an outbox is used with. Internal.
  *
  * @param addresses the broker's addresses, normalized and sorted, without credentials or
  * a query

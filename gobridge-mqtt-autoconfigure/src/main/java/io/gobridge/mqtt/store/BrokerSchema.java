@@ -11,7 +11,7 @@ import io.gobridge.mqtt.transaction.SqlError;
 /**
  * Remembers whether a database has the tables in which replicas record their broker.
  * Replicas work without these tables, so their absence is logged once, and not checked
- * again until the next start. Thread-safe.
+ * again until the next start. Thread-safe. Internal.
  */
 public final class BrokerSchema {
 

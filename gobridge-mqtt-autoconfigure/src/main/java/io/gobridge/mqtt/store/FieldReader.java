@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes what {@link FieldWriter} wrote. Throws {@link UncheckedIOException} if a field
- * is cut, or a required one is absent.
+ * is cut, or a required one is absent. Internal.
  */
 public final class FieldReader {
 

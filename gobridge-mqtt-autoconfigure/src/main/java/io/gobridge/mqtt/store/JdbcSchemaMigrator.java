@@ -23,7 +23,7 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.StringUtils;
 
 /**
- * Applies the numbered migrations that a database lacks.
+ * Applies the numbered migrations that a database lacks. Internal.
  * <p>
  * Migrations only add, and each can be run again. So an interrupted one is completed by
  * the next start, and an instance that collides with another simply repeats it.

@@ -96,6 +96,7 @@ public final class JdbcStatements {
 	/** A function that uses JDBC. */
 	public interface Reader<S, T> {
 
+		/** Returns the value that is read from the source. */
 		T read(S source) throws SQLException;
 
 	}

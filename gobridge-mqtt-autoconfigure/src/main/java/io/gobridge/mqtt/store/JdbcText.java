@@ -27,7 +27,7 @@ import io.gobridge.mqtt.transaction.Database;
 /**
  * A text parameter of a statement, for a column whose encoding may lack some of the
  * characters. In format 1, each such character is stored as U+001F and its code point in
- * braces, such as <code>{1F600}</code>.
+ * braces, such as <code>{1F600}</code>. Internal.
  * <p>
  * All other characters stay as they are, so the rows of earlier releases still match. An
  * escape has no slash or wildcard, so this also serves for {@code LIKE} patterns. The

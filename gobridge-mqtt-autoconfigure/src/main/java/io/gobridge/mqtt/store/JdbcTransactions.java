@@ -31,7 +31,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Finds the calling thread's transaction on a data source, and runs the stores'
- * operations in separate transactions.
+ * operations in separate transactions. Internal.
  */
 public final class JdbcTransactions {
 

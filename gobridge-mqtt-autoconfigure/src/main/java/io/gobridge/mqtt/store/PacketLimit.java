@@ -10,7 +10,7 @@ import org.springframework.util.StringUtils;
 /**
  * Keeps statements within {@code max_allowed_packet}. MariaDB's driver does not check it,
  * and the server answers by closing the connection, which looks like an outage and would
- * be retried forever.
+ * be retried forever. Internal.
  */
 public final class PacketLimit {
 

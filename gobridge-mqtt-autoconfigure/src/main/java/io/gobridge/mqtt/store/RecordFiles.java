@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  * A small set of texts beside the embedded store, one file each, named after the SHA-256
  * of its content. A file never changes, so processes share the set without the lock of
  * the directory. All methods wait for the disk, and throw {@link StoreException}.
+ * Internal.
  */
 public final class RecordFiles {
 

@@ -85,6 +85,7 @@ public final class StoreDirectory {
 				null);
 	}
 
+	/** Returns the path of the locked directory. */
 	public Path path() {
 		return this.failures.directory();
 	}

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whose messages a store directory holds.
+ * Whose messages a store directory holds. Internal.
  *
  * @param application the name of the application, or empty
  * @param clientIds the client identifiers of its sessions in that directory

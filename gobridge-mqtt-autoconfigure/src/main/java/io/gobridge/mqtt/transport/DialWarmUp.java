@@ -14,7 +14,7 @@ import org.eclipse.paho.mqttv5.common.MqttException;
 /**
  * Initializes Paho and the socket classes in advance, without connecting. The first
  * connection would otherwise be slow, since Paho searches the whole class path for its
- * services and message catalogs.
+ * services and message catalogs. Internal.
  */
 public final class DialWarmUp {
 

@@ -57,6 +57,8 @@ class PublicApiTests {
 	private static final Set<String> ENGINE = Set.of("OutboundMessages", "RequestFlow", "DurablePublishing",
 			"PublishObservations");
 
+	private static final Pattern INTERNAL = Pattern.compile("\\bInternal\\b");
+
 	private static final int MAX_LINE = 160;
 
 	private static final Pattern TYPE_NAME = Pattern.compile("\\b[A-Z]\\w+(\\.[A-Z]\\w+)*");
@@ -105,6 +107,34 @@ class PublicApiTests {
 		assertThat(declarations.stream().collect(Collectors.groupingBy(Declaration::packageName)))
 			.allSatisfy((name, members) -> assertThat(isInternal(name)).as("%s says that it is internal", name)
 				.isEqualTo(members.stream().noneMatch((member) -> api.contains(member.type()))));
+	}
+
+	@Test
+	void otherPublicTypesInAPackageWithApiSayThatTheyAreInternal() throws IOException {
+		Set<String> api = reachable();
+		Set<String> released = releasedTypes();
+		List<String> exempt = Files.readAllLines(Path.of("../.ci/lint/exempt.txt"));
+		assertThat(declarations.stream()
+			.filter((type) -> type.isType() && !type.type().contains("."))
+			.filter((type) -> !internalPackages.contains(type.packageName()))
+			.filter((type) -> !api.contains(type.type()) && !released.contains(type.packageName() + "." + type.type()))
+			.filter((type) -> exempt.stream()
+				.noneMatch((line) -> line.startsWith("gobridge-") && line.endsWith("/main " + type.type() + ".java"))))
+			.isNotEmpty()
+			.filteredOn((type) -> !INTERNAL.matcher(String.valueOf(type.comment())).find())
+			.extracting(Declaration::type)
+			.as("public types whose Javadoc must say 'Internal'")
+			.isEmpty();
+	}
+
+	/** The types that a release has promised, some of which the API page omits. */
+	private static Set<String> releasedTypes() throws IOException {
+		try (Stream<Path> files = Files.walk(Path.of("src/test/resources/baseline"))) {
+			return files.filter((file) -> file.endsWith("api.txt"))
+				.flatMap((file) -> Snippet.read(file).lines())
+				.map((line) -> line.split("[ #<]", 2)[0].replace("~", "io.gobridge.mqtt."))
+				.collect(Collectors.toSet());
+		}
 	}
 
 	@Test
