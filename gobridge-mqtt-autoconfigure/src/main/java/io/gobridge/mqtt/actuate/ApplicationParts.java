@@ -25,8 +25,8 @@ import org.springframework.context.ApplicationListener;
 
 /**
  * Holds the problems that belong to no session, such as a session that was refused. They
- * are shown only in an application with an {@code MqttTopologyProvider}, which may have
- * no session at all. Internal, thread-safe, and non-blocking.
+ * are shown only in an application with an {@code MqttTopologyProvider}, which declares
+ * sessions at run time and may declare none. Internal, thread-safe, and non-blocking.
  */
 public final class ApplicationParts implements ApplicationListener<ApplicationReadyEvent> {
 

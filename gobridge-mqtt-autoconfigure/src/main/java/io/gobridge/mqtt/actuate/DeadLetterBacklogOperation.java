@@ -12,9 +12,9 @@ import io.gobridge.mqtt.router.support.RouteBacklog;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Turns the backlog of a route that no longer exists into dead letters. The operation
- * waits up to five seconds for this order to be stored. It needs no confirmation, since
- * no message is lost.
+ * Turns the backlog of a route that no longer exists (its unhandled messages in the
+ * inbox) into dead letters. The operation waits up to five seconds for the request to be
+ * stored as a {@link BacklogOrder}. It needs no confirmation, since no message is lost.
  */
 record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 

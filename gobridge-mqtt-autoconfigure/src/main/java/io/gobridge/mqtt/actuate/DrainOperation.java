@@ -78,8 +78,9 @@ record DrainOperation(MqttSessionParts parts) {
 	}
 
 	/**
-	 * Reports the progress of the drain. A standby refuses, because it would report an
-	 * empty backlog whatever its store directory holds.
+	 * Reports the progress of the drain. A standby refuses the request or refers it to
+	 * the leader: it has not opened the stores, and so would wrongly report an empty
+	 * backlog.
 	 */
 	WebEndpointResponse<Object> show() {
 		return Responses.withStore(this.parts, () -> new WebEndpointResponse<>(progress()));

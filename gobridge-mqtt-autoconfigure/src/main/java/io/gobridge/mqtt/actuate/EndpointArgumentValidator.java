@@ -40,7 +40,8 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 
 	/**
 	 * The fields, by endpoint, that stay lenient for compatibility with released
-	 * versions: {@code null} means unset, and a number is accepted as a string.
+	 * versions: {@code null} means unset, and a number or boolean is accepted as a
+	 * string.
 	 */
 	private static final Map<String, Set<String>> LENIENT = Map.of("mqtt",
 			Set.of("confirm", "broker", "discardMessages"), "mqttdeadletters",
@@ -136,8 +137,8 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	/**
-	 * Whether a parameter may be repeated. For compatibility, the parameters that
-	 * dead-letter reads had in released versions may.
+	 * Whether a parameter may be repeated. Released versions accepted repeats when
+	 * reading dead letters, so their parameters still do.
 	 */
 	private boolean takesRepeats(String parameter, InvocationContext context) {
 		return onlyWarns(context) && (isLenient(parameter) || Set.of("after", "limit", "format").contains(parameter));

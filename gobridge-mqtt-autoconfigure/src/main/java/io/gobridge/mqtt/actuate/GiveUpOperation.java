@@ -14,9 +14,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Lets an operator end an inferred outage, in which a route assumes that a dependency is
- * down because most of its order keys fail. The route then gives up the messages that
- * fail with that cause. If they would be dropped, the request must confirm this by naming
- * the cause.
+ * down because the messages of most order keys (by default, topics) fail. The route then
+ * gives up the messages that fail with that cause. If they would be dropped, the request
+ * must confirm this by naming the cause.
  */
 record GiveUpOperation(BacklogTarget target) {
 
@@ -37,8 +37,8 @@ record GiveUpOperation(BacklogTarget target) {
 		Map<String, @Nullable Object> body = this.target.describe();
 		body.put("cause", SessionDescriber.describe(outage.cause()));
 		body.put("drops", drops);
-		// The causes are not compared as text, since the JVM may have begun to omit the
-		// exception's stack trace.
+		// Do not compare the causes as text: the text of one cause changes if the JVM
+		// begins to omit the exception's stack trace.
 		if ((confirm != null) ? !FailureCause.parse(confirm).matches(outage.cause()) : drops) {
 			body.put("message",
 					"Nothing was done. " + ((confirm != null) ? "The route waits for another cause. " : "") + "This "

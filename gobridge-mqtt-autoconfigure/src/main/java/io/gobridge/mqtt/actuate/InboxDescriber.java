@@ -18,7 +18,8 @@ import io.gobridge.mqtt.router.support.RouteBacklog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the inbox of a session for the endpoint and for health.
+ * Describes a session's inbox, its durable store of received messages, for the endpoint
+ * and for health.
  */
 record InboxDescriber(MqttSessionParts parts, Instant now) {
 

@@ -10,7 +10,8 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.micrometer.core.instrument.Tags;
 
 /**
- * The meters of a session's inbox, and of each route's backlog in it.
+ * The meters of a session's inbox, its durable store of received messages, and of each
+ * route's backlog in it.
  */
 record InboxMeters(MeterBinding meters, RecentActivity activity, SessionClock clock) {
 

@@ -36,9 +36,9 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 	static final String UNKNOWN = "UNKNOWN";
 
 	/**
-	 * The {@code Retry-After} header, in seconds: as long as a dead leader's lease lasts.
-	 * It is sent only with {@link #NOT_RUN}, since it makes some clients repeat the
-	 * request automatically.
+	 * The {@code Retry-After} header, in seconds: the time until a dead leader's lease
+	 * runs out. Some clients repeat a request automatically when they get this header, so
+	 * it is sent only if the request has {@link #NOT_RUN}.
 	 */
 	private static final String RETRY_AFTER = "3";
 

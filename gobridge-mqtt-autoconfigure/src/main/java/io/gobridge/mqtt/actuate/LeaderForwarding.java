@@ -106,8 +106,9 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 			return (context.getArguments().get("session") instanceof String name) ? catchUp.beforeRequestFor(name)
 					: null;
 		}
-		// A dead letter may belong to a session that this replica does not know yet. If
-		// the refresh fails, such a dead letter simply stays in the store.
+		// Refresh the sessions, since a dead letter may belong to a session that this
+		// replica does not know yet. If the refresh fails, such a dead letter stays in
+		// the store.
 		if (type == OperationType.WRITE && "redrive".equals(context.getArguments().get("action"))) {
 			catchUp.refresh();
 		}

@@ -66,8 +66,9 @@ final class LeaderView {
 			JsonNode leader = (sessions.get(parts.name()) instanceof ObjectNode session) ? replace(parts, session)
 					: null;
 			if (leader != null) {
-				// Take the retired sessions from the leader, since only a leader retires
-				// sessions. Also report it if the leader masks values.
+				// Only a leader retires old client identifiers (ends their broker
+				// sessions), so take that list from the leader. Also report it if the
+				// leader masks values.
 				ArrayNode retired = view.withArrayProperty("retired").removeIf((entry) -> isOf(parts, entry));
 				leader.path("retired").valueStream().filter((entry) -> isOf(parts, entry)).forEach(retired::add);
 				if (!leader.path("values").path("shown").asBoolean(true)) {
@@ -159,10 +160,10 @@ final class LeaderView {
 	}
 
 	/**
-	 * Returns the cached answer of a session's leader, asking the leader if necessary.
-	 * The request travels through that session's lease, so it fails if the leader has
-	 * just removed a provided session. The first such failure is not cached, so that the
-	 * leader is asked again through its next session.
+	 * Returns the cached answer of a session's leader, asking the leader if necessary. A
+	 * request is addressed to one session, so it fails if a topology provider has just
+	 * removed that session on the leader. The first such failure is not cached, so that
+	 * the same leader is asked again for its next session.
 	 */
 	private JsonNode askOnce(MqttSessionParts parts, LeaderRequest request) {
 		String leader = Leaders.leaderName(parts);

@@ -38,8 +38,8 @@ public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions, Appli
 		List<MqttSessionParts> all = this.sessions.all();
 		Stream<Entry> ofSessions = all.stream()
 			.map((parts) -> new Entry(parts.name(), new MqttSessionHealthIndicator(parts, this.clock)));
-		// Beside sessions, list the application only if it has problems: its UP would
-		// outrank the UNKNOWN of sessions that are still connecting.
+		// If there are sessions, list the application only if it has problems: its UP
+		// would outrank the UNKNOWN of sessions that are still connecting.
 		Optional<Entry> own = ofApplication()
 			.filter((any) -> all.isEmpty() || !this.application.degradations().isEmpty())
 			.map((indicator) -> new Entry(Degradations.APPLICATION, indicator));

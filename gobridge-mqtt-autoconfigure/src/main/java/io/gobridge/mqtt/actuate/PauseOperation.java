@@ -81,9 +81,9 @@ record PauseOperation(MqttSessionParts parts, String id) {
 	}
 
 	/**
-	 * Whether another replica may have become the leader, and so may miss this request. A
-	 * request that needed no write would not notice that otherwise, such as the resume of
-	 * a route that only the new leader has paused.
+	 * Whether another replica may have become the leader without learning of this
+	 * request. A request that writes nothing to the database would otherwise wrongly
+	 * report success, such as the resume of a route that only the new leader has paused.
 	 * @param holds whether the pause or resume is still in effect here; losing and
 	 * regaining the lease may undo it
 	 */

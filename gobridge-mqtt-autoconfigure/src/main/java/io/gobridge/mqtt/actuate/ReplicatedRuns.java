@@ -19,8 +19,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /**
  * Coordinates a bulk run, a background redrive or deletion of dead letters, across
  * replicas so that operators see a single run. The run executes on the sessions' leaders,
- * since any replica can reach them. With several leaders, a redrive is divided into
- * parts, and each leader redrives the dead letters of its own sessions. Thread-safe.
+ * since every replica can forward requests to a leader. With several leaders, a redrive
+ * is divided into parts, and each leader redrives the dead letters of its own sessions.
+ * Thread-safe.
  */
 final class ReplicatedRuns {
 

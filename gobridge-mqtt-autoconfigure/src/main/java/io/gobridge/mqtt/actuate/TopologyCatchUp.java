@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Refreshes the sessions from the topology providers before an endpoint request that may
  * concern a session that only other replicas know so far. This replica could not forward
- * such a request, since it reaches a leader through that session's lease.
+ * such a request, since it tracks the leaders only of sessions that it knows.
  */
 record TopologyCatchUp(ProviderPoll poll, SessionSet<MqttSessionParts> sessions) {
 
