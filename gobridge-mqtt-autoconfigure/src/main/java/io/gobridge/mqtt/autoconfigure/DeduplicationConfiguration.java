@@ -59,9 +59,9 @@ final class DeduplicationConfiguration {
 	}
 
 	/**
-	 * Supplies the limit that unhandled messages put on the expiry of de-duplication
-	 * keys. It does not trigger the creation of the session engines, since routes are
-	 * registered before the engines exist.
+	 * Supplies the arrival time of the oldest unhandled message, whose de-duplication
+	 * keys must not be deleted yet. The supplier does not trigger the creation of the
+	 * session engines, since routes are registered before the engines exist.
 	 */
 	private static Supplier<@Nullable ExpiryHold> oldestWaiting(ConfigurableListableBeanFactory beanFactory) {
 		OldestArrival oldest = new OldestArrival(SessionClock.SYSTEM);

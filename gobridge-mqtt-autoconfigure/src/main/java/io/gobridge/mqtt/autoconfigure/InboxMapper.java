@@ -24,7 +24,8 @@ final class InboxMapper {
 
 	/**
 	 * Creates the settings.
-	 * @param bypassed see {@link io.gobridge.mqtt.engine.InboxBypass}
+	 * @param bypassed whether a test keeps messages out of the inbox, with an
+	 * {@link io.gobridge.mqtt.engine.InboxBypass}
 	 * @param narrowWindow the Receive Maximum that the session would have without an
 	 * inbox
 	 */

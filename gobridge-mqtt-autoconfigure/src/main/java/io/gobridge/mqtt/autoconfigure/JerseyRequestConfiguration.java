@@ -11,9 +11,9 @@ import org.springframework.core.annotation.Order;
 import org.springframework.web.filter.RequestContextFilter;
 
 /**
- * Lets {@link ServletOriginGuard} see the request on Jersey. Spring Boot registers such a
- * filter only for an application with Jersey resources of its own, and never on the
- * management port.
+ * Registers a {@link RequestContextFilter}, so that {@link ServletOriginGuard} can see
+ * the request on Jersey. Spring Boot registers that filter only for an application with
+ * Jersey resources of its own, and never on the management port.
  */
 @ManagementContextConfiguration(proxyBeanMethods = false)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)

@@ -29,9 +29,10 @@ final class NetworkMapper {
 	}
 
 	/**
-	 * Maps the settings for the connection that ends a retired session at its broker. The
-	 * proxy defaults to that of the session in use. ALPN is specific to a broker, so it
-	 * is inherited only if the retired session has no URL of its own.
+	 * Maps the settings for the connection that ends a retired session, the broker
+	 * session of a former client identifier or address. The proxy defaults to that of the
+	 * session in use. ALPN is specific to a broker, so it is inherited only if the
+	 * retired session has no URL of its own.
 	 */
 	static NetworkSettings map(RetiredProperties retired, NetworkSettings used, SessionSettings session) {
 		boolean sameAlpn = retired.getUrl() == null && retired.getSsl().getAlpn().isEmpty();

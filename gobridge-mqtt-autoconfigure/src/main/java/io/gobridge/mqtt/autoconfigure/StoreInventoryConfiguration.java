@@ -52,13 +52,14 @@ final class StoreInventoryConfiguration {
 	@Bean
 	StoreInventory mqttStoreInventory(SessionStores mqttSessionStores, ObjectProvider<Retirements> retirements,
 			Environment environment, ConfigurableBeanFactory beanFactory) {
-		// Create the engines and the retirements first, since that assigns the stores to
-		// the current and the retired sessions.
+		// Create the beans of the current and the retired (former) sessions first. That
+		// assigns their stores, which the inventory needs to know.
 		SessionEngines engines = beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class);
 		retirements.getIfAvailable();
 		DatabaseStores stores = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable();
-		// Use the replica's dedicated database connections only if a configured session
-		// is replicated. Otherwise nothing keeps them open.
+		// Replicated sessions keep database connections open outside the pool. Reuse
+		// those only if such a session comes from the properties, and so is never
+		// removed.
 		boolean replica = configured(engines).stream().anyMatch((engine) -> engine.leadership() != null);
 		DataSource shared = (stores != null && replica) ? stores.replicaConnections() : null;
 		// A DatabaseStores bean also proves that JDBC is present, where a native image

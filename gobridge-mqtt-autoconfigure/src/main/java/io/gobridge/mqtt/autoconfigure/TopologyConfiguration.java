@@ -24,8 +24,8 @@ import org.springframework.context.annotation.Lazy;
 class TopologyConfiguration {
 
 	/**
-	 * The poll is created before the sessions, since an application's bean may start a
-	 * session during its own initialization.
+	 * Creates the poll of the providers. It is enabled before any session exists, since
+	 * an application's bean may start a session during its own initialization.
 	 */
 	@Bean
 	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,
@@ -41,8 +41,8 @@ class TopologyConfiguration {
 
 	@Bean
 	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines) {
-		// Names must match exactly: a name from a user's row must not find a configured
-		// session that is spelled similarly.
+		// Look sessions up by their exact name: a name that an end user has chosen must
+		// not find a similarly spelled session from the properties.
 		return new DefaultMqttTopologyManager(mqttProviderPoll, mqttSessionEngines::session,
 				mqttSessionEngines::template);
 	}

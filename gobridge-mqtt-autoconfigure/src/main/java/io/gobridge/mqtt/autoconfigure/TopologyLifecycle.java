@@ -35,7 +35,10 @@ final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingle
 		this.consumerPhase = consumerPhase;
 	}
 
-	/** Finds the providers late, since they may depend on the manager or a template. */
+	/**
+	 * Looks up the providers only after all singletons exist, since a provider may depend
+	 * on the {@code MqttTopologyManager} or an {@code MqttTemplate}.
+	 */
 	@Override
 	public void afterSingletonsInstantiated() {
 		this.providers = this.beanFactory.getBeanProvider(MqttTopologyProvider.class).orderedStream().toList();
@@ -43,8 +46,8 @@ final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingle
 			return;
 		}
 		this.beanFactory.getBean(Migrations.class);
-		// Enable the poll here too: the earlier check by declared bean type may have
-		// missed a provider.
+		// Enable the poll here too: TopologyConfiguration sees only declared bean types,
+		// and may have missed a provider.
 		this.poll.enable();
 		this.poll.reportTo(this.application::show, this.beanFactory.getBean(SessionReadiness.class)::look);
 	}

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The effective values of the properties for which {@link Preset#REPLICATED} has defaults
- * beyond the {@link PresetKeys}: the user's value if set, otherwise the preset's.
+ * beyond the {@link PresetKeys}: the user's value if set, otherwise the preset's. The
+ * route window is the most messages from the inbox that a route holds in memory.
  *
  * @param inboxStore {@code inbox.store}
  * @param ledgerStore {@code ledger.store}
@@ -49,7 +50,9 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 		return this.inboxStore == InboxStorage.JDBC;
 	}
 
-	/** Whether the inbox, the ledger or the dead letters are in a database. */
+	/**
+	 * Whether the inbox, the subscription ledger or the dead letters are in a database.
+	 */
 	public boolean usesDatabase() {
 		return isReplicated() || this.ledgerStore == LedgerStorage.JDBC
 				|| this.deadLetterStore == DeadLetterStorage.JDBC;

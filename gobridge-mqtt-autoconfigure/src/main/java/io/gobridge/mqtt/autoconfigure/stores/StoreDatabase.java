@@ -20,9 +20,10 @@ import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.util.StringUtils;
 
 /**
- * The database of inbox, lease, ledger and dead letters: the one that {@code jdbc.url}
- * names, or else the application's. It is not exposed as a {@link DataSource} bean, since
- * that would replace the application's auto-configured one.
+ * The database for the starter's inboxes, leader leases, subscription ledger and dead
+ * letters: the one that {@code jdbc.url} names, or else the application's. It is not
+ * exposed as a {@link DataSource} bean, since that would replace the application's
+ * auto-configured one.
  */
 public final class StoreDatabase implements AutoCloseable {
 
@@ -82,8 +83,8 @@ public final class StoreDatabase implements AutoCloseable {
 				.username(keys.getUsername())
 				.password(keys.getPassword())
 				.build();
-			// Only dead letters and retries use this pool, so it need not keep
-			// connections open.
+			// The pool need not keep idle connections: inbox and lease, which are in
+			// constant use, connect outside it.
 			BeanWrapper settings = PropertyAccessorFactory.forBeanPropertyAccess(pool);
 			Map.of("minimumIdle", 0, "poolName", "gobridge-mqtt").forEach((name, value) -> {
 				if (settings.isWritableProperty(name)) {
