@@ -14,17 +14,17 @@ import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
  * Derives the settings of an {@link EmptyingEngine} from those of a session in use. Such
- * an engine connects as a retired session, and turns the messages that the broker still
- * queues for it into dead letters.
+ * an engine connects as a retired session, one with a former client identifier or
+ * address, and turns the messages that the broker still queues for it into dead letters.
  */
 public final class EmptyingSettings {
 
 	public static final Duration FIRST_DELAY = Duration.ofMinutes(1);
 
 	/**
-	 * The factor by which an emptying engine's grace window for unmatched messages
-	 * exceeds the normal one. That engine has no routes, so an early warning about
-	 * messages without a route would be pointless.
+	 * The factor by which an emptying engine extends {@code router.unmatched-grace}, the
+	 * time for which messages may wait for a matching route. That engine has no routes,
+	 * so an early warning about such messages would be pointless.
 	 */
 	private static final int PATIENT = 4;
 

@@ -5,8 +5,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A session's right to run in this process, obtained from a {@link Turn}. Only a grant
- * that rests on a replica's lease ever ends. Thread-safe.
+ * A session's right to run in this process, obtained from a {@link Turn}. Only the grant
+ * of a leading replica ever ends, when it loses or releases its lease in the database.
+ * Thread-safe.
  */
 interface Grant {
 

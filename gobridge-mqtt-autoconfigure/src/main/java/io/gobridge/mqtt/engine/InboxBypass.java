@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.engine;
 
 /**
- * A marker bean whose presence keeps messages out of the inboxes that the sessions are
- * configured to have. The route tester needs that: an inbox would deliver an unsettled
+ * A marker bean that makes received messages bypass the sessions' inboxes, which would
+ * store them durably. Route tests register it, since an inbox would deliver an unfinished
  * message again during a later test.
  */
 public final class InboxBypass {

@@ -10,9 +10,10 @@ import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 
 /**
- * Detects that an inbox which may have held messages has disappeared from disk, and
- * reports that as damage to this session's inbox. For this, an inbox has a mark outside
- * its directory (see {@link InboxMarks}) from its start until it is known to be empty.
+ * Detects that an inbox, a durable store of received messages, has disappeared from disk
+ * while it may have held messages, and reports that as damage to this session's inbox.
+ * For this, each inbox is marked outside its directory (see {@link InboxMarks}) from its
+ * start until it is known to be empty.
  */
 public final class InboxLossCheck {
 

@@ -100,7 +100,10 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.precondition = precondition;
 	}
 
-	/** See {@link LeaseCandidate#continueFrom}. */
+	/**
+	 * Inherits the record of lease renewals from the session's previous version, so that
+	 * lost database commits are still detected after a change of settings.
+	 */
 	void continueFrom(Leadership previous) {
 		this.candidate.continueFrom(previous.candidate);
 	}
@@ -256,8 +259,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			reportBlockedTakeover();
 			LeaseGrant held = this.grant;
 			if (held != null) {
-				// Until it leads, the replica has acknowledged no message that could be
-				// lost.
+				// Recorded renewals later reveal that a database failover has lost
+				// commits. That matters only once this replica leads, and so acknowledges
+				// messages.
 				if (held.isLeading()) {
 					this.candidate.recordRenewal(held.lease());
 				}

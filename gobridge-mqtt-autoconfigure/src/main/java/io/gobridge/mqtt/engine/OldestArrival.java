@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * Finds the arrival time of the oldest message that may still reach a handler, in any
  * session and on any replica, so that the de-duplication keys that it needs are not
  * deleted. For the sessions that this replica leads, it records that time in the database
- * for the other replicas. In doubt, it reports an earlier time.
+ * for the other replicas. In doubt, it reports an earlier time. A <i>provided</i> session
+ * comes from a topology provider at run time.
  */
 public final class OldestArrival {
 
@@ -119,9 +120,9 @@ public final class OldestArrival {
 			Reading last = Objects.requireNonNull(readings.get(name));
 			Reading before = this.previous.get(name);
 			if (identity.isProvided()) {
-				// A provided session changes leader often while its broker is down. It
-				// never imports older messages, so a reading under an earlier lease stays
-				// valid.
+				// Also accept a reading from an earlier lease, since leases are short
+				// while a provided session's broker is down. That is safe: such a session
+				// imports nothing, so it cannot have gained older messages in between.
 				Reading earlier = (last.tenure() != 0) ? this.lastLed.put(name, last) : null;
 				if (earlier != null) {
 					records.write(identity, last.confirming(earlier));
@@ -158,8 +159,9 @@ public final class OldestArrival {
 		// inbox has files on disk.
 		boolean onlyForFiles = engine.settings().provided() && engine.leadership() == null;
 		if (!onlyForFiles && (engine.isStandingBy() || engine.storeRefusal() != null)) {
-			// The active instance may have a backlog. A leading replica records its
-			// backlog in the database; in any other case it is unknown, so keep all keys.
+			// Another instance runs this session, and may have a backlog. A leading
+			// replica records its backlog in the database. Any other backlog is unknown,
+			// so keep all keys.
 			return (engine.leadership() != null) ? Optional.empty() : Optional.of(ExpiryHold.ofAll("session '" + name
 					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
 		}

@@ -13,8 +13,8 @@ import io.gobridge.mqtt.store.ExpiryHold;
 public interface ProvidedBacklogs {
 
 	/**
-	 * Returns the limits that the unhandled messages put on the expiry of de-duplication
-	 * keys. May block on the stores.
+	 * Returns the arrival times of the oldest unhandled messages, whose de-duplication
+	 * keys must not be deleted yet. May block on the stores.
 	 * @param read the sessions whose inboxes the caller has just read
 	 */
 	List<ExpiryHold> holds(Set<String> read);

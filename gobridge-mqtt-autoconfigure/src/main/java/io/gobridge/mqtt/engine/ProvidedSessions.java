@@ -257,9 +257,10 @@ public final class ProvidedSessions implements SessionTarget {
 	}
 
 	/**
-	 * Whether this replica has yet to show that it can use its database tables, which
-	 * readiness requires. Only the sessions of the first answer count, and one working
-	 * session suffices, so that no end user's session can make the replica unready.
+	 * Whether this replica is unready because no replicated session has shown yet that it
+	 * could lead, for example by using the database tables. Only the sessions of the
+	 * first answer count, and one working session suffices, so that a single faulty
+	 * session among them does not make the replica unready.
 	 */
 	boolean isUnproven() {
 		List<Slot> first = this.slots.values()

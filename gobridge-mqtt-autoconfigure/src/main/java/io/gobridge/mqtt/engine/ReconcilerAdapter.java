@@ -20,7 +20,7 @@ import io.gobridge.mqtt.topic.TopicFilter;
 /**
  * Connects the reconciler, which keeps the broker's subscriptions in line with the
  * routes, to the rest of a session. Passes on the reconciler's notices, and tells it
- * about the messages of removed filters that the router holds.
+ * about displaced messages: those that have arrived for removed topic filters.
  *
  * @param session receives the notices for the session
  * @param router holds the messages, and is told when the broker serves a subscription

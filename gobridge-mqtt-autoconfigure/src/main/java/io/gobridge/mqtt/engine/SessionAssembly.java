@@ -137,7 +137,8 @@ final class SessionAssembly {
 
 	/**
 	 * Holds the problems of the components that run only while this process is the
-	 * session's active instance, so that those problems end when the components stop.
+	 * session's active instance, such as the router. They are kept apart so that they can
+	 * be cleared when those components stop.
 	 */
 	final Degradations workProblems;
 
@@ -205,8 +206,8 @@ final class SessionAssembly {
 		this.deadLetters = store.deadLetters().create(this.sessionTemplate);
 		this.router = createRouter(ports, losses);
 		if (shared == null) {
-			// Only a main session needs these. A publish-only session has no routes, so
-			// the broker queues nothing for it.
+			// Only a main session watches the broker's queue, and asks for the current
+			// routes when it becomes the leader. A publish-only session has no routes.
 			this.router.watch().brokerQueue().enable();
 			this.router.onElected(() -> this.registry.provided().beginLead(name));
 		}

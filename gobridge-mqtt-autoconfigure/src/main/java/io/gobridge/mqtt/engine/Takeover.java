@@ -123,8 +123,8 @@ public final class Takeover {
 	}
 
 	/**
-	 * Postpones work on the stores until this process takes the directory over. Does
-	 * nothing if the process already has the directory, or never waits for it.
+	 * Postpones work on the stores until this process takes the store directory over.
+	 * Does nothing if the process already has the directory, or never waits for it.
 	 * @param work gets the sessions of the directory, before they open their stores
 	 * @return whether the work was postponed
 	 */
@@ -159,8 +159,8 @@ public final class Takeover {
 		if (!this.reservation.isCompletedExceptionally()) {
 			return this.reservation.join();
 		}
-		// Reuse the grant of an open session. Without one, ask the turn again, since
-		// another application context may have opened the inboxes meanwhile.
+		// Reuse the grant of a running session. Without such a session, take the turn
+		// again, since another application context may have opened the stores meanwhile.
 		return this.sessions.stream()
 			.map(SessionEngine::grant)
 			.filter(Objects::nonNull)

@@ -17,8 +17,9 @@ enum DialMode {
 	WAIT,
 
 	/**
-	 * First try to insert the session's first broker row. The replica that succeeds
-	 * probes before the other replicas.
+	 * Try to insert the session's first {@code BrokerRow} into the database before
+	 * probing. The replica that succeeds probes first, so that the replicas' probes do
+	 * not disturb each other.
 	 */
 	CLAIM_FIRST_PROBE,
 

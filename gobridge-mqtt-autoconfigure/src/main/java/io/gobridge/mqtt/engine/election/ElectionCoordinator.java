@@ -67,8 +67,8 @@ public final class ElectionCoordinator implements AutoCloseable {
 	}
 
 	/**
-	 * The connection for publishing, or {@code null} unless
-	 * {@code publish.own-connection} is set.
+	 * The connection for publishing, or {@code null} if {@code publish.own-connection} is
+	 * off.
 	 */
 	public @Nullable SecondConnection secondConnection() {
 		return this.second;
@@ -157,7 +157,8 @@ public final class ElectionCoordinator implements AutoCloseable {
 		if (this.second != null) {
 			this.second.factsChanged(before, after);
 		}
-		// Beginning or ending a problem publishes an event, which rechecks readiness.
+		// Beginning or ending a problem also publishes an application event, which has
+		// readiness checked again.
 		Set<ConnectionProblem> shown = ElectionDecision.of(after).problems();
 		String prefix = SessionSettings.prefix(this.session.name());
 		Set<ConnectionProblem> over = ElectionDecision.of(before).problems();

@@ -22,8 +22,8 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
 
 /**
  * The rules for leading, for readiness and for opening the second connection, applied to
- * the {@link ElectionFacts} of one instance. Decision record 23 shows these rules as
- * tables.
+ * the {@link ElectionFacts} of one instance. Decision record 23 in {@code docs/adr} shows
+ * these rules as tables.
  * <p>
  * The second connection is only for publishing. A {@link ClientIdProbe} precedes it, and
  * the <i>verdict</i> says whether the broker allows both connections. The leader records
@@ -60,14 +60,15 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 
 	private static DialMode dialMode(ElectionFacts facts) {
 		TransportState transport = facts.observed().transport();
-		// Check the verdict again only where that is harmless: a refused probe disturbs
-		// no session, and a new session has no messages to lose.
+		// Probe again after a negative verdict only where that is harmless: a refused
+		// probe disturbs no session, and a new session has no messages to lose.
 		boolean recheck = facts.has(RECHECK_DUE)
 				&& (facts.verdict() == Verdict.REFUSED || transport == TransportState.NEW);
 		if (!facts.has(SECOND_ENABLED) || (facts.verdict().closes() && !recheck)) {
 			return DialMode.CLOSED;
 		}
-		// A probe may end the session's connection, and only a leader would reconnect it.
+		// A probe may take over the durable session's connection, which only a leader
+		// would restore.
 		boolean leads = facts.observed().role() == ReplicaRole.LEADER;
 		boolean mayProbe = leads || facts.verdict() == Verdict.COEXISTS;
 		if (transport != TransportState.DOWN) {
@@ -153,9 +154,10 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 	private static boolean isWorthTrying(ElectionFacts facts) {
 		LeaseSnapshot lease = facts.lease();
 		BrokerRow row = lease.brokerRow();
-		// If a leader had both connections, or may have had, the probe was probably
-		// refused for its login, not for its client identifier. After a long time without
-		// a leader, try anyway: the broker's rules may have changed.
+		// A probe that is refused only for its client identifier says nothing against the
+		// session. But if an earlier leader had both connections, or left no row, wrong
+		// credentials are the likelier reason. After a long time without a leader, try
+		// anyway: the broker's rules may have changed.
 		boolean mayBeIdentifier = !lease.sawLeader() || (row != null && row.verdict() != Verdict.COEXISTS)
 				|| lease.hasLasted(LONG_VACANCY);
 		return (facts.has(PROBE_TURNED_AWAY) && mayBeIdentifier) || (lease.addressHasWorked() && !facts.isRefused());

@@ -190,8 +190,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		ElectionFacts facts = withLease(next).withFlags(LEASE_READ, WATCHING_LEASE)
 			.withoutFlags(LEASE_READ_FAILED)
 			.adoptVerdict(next.rowOfSameBroker());
-		// A leader that cannot connect will record no verdict, so the startup stops
-		// waiting.
+		// The standby waits for the leader's verdict before it probes. A disconnected
+		// leader will record none, so the startup stops waiting.
 		return (next.leaderIs(Connection.DISCONNECTED) && next.leaderForbidsProbes()) ? facts.startEnded() : facts;
 	}
 

@@ -7,7 +7,7 @@ package io.gobridge.mqtt.engine.election;
  */
 enum ElectionFlag {
 
-	/** The session has a second connection: {@code publish.own-connection} is set. */
+	/** The session has a second connection: {@code publish.own-connection} is on. */
 	SECOND_ENABLED,
 
 	/** The startup is waiting for the broker's first answer to the second connection. */

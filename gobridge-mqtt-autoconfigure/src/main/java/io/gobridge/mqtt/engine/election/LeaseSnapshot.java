@@ -52,7 +52,10 @@ record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String lea
 		return leadersRow() != null && rowOfSameBroker() == null;
 	}
 
-	/** Whether a probe might end the connection of the leader, according to its row. */
+	/**
+	 * Whether a standby must not probe the broker, since, by the leader's row, a
+	 * {@link ClientIdProbe} might take over the leader's connection.
+	 */
 	boolean leaderForbidsProbes() {
 		BrokerRow written = leadersRow();
 		return written != null && !leaderHasOtherBroker() && (written.verdict() == Verdict.PENDING

@@ -117,8 +117,8 @@ final class ProbedAttempt implements BrokerConnection {
 			return CompletableFuture.completedFuture(GIVEN_UP);
 		}
 		if (session != null && !hasSurvived(session)) {
-			// Without a confirmed lease, a new leader may have ended the session's
-			// connection, and not the probe.
+			// Blame the probe only while this instance is certain to be the leader.
+			// Otherwise a new leader may have taken the session over.
 			if (this.coordinator.isLeader()) {
 				reportIfEvicted(session, probe.connection());
 			}

@@ -43,8 +43,9 @@ public final class RenewalReporter {
 	/** Whether a report would change nothing, and so need not wake a thread. */
 	private boolean isUnchanged(long leaseNumber) {
 		ElectionFacts last = this.reported;
-		// While the session waits to reconnect, the leader's time to connect may run out
-		// without any event, so every renewal is reported.
+		// A leader that does not connect by a deadline must give up its lease, and no
+		// event marks that deadline. So report every renewal while the session waits to
+		// reconnect.
 		return last != null && !last.has(ElectionFlag.SESSION_BACKING_OFF) && this.coordinator.isCurrent(last)
 				&& this.rowWriter.isStored(last.ownRow(), leaseNumber);
 	}

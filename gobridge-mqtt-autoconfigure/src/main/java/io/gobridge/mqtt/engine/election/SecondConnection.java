@@ -126,7 +126,7 @@ public final class SecondConnection {
 	 */
 	private void dialSoonAfter(UnaryOperator<ElectionFacts> event) {
 		CompletableFuture<Void> awaited = this.permission;
-		// Read before the event is reported, since the event may complete the permission.
+		// Check the permission before reporting the event, which may complete it.
 		boolean given = awaited.isDone();
 		this.coordinator.report(event);
 		if (given) {

@@ -53,7 +53,8 @@ public final class AbandonedSessionDetector {
 	}
 
 	/**
-	 * Checks the possibly abandoned sessions whose next renewal is due.
+	 * Checks each possibly abandoned session whose {@link LastSeen} should have been
+	 * renewed by now.
 	 * @return whether no session is left to watch
 	 */
 	public boolean check(Instant now) {

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Imports the messages of old inboxes that replicas have left in a database. A session's
- * {@code store.import-from} selects such an inbox by its client identifier, or by the
- * session's own name if the session has the same identifier. For one thread at a time.
+ * Imports the messages of old inboxes that replicas have left in a database. An inbox is
+ * abandoned once no replica renews its lease. A session's {@code store.import-from}
+ * selects such an inbox by its client identifier, or by the session's own name if the
+ * session has the same identifier. For one thread at a time.
  */
 final class FormerInboxes implements AutoCloseable {
 
@@ -145,8 +146,8 @@ final class FormerInboxes implements AutoCloseable {
 	 */
 	void moveToDisk() {
 		if (this.inventory.takesTurns(this.session)) {
-			// Import nothing for an exclusive session, whose next leader could not reach
-			// this disk.
+			// Import nothing if the instances elect a leader for this session, since the
+			// next leader could not reach this disk.
 			return;
 		}
 		look(this.inventory.databases());

@@ -54,8 +54,8 @@ record ImportNames(List<String> values) {
 	}
 
 	/**
-	 * Returns the text by which a replica's lease records that this import is done. It is
-	 * independent of the order of the names.
+	 * Returns the text that is stored in the database to record this import as done. It
+	 * is independent of the order of the names.
 	 */
 	String recorded() {
 		return String.join(",", new TreeSet<>(this.values));

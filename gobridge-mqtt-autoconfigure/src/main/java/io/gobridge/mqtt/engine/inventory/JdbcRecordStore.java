@@ -295,9 +295,9 @@ public final class JdbcRecordStore implements RecordStore {
 			List<String> ids = template.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?",
 					(row, number) -> row.getString(1), JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", name));
 			if (!ids.isEmpty()) {
-				// An import deletes the originals of these messages. Update a row, so
-				// that the commit waits until the database's synchronous standby has the
-				// copies.
+				// An import takes these messages for copied, and deletes their originals.
+				// Update a row, so that the commit waits until the database's synchronous
+				// standby has the copies.
 				JdbcStatements.rewrite(template, "GOBRIDGE_OUTBOX", "STORED_AT", "MESSAGE", ids.get(ids.size() - 1));
 			}
 			return new HashSet<>(ids);

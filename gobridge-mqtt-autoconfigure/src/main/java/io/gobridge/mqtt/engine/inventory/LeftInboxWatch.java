@@ -35,9 +35,10 @@ final class LeftInboxWatch {
 	private static final Logger logger = LoggerFactory.getLogger(LeftInboxWatch.class);
 
 	/**
-	 * The number of consecutive checks in which a lease must be unchanged to count as
-	 * abandoned. After a database outage, this gives a leader a full lease duration to
-	 * renew, between the second check and the third. A handover also counts as a change.
+	 * The number of consecutive checks, one lease duration apart, in which a lease must
+	 * be unchanged to count as abandoned. Two would not suffice: a database outage
+	 * between them could have kept a live leader from renewing. A handover also counts as
+	 * a change.
 	 */
 	static final int UNCHANGED_LOOKS = 3;
 

@@ -60,8 +60,8 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	private final List<Runnable> checks = new ArrayList<>();
 
 	/**
-	 * The retry stores by owner. They are kept because each caches the arrival times that
-	 * it has read.
+	 * The retry stores by owner. They are reused because each caches the arrival times of
+	 * its messages.
 	 */
 	private final Map<String, RetryStore> retries = new ConcurrentHashMap<>();
 

@@ -14,7 +14,7 @@ import io.gobridge.mqtt.runtime.SessionSet;
  * topology provider. The histories' keys are hashes, so an operator could not otherwise
  * find them to erase a session.
  * <p>
- * Format 1 stores the owners under a reserved application name, so that
+ * The owners are stored under the reserved application name {@link #FORMAT}, so that
  * {@link AbandonedSessionDetector} does not take them for former identities of a
  * configured session.
  */

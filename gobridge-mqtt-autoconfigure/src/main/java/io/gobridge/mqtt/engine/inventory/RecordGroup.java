@@ -30,8 +30,9 @@ public record RecordGroup(Type type, String key, @Nullable String application, l
 	}
 
 	/**
-	 * Returns the configured session of a group of dead letters. The dead letters of a
-	 * retired session count for the configured session that it belongs to.
+	 * Returns the configured session of a group of dead letters. A session that only
+	 * empties a former client identifier, such as {@code default/old-id}, counts as
+	 * {@code default}.
 	 */
 	String session() {
 		return SessionSettings.configured(this.key);

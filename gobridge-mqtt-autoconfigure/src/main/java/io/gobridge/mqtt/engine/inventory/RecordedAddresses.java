@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Records the broker addresses of the subscription histories in a database, so that
  * warnings can name them. A history's own identity is only a hash.
  * <p>
- * Format 1 stores the addresses in the table of owners, as the client identifier under a
- * reserved application name. So they need no schema migration, and earlier releases
- * ignore them.
+ * The addresses are stored in the table of the histories' owners, in place of a client
+ * identifier, under the reserved application name {@link #FORMAT}. So they need no schema
+ * migration, and earlier releases ignore them.
  */
 final class RecordedAddresses {
 

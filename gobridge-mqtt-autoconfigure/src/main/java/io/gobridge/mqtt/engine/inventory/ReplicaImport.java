@@ -25,11 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out {@code store.import-from} for a replicated session, after the replica has
- * won the lease and before it connects. Until the lease's row records the import as done,
- * only a replica that can perform it may lead. Each step can be repeated, and later
- * takeovers import any leftovers that this replica finds. Used by the thread that polls
- * the lease.
+ * Carries out {@code store.import-from} for a replicated session: moves the records of
+ * its former stores into its current stores. That happens after the replica has won the
+ * lease and before it connects. Until the lease's row records the import as done, only a
+ * replica that can perform it may lead. Each step can be repeated, and later takeovers
+ * import any leftovers that this replica finds. Used by the thread that polls the lease.
  */
 final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
@@ -37,8 +37,8 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
 	/**
 	 * The most dead letters and retries that are imported before connecting, since no
-	 * replica is connected during the import and each record takes a commit. Their order
-	 * does not matter, so the rest are moved after the takeover.
+	 * replica is connected to the broker meanwhile and each record takes a commit. Their
+	 * order does not matter, so the rest are moved in the background.
 	 */
 	private static final int LETTERS_BEFORE_CONNECT = 100;
 
@@ -149,8 +149,9 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	private void lacksDirectory(boolean lacks) {
 		if (this.lacksDirectory != lacks) {
 			this.lacksDirectory = lacks;
-			// Ending the problem, or reporting it again afterwards, fires an event that
-			// has readiness checked again.
+			// Readiness depends on this field, but is only checked when a problem begins
+			// or ends. So end the problem; the caller reports it again if it still
+			// applies.
 			this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
 		}
 	}

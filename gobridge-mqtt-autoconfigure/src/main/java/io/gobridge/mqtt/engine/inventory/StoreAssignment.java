@@ -26,8 +26,8 @@ public record StoreAssignment(EngineSettings settings, SessionStore store, @Null
 		boolean hasLedgerBean, EmbeddedStores.Use directory) {
 
 	/**
-	 * Returns the session's name or, for a retired session, the name of the configured
-	 * session that it belongs to.
+	 * Returns the session's name. A session that only empties a former client identifier,
+	 * such as {@code default/old-id}, counts as {@code default}.
 	 */
 	public String session() {
 		return SessionSettings.configured(this.settings.session().name());

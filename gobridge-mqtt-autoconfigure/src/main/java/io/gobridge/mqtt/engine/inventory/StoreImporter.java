@@ -30,9 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the unclaimed records that {@code store.import-from} names to one session, before
- * it starts. A record is deleted only after its copy is durable, and copying it again has
- * no effect, so the next start completes an import that was interrupted.
+ * Moves unclaimed records, which no session reads, to the session whose
+ * {@code store.import-from} names them, before it starts. A record is deleted only after
+ * its copy is durable, and copying it again has no effect, so the next start completes an
+ * import that was interrupted.
  * <p>
  * Dead letters keep their identifiers. Retries are due at once, and their count may begin
  * again. Outbox messages keep their order, and go to the broker of the importing session.

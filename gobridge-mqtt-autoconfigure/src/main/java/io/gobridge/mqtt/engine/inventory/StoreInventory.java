@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Compares what the stores hold with what the sessions are configured to read. The
  * difference is <em>unclaimed</em>, whichever rename or change of settings caused it. A
  * session is either <em>configured</em> in the properties, or <em>provided</em> at run
- * time by a topology provider.
+ * time by a topology provider. A <em>retired</em> session is a former broker session that
+ * is being ended. The <em>ledger</em> stores each session's subscription history.
  */
 public final class StoreInventory {
 
@@ -255,8 +256,8 @@ public final class StoreInventory {
 
 	@Nullable RecordStore storeOf(StoreAssignment assignment, RecordGroup.Type type) {
 		EngineSettings settings = assignment.settings();
-		// Unless dead letters are in a database, the session claims the embedded ones: it
-		// still lists them if dead-letter.store is topic or none.
+		// Unless dead-letter.store is jdbc, the embedded store counts as the session's.
+		// Even with topic or none, the dead letters in it are still listed.
 		RecordStore deadLetters = choose(assignment, settings.stores().deadLetters() == DeadLetterStorage.JDBC);
 		return switch (type) {
 			case DEAD_LETTERS -> (assignment.deadLetterBean() == null) ? deadLetters : null;
@@ -317,7 +318,10 @@ public final class StoreInventory {
 		return histories;
 	}
 
-	/** The sessions in use whose ledger is in a store, by their current identity. */
+	/**
+	 * The configured sessions whose ledger is in the given store, by their current
+	 * identity.
+	 */
 	Map<LedgerIdentity, StoreAssignment> ledgersIn(RecordStore store) {
 		Map<LedgerIdentity, StoreAssignment> ledgers = new HashMap<>();
 		for (StoreAssignment assignment : bySession().values()) {

@@ -208,9 +208,9 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	}
 
 	/**
-	 * Returns advice for each kind of session that the application has, since a
-	 * subscription history does not say whether its session came from the properties or
-	 * from a topology provider.
+	 * Returns advice on abandoned subscriptions for each kind of session that the
+	 * application has, since a subscription history does not say whether its session came
+	 * from the properties or from a topology provider.
 	 */
 	private String remedyForAbandoned() {
 		String provided = "For a provided session that is removed, refused or changed, provide it as it was, or let it expire. ";

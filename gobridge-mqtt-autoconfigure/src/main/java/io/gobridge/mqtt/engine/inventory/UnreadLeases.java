@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * providers) and have no leading replica. An inbox changes only while a leader renews its
  * lease, so it is read once each time that the lease stops changing.
  * <p>
- * A provided session never imports messages. So its inbox never gains a message that is
- * older than the oldest one that a leader or an earlier read has found.
+ * The age of their messages decides which de-duplication keys must be kept. A provided
+ * session never imports messages, so its inbox never gains a message that is older than
+ * the oldest one that a leader or an earlier read has found.
  */
 final class UnreadLeases {
 
@@ -50,8 +51,8 @@ final class UnreadLeases {
 	private volatile Map<ReplicaIdentity, Sighting> sightings = Map.of();
 
 	/**
-	 * Whether de-duplication has asked for arrival times. Only then is an inbox read
-	 * although the providers still declare its session.
+	 * Whether de-duplication has asked for arrival times. Until then, an inbox is not
+	 * read if its session is still declared and uses this database.
 	 */
 	private volatile boolean arrivalsWanted;
 
