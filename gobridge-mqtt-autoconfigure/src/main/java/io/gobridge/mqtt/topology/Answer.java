@@ -23,8 +23,8 @@ final class Answer {
 	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
 
 	/**
-	 * The route registry's {@code ProvidedRoutes.mark()} before the providers were asked.
-	 * It shows which sessions have begun to lead since then.
+	 * The count of leadership takeovers before the providers were asked. If a session has
+	 * begun to lead since then, this answer may be too old for it.
 	 */
 	final long mark;
 

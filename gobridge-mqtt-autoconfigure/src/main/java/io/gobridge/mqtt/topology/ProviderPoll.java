@@ -188,8 +188,8 @@ public final class ProviderPoll implements AutoCloseable {
 	@Override
 	public void close() {
 		this.lock.run(() -> {
-			// Interrupt only a provider that hangs, since an interrupt can close an
-			// embedded database's files.
+			// Interrupt only a provider that hangs, since an interrupt can close the
+			// files of an embedded database that the provider reads.
 			if (this.run != null && this.run.overdue) {
 				this.run.thread.interrupt();
 			}
@@ -310,8 +310,9 @@ public final class ProviderPoll implements AutoCloseable {
 		private volatile String callee = "";
 
 		/**
-		 * Completes when the route changes of all answers so far are in effect. Earlier
-		 * answers count because an unchanged answer does not wait for their changes.
+		 * Completes when the route changes of all answers so far are in effect. An
+		 * unchanged answer makes no changes itself, but a refresh must still wait for
+		 * those of earlier answers.
 		 */
 		private CompletableFuture<Void> routed = CompletableFuture.completedFuture(null);
 
@@ -443,9 +444,9 @@ public final class ProviderPoll implements AutoCloseable {
 		private void failed(Throwable failure, List<CompletableFuture<Void>> refreshes) {
 			try {
 				Cause cause = Cause.thrown(this.callee + " threw", failure);
-				// Log each new kind of failure here. The session's problem is logged only
-				// when it begins, which may have been for a hang rather than this
-				// exception.
+				// Log each new kind of failure here. The published status is logged only
+				// when it first shows a failure, which may have been a hang rather than
+				// this exception.
 				if (isCurrent() && this.logged.add(cause.summary())) {
 					logger.warn("The providers have given no complete answer: {}", cause.summary(), failure);
 				}

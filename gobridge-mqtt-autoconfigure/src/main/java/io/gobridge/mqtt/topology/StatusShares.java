@@ -60,8 +60,9 @@ public final class StatusShares {
 		if (isSession(entry) || absent.contains(entry.named())) {
 			return Set.of();
 		}
-		// A refused route without a previous version has unknown filters, so it blocks
-		// unsubscribing: in its provided session, or else in all configured sessions.
+		// The filters of a refused route that has never run here are unknown, so old
+		// subscriptions are kept in case they are its own. That affects the provided
+		// session that it names, or else all configured sessions.
 		return (entry.named() != null && provided.contains(entry.named())) ? Set.of(entry.named()) : this.configured;
 	}
 

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Turns a {@link StatusShares share} of the {@link TopologyStatus} into the problems of a
- * session, or of the application. Internal, thread-safe.
+ * Reports failed topology providers and their refused entries as problems of one session,
+ * or of the application. Each gets only its {@link StatusShares share} of the
+ * {@link TopologyStatus}. Internal, thread-safe.
  */
 public final class TopologyReport {
 
@@ -64,9 +65,9 @@ public final class TopologyReport {
 	}
 
 	/**
-	 * Returns the reason why a standby is not ready before its providers have answered,
-	 * or {@code null}. Every standby starts in this state, so it is not among the
-	 * problems that are logged as warnings.
+	 * Returns a problem if this instance is a standby whose providers have not answered
+	 * yet, and so is not ready; otherwise {@code null}. Every standby starts in this
+	 * state, so it is not logged as a warning.
 	 */
 	public @Nullable Degradation unready() {
 		TopologyStatus current = this.status;

@@ -63,8 +63,9 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 		private static final int LONGEST_TEXT = 1000;
 
 		/**
-		 * Creates the cause for an exception. The starter's own refusals of a route quote
-		 * only the route's settings, so their text goes into the unmasked summary.
+		 * Creates the cause for an exception. The starter's own exceptions for an invalid
+		 * route contain no sensitive values, so their text goes into the summary, which
+		 * any user may see.
 		 */
 		public static Cause of(String action, Throwable failure) {
 			String message = failure.getMessage();
