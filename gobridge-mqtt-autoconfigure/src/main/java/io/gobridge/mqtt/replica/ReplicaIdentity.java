@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clientId the MQTT client identifier. The names of application and session would
  * not be unique, since the members of a shared subscription have the same names. A
- * session that a provider declares at run time has a {@linkplain #ofProvided key} instead
+ * <i>provided</i> session, which a topology provider declares at run time, has a
+ * {@linkplain #ofProvided key} instead
  * @param application the name of the application, or empty
  */
 public record ReplicaIdentity(String clientId, String application) {
@@ -29,8 +30,8 @@ public record ReplicaIdentity(String clientId, String application) {
 
 	/**
 	 * Identifies a provided session by its name, since users choose and change its client
-	 * identifier. Earlier releases take the key for a client identifier, and so find the
-	 * inbox.
+	 * identifier. The key takes the place of the client identifier, so earlier releases
+	 * can still find the inbox.
 	 */
 	public static ReplicaIdentity ofProvided(String application, String session) {
 		return new ReplicaIdentity(PROVIDED + application + "/" + session + END, application);

@@ -30,9 +30,9 @@ import org.springframework.jdbc.datasource.SmartDataSource;
 /**
  * The few database connections, outside the application's pool, that the sessions of a
  * replica share. One connection is reserved for renewing the leases. The rest are lent
- * for one statement at a time, and the stores, which call {@link #getConnection()}, never
- * hold more than half of the rest. The connection that was idle longest is lent first, so
- * a standby's polling keeps all connections in use. Thread-safe.
+ * for one statement at a time, and at most half of them to the JDBC stores, which call
+ * {@link #getConnection()}. The connection that was idle longest is lent first, so a
+ * standby's polling keeps all connections in use. Thread-safe.
  */
 public final class SharedConnections extends AbstractDataSource implements SmartDataSource, AutoCloseable {
 
@@ -154,8 +154,8 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	/**
 	 * Opens all connections that the sessions need, and keeps them usable until
 	 * {@link #close}.
-	 * @throws SQLException if a connection cannot be opened. After the first success,
-	 * only if too few are left to renew a lease and use its inbox
+	 * @throws SQLException if a connection cannot be opened. Once a call has succeeded,
+	 * later calls do nothing while two connections are open, which is enough for a leader
 	 */
 	public void hold() throws SQLException {
 		if (this.lock.get(() -> this.peak == 0 || (this.held && this.open > 1))) {
@@ -285,8 +285,8 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	}
 
 	/**
-	 * Replaces all connections. After a failover they are all silent or read-only, and
-	 * finding that out for each in turn would take many times as long.
+	 * Replaces all connections. After a database failover, they all hang or are
+	 * read-only, and letting each fail in turn would delay the recovery.
 	 */
 	public void distrust() {
 		this.lock.run(() -> this.generation++);

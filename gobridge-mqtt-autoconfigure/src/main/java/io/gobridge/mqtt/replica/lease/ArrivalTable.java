@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores when the oldest waiting message of each inbox arrived, so that other replicas do
- * not expire de-duplication keys that the backlog still needs. The records are rows of
- * {@code GOBRIDGE_OUTBOX_LEASE}, which saves a migration.
+ * not expire de-duplication keys that the backlog still needs. The records reuse the
+ * table {@code GOBRIDGE_OUTBOX_LEASE}, so they need no schema migration.
  * <p>
  * Each record names its tenure (one replica's time as the leader). So writes need not
  * check the lease: a former leader's late record counts as missing. For one thread at a

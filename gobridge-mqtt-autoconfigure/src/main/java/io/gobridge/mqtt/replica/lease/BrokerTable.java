@@ -31,8 +31,8 @@ public final class BrokerTable {
 	private static final String READ = "SELECT " + COLUMNS + " FROM " + TABLE + " WHERE INBOX_ID = ?";
 
 	/**
-	 * Requires that the writer holds the lease, so that a late statement of a former
-	 * leader changes nothing.
+	 * The SQL fragment that requires the writer to hold the lease, so that a late
+	 * statement of a former leader changes nothing.
 	 */
 	private static final String HELD = " FROM GOBRIDGE_SESSION_LEASE L WHERE L.INBOX_ID = ? AND L.HOLDER = ?";
 
@@ -107,7 +107,8 @@ public final class BrokerTable {
 		Object[] arguments = Stream.concat(values(row), Stream.of(this.inbox, Fence.text("HOLDER", row.holder())))
 			.toArray();
 		unlessMissing((connection) -> {
-			// A failover may have lost the row, and another replica may have created it.
+			// Fall back from update to insert, since a failover may have lost the row,
+			// and from insert to update, since another replica may have created the row.
 			if (!isMissing() && (!this.exists || connection.update(CHANGE, arguments) == 0)
 					&& connection.insert(CREATE, arguments).isEmpty()) {
 				connection.update(CHANGE, arguments);

@@ -37,8 +37,8 @@ public abstract class FencedTable implements AutoCloseable {
 	 * statement notices if a failover has lost it.
 	 */
 	protected final void insertFenced(String statement, long file, long at, byte[] content) throws IOException {
-		// FOR UPDATE makes a takeover wait for the commit, so the next leader sees the
-		// row.
+		// FOR UPDATE locks the lease, so a takeover waits for this commit and the next
+		// leader sees the inserted row.
 		fenced((fence) -> {
 			OptionalInt rows = this.connection.insert(statement + fence.condition() + " FOR UPDATE",
 					fence.arguments(file, at, content));
@@ -62,7 +62,8 @@ public abstract class FencedTable implements AutoCloseable {
 
 	/** Updates columns of the lease's row, if the fence holds. */
 	protected final void changeLease(String assignment, Object... values) throws IOException {
-		// Also raise BEAT: with useAffectedRows, MariaDB counts a row only if it changes.
+		// Also raise the renewal counter, so that the row always changes: with
+		// useAffectedRows, MariaDB counts only changed rows.
 		this.lease.changed(fenced((fence) -> this.connection
 			.update(LeaseTable.change(assignment + ", BEAT = BEAT + 1", fence), fence.arguments(values)) == 1));
 	}

@@ -25,11 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lease that makes a replica the leader of a session, for one <i>tenure</i>. The
- * {@link LeaseGroup} renews the lease several times a second. While renewals fail, the
- * lease <i>lapses</i>, which only pauses the tenure. The tenure is over when another
- * replica takes the lease, this replica gives it up, or the database loses commits. Each
- * statement checks for that with a {@link Fence}. Safe for any thread.
+ * The lease that makes a replica the leader of a session, for one <i>tenure</i> (an
+ * unbroken time as the leader). The {@link LeaseGroup} renews the lease several times a
+ * second, by raising a counter in its database row. While renewals fail, the lease
+ * <i>lapses</i>, which only pauses the tenure. The tenure is over when another replica
+ * takes the lease, this replica gives it up, or the database loses commits. Each
+ * statement checks for that with an SQL condition, the {@link Fence}. Safe for any
+ * thread.
  */
 public final class Lease {
 
@@ -188,7 +190,8 @@ public final class Lease {
 	}
 
 	/**
-	 * A statement has not passed its fence, which ends the tenure.
+	 * Ends the tenure because a statement has not passed its fence, unless that fence was
+	 * outdated.
 	 * @param row the lease as it was read afterwards
 	 */
 	void refused(Fence used, LeaseRow row) {
@@ -201,7 +204,7 @@ public final class Lease {
 	 */
 	void refused(Fence used, LeaseRow row, Executor callbacks) {
 		// Ignore an outdated fence: after a later write, this leader may itself have
-		// deleted the row that the fence required.
+		// deleted the inbox row that the fence required.
 		if (used.hasSameRow(fence())) {
 			if (this.refusedBy == null) {
 				this.refusedBy = row;
@@ -362,15 +365,18 @@ public final class Lease {
 		}
 	}
 
-	/** Returns whether the lease's counter has to be read, which the caller then does. */
+	/**
+	 * Returns whether the renewal counter is uncertain, and clears that flag. If so, the
+	 * caller must read the counter from the database.
+	 */
 	boolean takeUncertainty() {
 		return this.beatUncertain.getAndSet(false);
 	}
 
 	/**
-	 * Records a read after a {@link Renewal} that has found the lease still ours. If the
-	 * counter has risen since the previous read, the lease counts as renewed at the time
-	 * of that previous read.
+	 * Records the renewal counter that a {@link Renewal} has read while this replica
+	 * still holds the lease. If the counter has risen since the previous read, the lease
+	 * counts as renewed at the time of that previous read.
 	 */
 	void saw(long beat, long askedAt, boolean skipped) {
 		if (beat > this.beatRead) {

@@ -60,8 +60,8 @@ public final class LeaseCandidate implements AutoCloseable {
 	private @Nullable LeaseRow free;
 
 	/**
-	 * The renewals that the database had lost when this replica last tried to take the
-	 * lease, or {@code null}.
+	 * The renewals that a database failover had lost when this replica last tried to take
+	 * the lease, or {@code null}.
 	 */
 	private @Nullable LostRenewals lost;
 
@@ -76,9 +76,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	private boolean withLedger;
 
 	/**
-	 * Whether the last write was cancelled or got no answer. The lease may then show
-	 * cancelled commits, whose absence after a failover would be reported as a loss. So
-	 * the lease is not read until a write succeeds.
+	 * Whether the last write was cancelled or got no answer. If so, the lease is not read
+	 * until a write succeeds: it may show commits that were cancelled before they were
+	 * replicated, and a failover that drops them would be reported as a loss.
 	 */
 	private boolean writesBlocked;
 
@@ -127,17 +127,17 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Continues the record of the lease's progress that the session's previous version
-	 * has kept, so that a change of keys hides no lost commits. Called before the first
-	 * poll.
+	 * Takes over the {@link LeaseHistory} of the candidate that the session had before
+	 * its settings changed, so that lost commits are still detected. Called before the
+	 * first poll.
 	 */
 	public void continueFrom(LeaseCandidate previous) {
 		this.history = previous.history;
 	}
 
 	/**
-	 * Records a renewal by this replica. If its session restarts during a failover, the
-	 * next {@link #take} then finds the lost commits. Any thread.
+	 * Adds a renewal by this replica to the {@link LeaseHistory}, so that the next
+	 * {@link #take} notices if a database failover has lost that renewal. Any thread.
 	 */
 	public void recordRenewal(Lease lease) {
 		this.history.renewed(lease.fence(), this.clock.now());
@@ -238,9 +238,10 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Restarts the expiry timer whenever the leader has recovered any session from a
-	 * database failover. Recovering all sessions may take longer than a lease lasts, and
-	 * only that leader still has the lost messages.
+	 * Restarts the expiry timer whenever a leader has taken any lease of the group again,
+	 * as it does after a database failover. The leader may need longer than a lease lasts
+	 * to recover all sessions, and must keep its leases, since only it can store the lost
+	 * messages again.
 	 */
 	private void allowForRecovery() {
 		long seen = this.group.recoveries();
@@ -273,8 +274,8 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/**
 	 * After a successful {@link #take}, returns and clears the previous leader's renewals
-	 * that the database has lost, or returns {@code null}. That leader has not recovered
-	 * from the loss, or it would have begun another tenure.
+	 * that the database has lost, or returns {@code null}. A loss from which that leader
+	 * has recovered is not included.
 	 */
 	public @Nullable LostRenewals takeLostRenewals() {
 		LostRenewals renewals = this.lost;
@@ -300,8 +301,8 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.highestNumber = Math.max(this.highestNumber, this.table.lastStoredTenure());
 		}
 		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, holder(), row.firstBeatOfNext(), 0, 0);
-		// If the answer to an earlier take() was lost, the row is already ours, and the
-		// loss found then still applies.
+		// Look for lost renewals, unless the row comes from an earlier take() that
+		// succeeded without an answer. The result of that attempt then still applies.
 		if (!holder().equals(row.holder()) || row.number() != this.unconfirmedNumber) {
 			this.lost = this.history.lostBy(row);
 		}

@@ -73,7 +73,7 @@ public final class LeaseGroup {
 
 	/**
 	 * The variants of the {@link TrialWrites} that have succeeded: {@code true} with the
-	 * ledger's table, {@code false} without.
+	 * table of the subscription ledger, {@code false} without.
 	 */
 	private final Set<Boolean> passedTrials = new HashSet<>();
 

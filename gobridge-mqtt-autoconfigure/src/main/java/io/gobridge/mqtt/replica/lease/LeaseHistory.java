@@ -57,7 +57,9 @@ final class LeaseHistory {
 		return forgotten;
 	}
 
-	/** Records a renewal by this replica, unless a later tenure has been seen since. */
+	/**
+	 * Records a renewal by this replica, unless another lease number has been seen since.
+	 */
 	synchronized void renewed(Fence fence, Instant now) {
 		Sample sample = new Sample(fence.number(), LeaseRow.renewals(fence.beat()), now);
 		if (this.furthest != null && this.furthest.number == sample.number && this.furthest.isBefore(sample)) {

@@ -53,8 +53,8 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 			return (this.number == refused.number() && this.holder == null) ? Long.MAX_VALUE : 0;
 		}
 		long before = this.beat >>> Integer.SIZE;
-		// A successor that runs an earlier release does not update the upper 32 bits, so
-		// the count is then unknown.
+		// The count is known only from the tenure that directly follows, and only if its
+		// leader has updated the upper 32 bits, which earlier releases do not.
 		boolean known = this.number == refused.number() + 1 && before != refused.beat() >>> Integer.SIZE;
 		return (known && before < renewals(refused.beat())) ? before : Long.MAX_VALUE;
 	}

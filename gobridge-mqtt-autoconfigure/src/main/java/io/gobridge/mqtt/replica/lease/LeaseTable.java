@@ -98,7 +98,7 @@ final class LeaseTable implements AutoCloseable {
 				read.beat()) == 1;
 	}
 
-	/** Fails if the database only reads, or blocks writes to the lease. */
+	/** Fails if the database is read-only, or blocks writes to the lease. */
 	void tryWrite() throws SQLException {
 		this.connection.update("UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = BEAT WHERE INBOX_ID = ?", inbox());
 	}

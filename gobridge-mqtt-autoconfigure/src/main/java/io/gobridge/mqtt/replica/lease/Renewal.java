@@ -25,9 +25,9 @@ import io.gobridge.mqtt.transaction.Database.LeaseRenewal;
  * Renews several leases with one statement, each only if its {@link Fence} holds. If the
  * statement renews too few rows, a query finds out why.
  * <p>
- * The statement also detects requests from standbys: it skips a lease that has a waiting
- * request while its {@link RequestWatch} is asleep. The watch is then woken, and the
- * renewal repeated.
+ * The statement also detects operators' requests that standbys have forwarded: it skips a
+ * lease that has a waiting request while its {@link RequestWatch} is asleep (not
+ * polling). The watch is then woken, and the renewal repeated.
  */
 final class Renewal {
 
@@ -113,7 +113,7 @@ final class Renewal {
 
 	/**
 	 * Reads the leases, and tells each lease whether it was renewed, skipped or lost.
-	 * @param all whether the statement has renewed them all
+	 * @param all whether the statement has renewed all leases
 	 * @return whether a lease was skipped because a request waits
 	 */
 	private boolean readOutcomes(boolean all, long askedAt) throws SQLException {

@@ -57,8 +57,8 @@ public final class RequestRelay {
 	}
 
 	/**
-	 * Fails unless the leader answers forwarded requests. Its broker row shows that it
-	 * does, since the broker table and the request table came with the same version.
+	 * Fails unless the leader answers forwarded requests. A leader that has written a
+	 * {@link BrokerRow} does, since both features came with the same release.
 	 */
 	private void checkAnswers(@Nullable String leader) throws SQLException, UnansweredRequestException {
 		if (leader == null || leader.equals(this.candidate.holder())) {

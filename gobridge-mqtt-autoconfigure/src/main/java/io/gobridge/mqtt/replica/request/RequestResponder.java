@@ -168,7 +168,10 @@ final class RequestResponder implements RequestWatch {
 
 		private final byte[] token = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
 
-		/** The standby's last step that was acted on. It only rises. */
+		/**
+		 * The number of the standby's last step that the leader has acted on. It never
+		 * decreases.
+		 */
 		private int step;
 
 		private long steppedAt = RequestResponder.this.lease.clock().nanoTime();
@@ -178,7 +181,10 @@ final class RequestResponder implements RequestWatch {
 		/** The content of the leader's next step, once it is decided. */
 		private byte @Nullable [] reply;
 
-		/** The next part of the answer, while it is read or has not become a reply. */
+		/**
+		 * The task that reads the next part of the answer, until its result is moved to
+		 * {@link #reply}.
+		 */
 		private @Nullable CompletableFuture<byte[]> part;
 
 		private volatile @Nullable InputStream answer;
@@ -205,8 +211,8 @@ final class RequestResponder implements RequestWatch {
 				return content != null && RequestResponder.this.table.advance(row.id(), this.step + 1, content);
 			}
 			catch (SQLException ex) {
-				// Give up this request: the database may refuse only its answer, which
-				// must not block the other requests.
+				// Give up this request. The database may be refusing just this answer,
+				// and repeating the statement would then block the other requests.
 				this.failed = true;
 				logger.warn("The answer to a standby could not be stored: {}", StatementRunner.describe(ex));
 				throw ex;

@@ -92,9 +92,9 @@ public final class FormerInbox implements AutoCloseable {
 		try {
 			InboxVolume volume = InboxVolume.open(lease);
 			work.accept(volume.directory());
-			// Clear the record of an earlier import into this inbox. Its data has just
-			// been moved out, so replicas that return to this inbox must run their import
-			// again.
+			// Clear the note that this inbox has completed an import of its own. Its
+			// messages have just been moved out, so replicas that use this inbox again
+			// must repeat that import.
 			volume.recordImport("");
 		}
 		catch (StoreException ex) {

@@ -35,7 +35,7 @@ final class FrameTable extends FencedTable {
 	private static final int ROW_BYTES = 256 << 10;
 
 	/**
-	 * The most bytes in one {@link #INSERT_ROWS}. A usual frame fits, and so takes one
+	 * The most bytes in one {@link #INSERT_ROWS}: enough to store a typical frame in one
 	 * round trip to PostgreSQL.
 	 */
 	private static final int STATEMENT_BYTES = 8 * ROW_BYTES;
@@ -128,7 +128,10 @@ final class FrameTable extends FencedTable {
 		changeLease("HAS_INBOX = TRUE");
 	}
 
-	/** Whether a listing was stored once, as the lease or any remaining row shows. */
+	/**
+	 * Whether this inbox has ever had a listing, as a flag in the lease's row or any
+	 * remaining row of the inbox shows.
+	 */
 	boolean hadListing() throws IOException {
 		return !query(HAD_LISTING, (row) -> true, this.inbox, this.inbox).isEmpty();
 	}

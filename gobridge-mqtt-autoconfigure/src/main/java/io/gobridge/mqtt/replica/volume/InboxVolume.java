@@ -67,7 +67,10 @@ public final class InboxVolume {
 
 	private final Path directory;
 
-	/** Serves reads until the first write. Used only under {@link #storing}. */
+	/**
+	 * The cache that serves reads while the inbox opens, or {@code null} after the first
+	 * write. Read only under {@link #storing}.
+	 */
 	private volatile @Nullable OpeningReads opening;
 
 	/**

@@ -18,7 +18,10 @@ final class WriteBackLag {
 
 	private static final long MAX_LAG = Duration.ofMillis(250).toNanos();
 
-	/** How soon a wait notices a renewal of the lease, or that it is cancelled. */
+	/**
+	 * The initial interval at which a waiting thread checks whether the lease is renewed
+	 * or the wait is cancelled.
+	 */
 	private static final Duration CHECK = Duration.ofMillis(20);
 
 	private final Lease lease;
@@ -31,7 +34,10 @@ final class WriteBackLag {
 
 	private final Condition use = this.lock.newCondition();
 
-	/** Counts the writes; the three counts below never exceed it. */
+	/**
+	 * The number of writes so far. {@link #demanded}, {@link #taken} and {@link #stored}
+	 * never exceed it.
+	 */
 	private long written;
 
 	/** How many of the writes a thread waits for. */

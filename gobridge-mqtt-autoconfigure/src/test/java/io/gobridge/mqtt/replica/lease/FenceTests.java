@@ -110,8 +110,8 @@ class FenceTests {
 	}
 
 	/**
-	 * For a while after a database failover, a connection may lead to either the current
-	 * server or a lagging standby.
+	 * A read from a lagging standby must fail. For a while after a database failover, a
+	 * connection may lead to either that standby or the current server.
 	 */
 	@Test
 	void aStandbyThatLagsAnswersNoRead() throws IOException {
@@ -150,7 +150,7 @@ class FenceTests {
 	}
 
 	@Test
-	void aTakeoverAloneIsNoLoss() {
+	void aTakeoverWithoutAFailoverReportsNoLostRenewals() {
 		this.inbox.takeOver();
 		this.leader.renew();
 		assertThat(this.leader.isOver()).isTrue();

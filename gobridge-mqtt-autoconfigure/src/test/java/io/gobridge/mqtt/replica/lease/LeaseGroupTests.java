@@ -94,7 +94,7 @@ class LeaseGroupTests {
 	}
 
 	@Test
-	void eachLeaseIsRenewedBehindItsOwnFence() throws Exception {
+	void aJointRenewalEndsOnlyTheLeasesThatFailTheirFence() throws Exception {
 		List<Lease> all = lead(5);
 		for (Lease lease : all) {
 			new Frames(lease).insert(1, 0, FRAME);
@@ -232,7 +232,7 @@ class LeaseGroupTests {
 	}
 
 	@Test
-	void aStoreThatKeepsItsConnectionLeavesOneForTheFrames() throws Exception {
+	void storesCannotTakeTheConnectionThatTheInboxNeeds() throws Exception {
 		Lease lease = lead(1).get(0);
 		AtomicInteger lent = new AtomicInteger();
 		Connection first = this.connections.getConnection();

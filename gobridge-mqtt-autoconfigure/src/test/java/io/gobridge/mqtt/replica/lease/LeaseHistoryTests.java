@@ -52,7 +52,7 @@ class LeaseHistoryTests {
 	}
 
 	@Test
-	void aLostChangeOfLeaderIsToldOnce() {
+	void aLostChangeOfLeaderIsReportedOnce() {
 		saw(3, 20, "a");
 		saw(4, 5, "b");
 		saw(5, 5, "a");

@@ -111,7 +111,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void aTakeWhoseAnswerIsLostIsCompletedAtTheNextLook() throws SQLException {
+	void aTakeoverWhoseAnswerIsLostIsCompletedAtTheNextPoll() throws SQLException {
 		LeaseCandidate candidate = candidate(faulty());
 		look(candidate);
 		this.faults.failNext(Fault.ANSWER_LOST);
@@ -197,7 +197,7 @@ class LeaseTests {
 	}
 
 	@Test
-	void aRenewalAfterTheLastLookDefeatsTheTake() throws SQLException {
+	void aRenewalAfterTheStandbysLastPollPreventsTheTakeover() throws SQLException {
 		Semaphore awake = new Semaphore(0);
 		Lease leader = leadUntilSecondStatementHasTakenEffect(awake);
 		LeaseCandidate standby = candidate(this.database);

@@ -29,7 +29,7 @@ class LeaseWatchTests {
 	}
 
 	@Test
-	void aFreeLeaseIsTakenAtTheFirstLook() {
+	void aFreeLeaseMayBeTakenAtTheFirstPoll() {
 		assertThat(look(LeaseRow.ABSENT, 0)).isTrue();
 		assertThat(look(new LeaseRow(4, 9, null, null), 0)).isTrue();
 	}
@@ -43,7 +43,7 @@ class LeaseWatchTests {
 	}
 
 	@Test
-	void aFailedLookRestartsTheCount() {
+	void aFailedPollRestartsTheExpiryTimer() {
 		for (int i = 0; i < 29; i++) {
 			look(HELD, 100);
 		}
@@ -52,7 +52,7 @@ class LeaseWatchTests {
 	}
 
 	@Test
-	void aStandbyThatWasFrozenGivesTheLeaderItsTime() {
+	void aLongGapBetweenPollsDoesNotMakeTheLeaseRunOut() {
 		look(HELD, 0);
 		assertThat(look(HELD, 60_000)).isFalse();
 		assertThat(millisUntilItRunsOut(HELD)).isEqualTo(2500);

@@ -123,8 +123,8 @@ class RequestTableTests {
 	}
 
 	/**
-	 * Asserts which requests have run. First has a further request answered, which proves
-	 * that the leader has polled all rows.
+	 * Asserts which requests have run. It first sends another request and waits for the
+	 * answer, which proves that the leader has polled all rows.
 	 */
 	private void assertOnlyRan(String... requests) throws Exception {
 		request().send(false, "later".getBytes(StandardCharsets.UTF_8));
@@ -200,7 +200,7 @@ class RequestTableTests {
 	}
 
 	@Test
-	void aRequestWaitsForItsStandbyAndItsTenureAndIsDeletedInTheEnd() throws Exception {
+	void aRequestThatIsUnconfirmedOrForAnotherTenureIsDeletedWithoutRunning() throws Exception {
 		lead(true);
 		this.table.insert(ID, 1, true, PAUSE);
 		this.table.insert(ID + 1, 2, true, PAUSE);

@@ -96,7 +96,9 @@ public final class StoredInbox {
 		return take(null);
 	}
 
-	/** The leader continues with a new tenure, after a failover. */
+	/**
+	 * Lets the same leader take the lease again, as it does after a database failover.
+	 */
 	public Tenure takeAgain() {
 		return take(this.current.lease.fence().holder());
 	}
@@ -122,7 +124,7 @@ public final class StoredInbox {
 		return copy;
 	}
 
-	/** How many rows were changed by leaders whose lease had been taken. */
+	/** How many rows former leaders have changed after they lost the lease. */
 	public long staleChanges() {
 		return this.staleChanges;
 	}
