@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets another thread roll back a handler's transaction, by aborting its connection.
- * Otherwise a handler that hangs would keep its locks, and the other messages of its
- * transaction would wait for their own rows and keys.
+ * Otherwise a handler that hangs would keep its locks, which would block the retry of the
+ * other messages in its transaction.
  */
 final class ConnectionAbort {
 

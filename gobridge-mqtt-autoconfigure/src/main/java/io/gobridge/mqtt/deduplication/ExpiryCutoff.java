@@ -43,7 +43,10 @@ final class ExpiryCutoff {
 		this.earliestOriginOfLastPeriod = this.earliestOrigin;
 	}
 
-	/** Registers how long a route keeps its keys. The longest retention counts. */
+	/**
+	 * Registers how long a route keeps its keys. The longest retention of all routes is
+	 * used.
+	 */
 	synchronized void retain(Duration retention) {
 		this.retention = Collections.max(List.of(this.retention, retention));
 	}

@@ -15,8 +15,8 @@ import io.gobridge.mqtt.deduplication.KeyTable.ExpiredKey;
 final class ExpirySweep {
 
 	/**
-	 * Large, so that few queries are needed: each query scans again the deleted keys that
-	 * share the expiry time at which it starts.
+	 * The most keys that one query returns. The limit is high, since each further query
+	 * scans again the deleted keys at the expiry time where it starts.
 	 */
 	private static final int KEYS_PER_QUERY = 20_000;
 

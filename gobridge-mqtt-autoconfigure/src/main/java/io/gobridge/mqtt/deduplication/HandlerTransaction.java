@@ -51,7 +51,10 @@ public final class HandlerTransaction implements RouteTransaction {
 
 	private static final String KEYS = "deduplicateBy";
 
-	/** The attribute of the route that asks for the transaction. */
+	/**
+	 * The route attribute that needs the transaction, {@code deduplicateBy} or
+	 * {@code transactionSize}, for error messages.
+	 */
 	private final String setting;
 
 	private final SingletonSupplier<Optional<DataSource>> dataSource = SingletonSupplier.of(this::findDataSource);
@@ -211,9 +214,9 @@ public final class HandlerTransaction implements RouteTransaction {
 	public <T> T execute(Callable<T> work) throws Exception {
 		TransactionStatus status = this.manager.getTransaction(this.definition);
 		return new OpenTransaction(this.manager, status, boundConnection(), this.idleTimeout).complete(() -> {
-			// Check again that the handler may run: the database may have failed over
-			// during the wait for a connection. On the new primary, this call would
-			// overtake earlier messages that have to be handled again.
+			// Check again that the handler may run. During the wait for a connection, a
+			// database failover may have lost the work of earlier messages, which must
+			// then be handled again before this message.
 			AbandonableCall.admitCurrent();
 			return work.call();
 		});

@@ -23,22 +23,23 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 /**
  * Records de-duplication keys in the handler's transaction. Keys are inserted first, so
  * the primary key constraint decides which instance handles a message. Rows are read only
- * if the insert has skipped existing keys. A transaction that several calls share instead
- * reads its keys first and inserts them last.
+ * if the insert has skipped existing keys. A transaction that several handler calls share
+ * instead reads its keys first and inserts them last.
  * <p>
  * A redriven dead letter whose key is stored with another payload gets a second row,
  * whose key is the digest of key and payload.
  * <p>
  * An alias is another key under which a message may already be stored. Aliases are looked
- * up first, and a stored alias then takes the place of the key. While the table may hold
- * the {@linkplain DeduplicationKeys kind of key} that this store does not write, each key
- * has an alias of that kind.
+ * up first, and a stored alias then takes the place of the key. There are two
+ * {@linkplain DeduplicationKeys kinds of key}, digests and sorted keys, and this store
+ * writes one kind. While the table may hold the other kind, each key has an alias of that
+ * kind.
  */
 final class JdbcMessageKeys implements MessageKeys {
 
 	/**
-	 * How often the keys are inserted if other transactions conflict. The handler has not
-	 * been called yet, so these attempts use up none of the message's retries.
+	 * The most attempts to insert the keys when other transactions conflict. The handler
+	 * has not been called yet, so these attempts use up none of the message's retries.
 	 */
 	private static final int ATTEMPTS = 8;
 

@@ -11,23 +11,23 @@ import io.gobridge.mqtt.store.JdbcStatements;
 
 /**
  * Tracks which kinds of de-duplication key, sorted keys or digests, one database may hold
- * for the application. A route can then skip the look-up of the kind that it does not
- * write. The answer comes from the table alone, so it needs no clock and no state that
- * outlives a restart.
+ * for the application. A route writes one kind, and need not look up the other kind if
+ * the table has none.
  * <p>
- * A table without digests proves little, since an older instance may write a digest at
+ * An empty range of digests is not enough, since an older instance may write a digest at
  * any moment. So digests are ruled out only once a sorted key has expired too: then only
- * sorted keys have been written for a whole retention period.
+ * sorted keys have been written for a whole retention period. This needs no clock and no
+ * state that outlives a restart.
  * <p>
- * The queries are not run for each message, because they scan every deleted index entry
- * until the database has vacuumed. For the same reason, a kind that no route asks about
- * is assumed to exist once sorted keys are being deleted.
+ * The queries scan deleted index entries until the database has vacuumed, so they are not
+ * run for each message. Once sorted keys expire, they also leave out a kind that no route
+ * asks about.
  */
 final class KeyCensus {
 
 	/**
-	 * Finds any key in a range. Searches downwards to meet few deleted index entries,
-	 * since the highest of ascending keys are deleted last.
+	 * Finds any key in a range. Searches from the highest key, since low keys usually
+	 * expire first and leave deleted index entries to scan.
 	 */
 	private static final String ANY_KEY = "SELECT KEY_DIGEST FROM GOBRIDGE_MESSAGE_KEY WHERE KEY_DIGEST BETWEEN ? AND ? ORDER BY KEY_DIGEST DESC LIMIT 1";
 

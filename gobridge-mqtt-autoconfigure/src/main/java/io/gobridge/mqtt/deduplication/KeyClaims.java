@@ -3,13 +3,13 @@ package io.gobridge.mqtt.deduplication;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The values of the column {@code CLAIM}, by which a transaction recognizes the
- * de-duplication keys that it has inserted. This is a stored format. In form 1, a claim
- * is any random number. Form 2 adds pending claims, whose upper half is a fixed value:
- * the handler of such a key has not succeeded, so the key does not count.
+ * The values of the column {@code CLAIM}: random numbers by which a transaction
+ * recognizes the de-duplication keys that it has inserted. A claim whose upper half is a
+ * fixed value is <i>pending</i>: the handler has not succeeded yet, so the key does not
+ * make a message a duplicate.
  * <p>
- * One in four billion claims of form 1 looks pending by chance. A copy of its message is
- * handled again.
+ * This is form 2 of a stored format. Form 1 had no pending claims, so one in four billion
+ * of its claims looks pending by chance, and a copy of that message is handled again.
  */
 final class KeyClaims {
 

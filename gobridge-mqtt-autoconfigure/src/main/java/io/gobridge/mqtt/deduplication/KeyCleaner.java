@@ -104,8 +104,8 @@ final class KeyCleaner implements AutoCloseable {
 				database.overdue.check(database.direct, database.name, round);
 			}
 			finally {
-				// Also after a failed deletion, or routes would not learn that the table
-				// has both kinds of key, sorted keys and digests.
+				// Even if the deletion has failed, check which kinds of key (sorted keys
+				// or digests) the table holds, since routes look up only those kinds.
 				database.direct.updateCensus();
 			}
 			database.warned = false;

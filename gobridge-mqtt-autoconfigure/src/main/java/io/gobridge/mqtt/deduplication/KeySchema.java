@@ -97,8 +97,8 @@ final class KeySchema {
 	}
 
 	private void prepare(Connection connection) throws SQLException {
-		// Look up the product by the directory name of its script, which ignores the case
-		// of the name that the driver reports.
+		// Look up the product again by its platform name, so that it is recognized
+		// whatever letter case the driver reports.
 		this.database = Database.ofPlatform(Database.of(connection).platform());
 		// Use auto-commit, because PostgreSQL would abort a transaction if the probe
 		// fails.

@@ -36,8 +36,9 @@ import org.springframework.transaction.TransactionException;
  * thread's transaction.
  * <p>
  * An insert skips the keys that exist, because a failed statement would abort a
- * PostgreSQL transaction. Each row carries the random claim of the transaction that wrote
- * it, by which that transaction recognizes its own rows.
+ * PostgreSQL transaction. Each row carries a <i>claim</i>, a random number by which a
+ * transaction recognizes the rows that it wrote. A key with a <i>pending</i> claim does
+ * not count as handled yet.
  */
 final class KeyTable {
 
@@ -184,10 +185,10 @@ final class KeyTable {
 	}
 
 	/**
-	 * Makes the commit of a PostgreSQL transaction that has found only known keys wait
-	 * for the synchronous standby. A known key may come from a cancelled commit, and so
-	 * may not be replicated yet. PostgreSQL waits only after a write, so this takes the
-	 * weakest row lock, which counts as a write and blocks no other copy of the message.
+	 * Makes a PostgreSQL transaction that has inserted no key wait for the synchronous
+	 * standby at its commit. An existing key may not be replicated yet, if its own commit
+	 * was cancelled. PostgreSQL waits only after a write, so this takes the weakest row
+	 * lock, which counts as a write and blocks no other copy of the message.
 	 */
 	void awaitStandbyFor(StoredKey known) {
 		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS
@@ -273,8 +274,8 @@ final class KeyTable {
 	}
 
 	/**
-	 * Returns the exception that prevents the commit. It is not a
-	 * {@code TransactionException}, after which Spring would not roll back.
+	 * Returns the exception that prevents the commit. It must not be a
+	 * {@code TransactionException}, or Spring would not roll back.
 	 */
 	private static RuntimeException rolledBack(Throwable cause) {
 		return new IllegalStateException(

@@ -16,10 +16,10 @@ import io.gobridge.mqtt.transaction.SqlError;
 import io.gobridge.mqtt.transaction.TransactionRefusals;
 
 /**
- * Watches a transaction that the engine has begun only because of
- * {@code transactionSize}. Prevents the commit if the database has undone work of the
- * handler's calls, and reports a {@link SharingObstacle} if a failure may be due to that
- * transaction.
+ * Watches a transaction that the engine has begun only so that several handler calls can
+ * share it ({@code transactionSize}). Prevents the commit if the database has undone work
+ * of the calls, which a savepoint reveals. If a failure may be due to that transaction,
+ * reports a {@link SharingObstacle}, a reason not to share transactions.
  */
 final class ObstacleWatch {
 
@@ -79,7 +79,8 @@ final class ObstacleWatch {
 			this.loneGuard = (this.connection != null) ? SavepointGuard.setAgainstRollback(this.connection) : null;
 		}
 		catch (IllegalStateException ex) {
-			// A lazy connection, for which a routing data source has no target yet.
+			// No savepoint can be set: the connection is a lazy proxy, and its routing
+			// data source has no target yet.
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException("The savepoint of the handler's transaction cannot be set", ex);
@@ -110,8 +111,8 @@ final class ObstacleWatch {
 			AbortedTransactions.failIfAborted(connection);
 		}
 		catch (IllegalStateException ex) {
-			// A lazy connection that the handler has not used, and for which a routing
-			// data source has no target.
+			// Nothing to check: the connection is a lazy proxy that the handler has not
+			// used, and its routing data source has no target.
 		}
 	}
 

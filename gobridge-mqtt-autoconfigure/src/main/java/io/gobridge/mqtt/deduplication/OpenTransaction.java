@@ -143,8 +143,9 @@ final class OpenTransaction {
 	/** The last steps that can prevent the commit. */
 	private void prepare() throws Exception {
 		if (this.shield != null && this.status.isRollbackOnly()) {
-			// At this point Spring would commit but report a rollback, so all messages of
-			// the transaction would be handled again.
+			// Throw to force a rollback. Spring has already checked for rollback-only, so
+			// it would commit but report a rollback, and all messages of the transaction
+			// would be handled again.
 			throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
 		}
 		TransactionalHandler.awaitPublishes();

@@ -66,7 +66,8 @@ final class PendingIdleTimeout {
 			}
 		}
 		catch (IllegalStateException ex) {
-			// A lazy connection, for which a routing data source has no target yet.
+			// The timeout cannot be sent: the connection is a lazy proxy, and its routing
+			// data source has no target yet.
 		}
 		catch (SQLException ex) {
 			throw new CannotCreateTransactionException("route.transaction-idle-timeout cannot be applied", ex);

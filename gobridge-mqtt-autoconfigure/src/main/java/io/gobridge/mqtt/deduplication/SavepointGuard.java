@@ -36,7 +36,7 @@ final class SavepointGuard {
 
 	/**
 	 * H2's driver ignores the release of a savepoint, so a row in a temporary table is
-	 * used to detect a rollback.
+	 * used to detect the end of the transaction.
 	 */
 	private static final String H2_DRIVER = "H2 JDBC Driver";
 
