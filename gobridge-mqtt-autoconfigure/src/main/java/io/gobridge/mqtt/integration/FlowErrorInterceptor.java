@@ -25,9 +25,10 @@ import org.springframework.messaging.support.ExecutorChannelInterceptor;
 import org.springframework.messaging.support.InterceptableChannel;
 
 /**
- * Rejects a manually settled delivery whose flow failed on another thread. Executors and
- * pollers report such a failure only to the global error channel. Left unacknowledged,
- * the delivery would hold back all later acknowledgements of the session.
+ * Rejects a delivery with manual acknowledgement whose integration flow failed on another
+ * thread. Executors and pollers report such a failure only to the global error channel.
+ * Left unacknowledged, the delivery would hold back all later acknowledgements of the
+ * session.
  */
 final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 
@@ -47,9 +48,9 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 	}
 
 	/**
-	 * Adds this to the global error channel, once, if that is a direct or
-	 * publish-subscribe channel. The flow behind any other channel may settle a message
-	 * at any time.
+	 * Adds this interceptor to the global error channel, once, if that is a direct or
+	 * publish-subscribe channel. With any other channel, the error flow may still
+	 * acknowledge or reject the message at any later time.
 	 */
 	void install(BeanFactory beanFactory) {
 		String name = IntegrationContextUtils.ERROR_CHANNEL_BEAN_NAME;

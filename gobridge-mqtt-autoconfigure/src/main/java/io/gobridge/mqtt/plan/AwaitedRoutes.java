@@ -3,9 +3,9 @@ package io.gobridge.mqtt.plan;
 import java.util.Set;
 
 /**
- * The routes of topology providers that a session may still lack. The filters, backlogs
- * and stored retries that an earlier process has left for these routes are kept without a
- * time limit. Internal.
+ * The routes that topology providers, which declare routes at run time, may still add to
+ * a session. The filters, backlogs and stored retries that an earlier process has left
+ * for these routes are kept without a time limit. Internal.
  *
  * @param all whether any route may be missing, because the providers have not answered
  * since the session became active in this process

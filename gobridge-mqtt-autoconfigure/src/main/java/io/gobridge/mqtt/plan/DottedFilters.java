@@ -62,9 +62,9 @@ public final class DottedFilters {
 
 	/**
 	 * Returns the topic name with its dots restored, or {@code null} to leave it
-	 * unchanged. On other brokers, {@code a/b} and {@code a.b} are different topics. So a
-	 * topic that filters already match is only restored if the broker is known to rewrite
-	 * topics, and these filters match the result too.
+	 * unchanged. On other brokers, {@code a/b} and {@code a.b} are different topics. So
+	 * if some filters match the topic as received, it is restored only if the broker is
+	 * known to rewrite topics and those filters also match the restored name.
 	 */
 	@Nullable String restore(String topic, boolean rewriting) {
 		if (topic.indexOf('.') >= 0 || !this.rewritten.matchesAny(topic)) {

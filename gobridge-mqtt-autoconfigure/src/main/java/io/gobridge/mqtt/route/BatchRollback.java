@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.route;
 
 /**
- * What a rollback inside a batch handler means for the messages before the index of its
- * {@link MqttBatchException}. Internal.
+ * Decides whether the messages before the index of an {@link MqttBatchException} count as
+ * handled, if a transaction has rolled back inside the batch handler. Internal.
  */
 public enum BatchRollback {
 

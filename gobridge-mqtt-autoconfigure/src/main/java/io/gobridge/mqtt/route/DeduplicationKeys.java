@@ -13,9 +13,9 @@ public enum DeduplicationKeys {
 	DIGEST,
 
 	/**
-	 * Keys are sorted by route, topic and the numbers or times in the value, so that a
-	 * device that counts upwards keeps inserting into the same page. A version without
-	 * this setting does not see such keys.
+	 * Keys are sorted by route, topic and the numbers or times in their text, so that a
+	 * device's consecutive keys go to the same page of the index. A version without this
+	 * setting does not see such keys.
 	 */
 	SORTED
 

@@ -54,7 +54,8 @@ final class PayloadHandlers<T> {
 		this.content = definition.content();
 		this.settings = SingletonSupplier.of(settings);
 		try {
-			// Bytes need no converters, so a registry without any can have such a route.
+			// Do not ask for the converters if the payload is byte[], so that such a
+			// route also works where none are configured.
 			this.payload = (type == byte[].class) ? (invocation) -> invocation.content().payload()
 					: new PayloadArguments(this.settings.get(), false, this.content).reader(type, hint);
 		}

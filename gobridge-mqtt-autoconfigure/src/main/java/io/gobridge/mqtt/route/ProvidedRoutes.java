@@ -133,9 +133,9 @@ public final class ProvidedRoutes {
 	 * @param mark the result of {@link #mark()} before the providers were asked
 	 * @param entries the routes by id. Only those that have changed are built
 	 * @param invalid the ids of entries that the caller has refused
-	 * @param changing the sessions that are stopping or have yet to be created. Routes
-	 * that are in such a session, or name it, stay unchanged, so that its subscriptions
-	 * are kept
+	 * @param changing the sessions that are stopping or have yet to be created. Running
+	 * routes and entries of such a session stay unchanged, so that its subscriptions are
+	 * kept
 	 * @return the outcome, with the entries that were refused
 	 */
 	public Outcome apply(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid,
@@ -276,8 +276,9 @@ public final class ProvidedRoutes {
 		}
 
 		/**
-		 * Returns the ids of the refused routes that a session has to wait for. A
-		 * provided session does not wait for entries that name another session.
+		 * Returns the ids of the refused routes whose subscriptions and backlogs a
+		 * session has to keep. A session that comes from a provider leaves out the
+		 * entries of other sessions.
 		 */
 		private Set<String> missingIn(String session, Set<String> absent) {
 			if (!ProvidedRoutes.this.factory.providedSessions().contains(session)) {

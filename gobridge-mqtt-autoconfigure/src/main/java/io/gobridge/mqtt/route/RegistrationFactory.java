@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns configured definitions into registrations. That may create beans and reach the
- * database, so it happens outside the lock of the registry.
+ * Turns route definitions into {@link RouteRegistration}s. That may create beans and
+ * reach the database, so it happens outside the lock of the route registry.
  */
 record RegistrationFactory(List<String> sessions, Set<String> providedSessions, String defaultSession,
 		Supplier<HandlerMethodSettings> settings, RouteConfiguration configuration) {
@@ -64,7 +64,8 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 
 	/**
 	 * Creates the next version of an edited route. It can also read the topics that the
-	 * edit drops, because their last messages would otherwise be left without a route.
+	 * edit drops, because messages that are still queued for those topics would otherwise
+	 * have no route.
 	 */
 	RouteRegistration nextVersion(RouteRegistration previous, MqttRouteDefinition edited) {
 		previous.markEdited();

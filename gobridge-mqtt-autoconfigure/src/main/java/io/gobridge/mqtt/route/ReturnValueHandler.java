@@ -124,8 +124,9 @@ final class ReturnValueHandler {
 
 	private CompletionStage<?> replyWhenResolved(List<MqttDelivery> requests, Object work, ReplyPublisher target) {
 		StreamedReplies stream = new StreamedReplies(new CompletableFuture<>(), new CompletableFuture<>());
-		// Normally completes when the work ends. If some replies must be sent before
-		// then, it completes early with the StreamedReplies.
+		// The outcome normally completes when the handler's asynchronous work ends. If a
+		// stream's replies must be sent before then, it completes early with the
+		// StreamedReplies.
 		CompletableFuture<@Nullable Object> outcome = stream.rest().copy();
 		ReplySink sink = new ReplySink(requests, (element) -> sizeOf(requests.get(0), element, target),
 				(origin, elements) -> {

@@ -17,7 +17,7 @@ public interface SourcedAcknowledgment extends Acknowledgment {
 	/**
 	 * Whether the inbox or the broker still waits for this acknowledgement. The broker
 	 * waits only on the connection that delivered the message.
-	 * @return whether settling has an effect
+	 * @return whether acknowledging the message still has an effect
 	 */
 	boolean isOwed();
 

@@ -72,9 +72,10 @@ public final class TransactedMessage {
 	}
 
 	/**
-	 * Returns the handler's result, or throws if it has failed or is unfinished. This
-	 * check is needed at run time, because a method that is declared to return
-	 * {@code Object} may return a future.
+	 * Returns the handler's result, or throws if that result has failed or is still
+	 * unfinished, and so could not commit with the transaction. This check is needed at
+	 * run time, because a method that is declared to return {@code Object} may return a
+	 * future.
 	 */
 	static @Nullable CompletionStage<?> finished(@Nullable CompletionStage<?> stage, TransactionSetting setting)
 			throws Exception {
@@ -101,8 +102,8 @@ public final class TransactedMessage {
 	private static final class EarlySettlement implements Acknowledgment {
 
 		/**
-		 * {@code null} until the message is settled. Then the exception that rolls the
-		 * transaction back, or empty if it may commit.
+		 * {@code null} until the handler has used this acknowledgement or has returned.
+		 * Then the exception that rolls the transaction back, or empty if it may commit.
 		 */
 		private final AtomicReference<@Nullable Optional<Throwable>> outcome = new AtomicReference<>();
 

@@ -240,8 +240,8 @@ public final class TransactionalHandler {
 	private Committed callOnce(List<TransactedMessage> messages, List<Verdict> verdicts) throws Exception {
 		if (this.route.transactionSize() > 0) {
 			// Only log the failures of after-commit callbacks, as a shared transaction
-			// does. Otherwise the outcome would depend on whether other messages happen
-			// to be waiting.
+			// does. Otherwise a message's outcome would depend on whether it happens to
+			// share its transaction.
 			transaction(messages.get(0)).containAfterCommitFailures(() -> {
 			});
 		}
@@ -277,7 +277,7 @@ public final class TransactionalHandler {
 	 * stored. Called after the handler, and again after the before-commit callbacks,
 	 * which may publish too.
 	 * @throws Exception if the transaction must not commit, because a publish was not
-	 * stored or the call was abandoned
+	 * stored or the engine has abandoned the handler's call
 	 */
 	public static void awaitPublishes() throws Exception {
 		IgnoredPublishes.awaitIndependent();
@@ -300,7 +300,7 @@ public final class TransactionalHandler {
 	 * remaining messages are not handled, and their keys are not stored.
 	 * @param messages at least one message; all {@linkplain #canShare can share} a
 	 * transaction
-	 * @return the verdicts of the messages that have committed
+	 * @return for each message that has committed, whether it was new
 	 * @throws Exception if no message was handled, or if that is unknown
 	 */
 	public List<Verdict> share(List<TransactedMessage> messages, Caller caller) throws Exception {

@@ -23,10 +23,10 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Wraps the deserializer of a number, boolean or string, and tells the
- * {@link WatchedContext} which property and parser are being read, for its warnings. The
- * parser can differ from the context's own, because Jackson buffers the members before a
- * type id. {@code @JacksonStdImpl} keeps the fast paths that Jackson has for its own
- * deserializers.
+ * {@link WatchedContext} which property and parser are being read, for its warnings about
+ * lossy coercions. The parser can differ from the context's own, because Jackson replays
+ * the members that precede a polymorphic type id from a buffer. {@code @JacksonStdImpl}
+ * keeps the fast paths that Jackson has for its own deserializers.
  */
 @JacksonStdImpl
 class ScalarWatch extends ValueWatch {
@@ -76,7 +76,7 @@ class ScalarWatch extends ValueWatch {
 	}
 
 	final Object delegate(JsonParser parser, DeserializationContext context) {
-		// The context may be an ordinary one: a custom deserializer may cache this
+		// The context need not be a WatchedContext: a custom deserializer may cache this
 		// wrapper, and use it with the application's own mapper too.
 		if (context instanceof WatchedContext watched) {
 			watched.begin(parser, this.property);

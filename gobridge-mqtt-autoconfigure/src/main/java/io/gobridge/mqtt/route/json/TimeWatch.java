@@ -33,8 +33,9 @@ import tools.jackson.databind.util.StdDateFormat;
 final class TimeWatch extends ValueWatch {
 
 	/**
-	 * Only set for {@code Date} and {@code Calendar}. The other types either refuse a
-	 * time without an offset, or have no offset.
+	 * The check for text without an offset, or {@code null} unless the type is
+	 * {@code Date} or {@code Calendar}. The other types either refuse such text, or have
+	 * no offset.
 	 */
 	private final @Nullable Offsets offsets;
 

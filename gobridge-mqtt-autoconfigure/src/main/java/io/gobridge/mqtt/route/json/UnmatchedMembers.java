@@ -66,8 +66,8 @@ final class UnmatchedMembers {
 	}
 
 	/**
-	 * Makes a cheap first check of a value for which Jackson has read no number, boolean,
-	 * string, enum or time.
+	 * Checks, without parsing again, whether a value may have had no property set. Called
+	 * only if Jackson has read no number, boolean, string, enum or time from the payload.
 	 * @param root the parser's context of the payload, which has been read to its end
 	 * @return a {@link Suspect} if the member names have to be parsed again, otherwise
 	 * the value

@@ -25,8 +25,8 @@ import tools.jackson.databind.type.LogicalType;
 /**
  * Jackson's context for reading one payload, extended to warn about lossy coercions, such
  * as 1.5 to an integer or 2 to a boolean. Jackson consults the context for each value
- * whose shape differs from its target type, also in arrays. Only one result changes: NaN
- * fails instead of becoming the integer 0.
+ * whose shape differs from its target type, also in arrays. Values are read as usual,
+ * except that NaN fails instead of becoming the integer 0.
  */
 @SuppressWarnings("unchecked") // Jackson's own readTree
 final class WatchedContext extends DeserializationContextExt {

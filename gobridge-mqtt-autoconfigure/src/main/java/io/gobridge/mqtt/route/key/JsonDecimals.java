@@ -36,7 +36,10 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 
 	private static final int SAFE_EXPONENT_DIGITS = 2;
 
-	/** Lenient, since the application's own mapper has accepted the payload. */
+	/**
+	 * Accepts all non-standard JSON that Jackson can read, since the application's own
+	 * mapper may have done so.
+	 */
 	private static final JsonMapper MAPPER = JsonMapper.builder().enable(JsonReadFeature.values()).build();
 
 	private static final PayloadText TEXT = new PayloadText(PayloadRemedies.NONE, false);
@@ -164,7 +167,8 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 			exact = new BigDecimal(text).stripTrailingZeros();
 		}
 		catch (NumberFormatException | ArithmeticException ex) {
-			// NaN, or an exponent beyond an int.
+			// BigDecimal cannot hold NaN, infinity or an exponent beyond an int, so keep
+			// the double.
 			return same(rounded);
 		}
 		boolean inRange = Double.isFinite(rounded) && Math.abs(rounded) >= Double.MIN_NORMAL;

@@ -43,10 +43,11 @@ import io.gobridge.mqtt.runtime.ClassNames;
  * of its route. The expression can read properties and call instance methods, and reaches
  * no types, constructors or beans. Thread-safe.
  * <p>
- * The encoding of a value is a stored format. Form 1 has the value as it was converted.
- * Form 2 adds the digits that the conversion of a JSON decimal has lost, and is used only
- * if it has lost some. The {@code text} and {@code series} of a {@link MessageKeys.Key}
- * belong to the format too, since sorted keys are built from them.
+ * The encoding of the expression's value is a stored format with two forms. Form 1 has
+ * the value from the converted payload. Form 2 adds the digits that the conversion of a
+ * JSON decimal has lost, and is used only if it has lost some. The {@code text} and
+ * {@code series} of a {@link MessageKeys.Key} belong to the format too, since sorted keys
+ * are built from them.
  * <p>
  * A decimal in JSON counts by its value, so 1.5 and 1.50 are one key, except in a
  * {@code BigDecimal} property; 1 and 1.0 are two. Maps and sets count by
@@ -211,8 +212,8 @@ public final class KeyExpression {
 			value = evaluate(this.evaluator, root);
 		}
 		catch (MissingKeyException ex) {
-			// Boxed value classes are only the fallback, because existing keys were made
-			// from the unboxed values that getters return.
+			// Only now try Kotlin's value classes in their boxed form. The unboxed values
+			// that getters return come first, since stored keys were made from them.
 			if (this.boxingEvaluator == null) {
 				throw ex;
 			}

@@ -84,7 +84,8 @@ public interface MessageKeys {
 	}
 
 	/**
-	 * The digest of a key under an earlier route id, or in an earlier form.
+	 * The digest of a key under an earlier route id, or with an earlier encoding of its
+	 * value.
 	 *
 	 * @param value the digest
 	 * @param series the hash code of that route id and the topic

@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.route.key;
 
-/** Why the messages of a route cannot share transactions. */
+/**
+ * Why a route with a {@code transactionSize} cannot handle several messages in one shared
+ * transaction.
+ */
 public enum SharingObstacle {
 
 	/** A deadlock, a serialization failure or a lock timeout. */
@@ -40,7 +43,7 @@ public enum SharingObstacle {
 			"its JDBC driver or transaction manager cannot set and release savepoints, so a rollback during a "
 					+ "call would go unnoticed. Remove transactionSize, or use a batch route"),
 
-	/** A call has lasted longer than {@code route.stuck-after}. */
+	/** A handler's call has lasted longer than {@code route.stuck-after}. */
 	STUCK(false,
 			"its handler got stuck in a shared transaction, which was rolled back. Work in REQUIRES_NEW or on another "
 					+ "connection may have waited for the lock of an earlier message. If so, remove transactionSize");

@@ -38,7 +38,7 @@ public final class TransactionSharing {
 
 	private final SessionClock clock;
 
-	/** Guards the two fields below, and changes of the latest suspension. */
+	/** Guards {@link #pauses}, {@link #warned} and writes to {@link #latest}. */
 	private final Mutex lock = new Mutex();
 
 	private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);

@@ -20,8 +20,9 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Calls a Kotlin function so that parameters without a value get their defaults. It uses
- * the static method that the compiler writes for this: unlike {@code callBy}, that takes
- * and returns value classes as the function itself does.
+ * the {@code $default} method that the compiler generates. Unlike
+ * {@code KFunction.callBy}, that method takes and returns value classes in the same form
+ * as the function itself.
  */
 public final class KotlinDefaults {
 

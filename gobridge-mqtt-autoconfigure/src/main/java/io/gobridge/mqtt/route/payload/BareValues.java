@@ -32,8 +32,8 @@ final class BareValues {
 
 	/**
 	 * The types that are read from unquoted text. The {@link ConversionService} supports
-	 * more, but it would turn any text into a list or a record with one string, and would
-	 * look up a class or host that a publisher names.
+	 * more types, but unsafely: it would turn any text into a list or a one-string
+	 * record, and would look up any class or host that a publisher names.
 	 */
 	private static final List<Class<?>> SCALARS = List.of(Enum.class, Boolean.class, Character.class, Number.class,
 			TemporalAccessor.class, TemporalAmount.class, Date.class, UUID.class, URI.class);

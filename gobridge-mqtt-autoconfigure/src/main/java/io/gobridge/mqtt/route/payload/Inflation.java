@@ -53,8 +53,8 @@ final class Inflation {
 	}
 
 	/**
-	 * Whether the payload has a zlib header. Raw deflate data is not mistaken for one: it
-	 * would need padding bits that are not zero, which no encoder writes.
+	 * Whether the payload has a zlib header. Raw deflate data could only begin with such
+	 * bytes if it had non-zero padding bits, which encoders do not write.
 	 */
 	static boolean isZlib(byte[] payload) {
 		return payload.length > 1 && (payload[0] & 0x8F) == METHOD_DEFLATE

@@ -15,14 +15,17 @@ import org.springframework.util.unit.DataSize;
  * @param encoding how payloads are compressed
  * @param maxInflatedSize the most bytes that one payload may inflate to
  * @param remedies the hints in error messages that name these settings
- * @param assumed whether the handler gets the messages with {@code contentType}, and so
- * must be able to read that type
+ * @param assumed whether messages that get {@code contentType} by default reach this
+ * handler, which must then be able to read that type
  * @param warnings collects the warnings about values that conversion has had to guess
  */
 public record RouteContent(@Nullable String contentType, ContentEncoding encoding, int maxInflatedSize,
 		PayloadRemedies remedies, boolean assumed, RouteWarnings warnings) {
 
-	/** Four times the default of {@code session.max-payload-size}. */
+	/**
+	 * The default limit for a decompressed payload: four times the default of
+	 * {@code session.max-payload-size}.
+	 */
 	public static final int DEFAULT_MAX_INFLATED_SIZE = 1 << 20;
 
 	/**
@@ -70,8 +73,10 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	}
 
 	/**
-	 * Returns a copy for one of a route's several handler methods. The method only has to
-	 * read the route's content type if that is among the given types.
+	 * Returns a copy for one of a route's several {@code @MqttHandler} methods. That
+	 * method must be able to read the route's content type only if its annotation lists
+	 * that type.
+	 * @param types the values of the method's annotation
 	 */
 	public RouteContent forChoice(List<String> types) {
 		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.remedies,
@@ -99,8 +104,8 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	}
 
 	/**
-	 * The content type by which a delivery is read. Whether the route's charset applies
-	 * depends on the inflated payload.
+	 * Returns the content type by which a delivery is read. May inflate the payload,
+	 * since the route's charset does not apply to a payload that is marked as UTF-8.
 	 * @throws UnreadablePayloadException if it cannot be inflated
 	 */
 	public @Nullable String contentType(MqttDelivery delivery) {

@@ -22,8 +22,8 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Converts with the application's conversion service, and falls back on the application's
  * {@code Converter} beans. The application's formatters are written for people and their
- * locale, so they are avoided for JDK types and enums, except when the service reads a
- * time. Thread-safe.
+ * locale, so they are avoided for JDK types and enums. Only for dates and times does
+ * {@code convert} try them first. Thread-safe.
  */
 public final class RouteConversionService implements ConversionService {
 

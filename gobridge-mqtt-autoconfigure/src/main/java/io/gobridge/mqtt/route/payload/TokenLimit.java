@@ -19,8 +19,8 @@ import tools.jackson.core.exc.StreamConstraintsException;
 public final class TokenLimit {
 
 	/**
-	 * The lowest token limit, which fits a mebibyte of one-digit numbers in JSON. Larger
-	 * payloads get the same ratio of one token per two bytes.
+	 * The lowest token limit: enough for 1 MiB of one-digit numbers in JSON. A larger
+	 * payload may have one token per two bytes.
 	 */
 	private static final int LEAST = 1 << 19;
 

@@ -23,7 +23,10 @@ public record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Ob
 		return this.publisher.apply(this.requests, elements);
 	}
 
-	/** Whether this many elements may still turn out to be one per message of a batch. */
+	/**
+	 * Whether a stream with this many elements so far may still end with exactly one
+	 * reply for each message of the batch.
+	 */
 	boolean mayMatchBatch(int count) {
 		return this.requests.size() > 1 && count <= this.requests.size();
 	}
