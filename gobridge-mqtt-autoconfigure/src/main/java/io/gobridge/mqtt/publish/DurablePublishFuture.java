@@ -29,9 +29,10 @@ public final class DurablePublishFuture extends TrackedFuture<PublishResult> {
 	}
 
 	/**
-	 * Returns a {@code DurablePublishFuture}, so that a timeout after storing is still
-	 * recognized as harmless: the action runs after a timeout too. Other dependent stages
-	 * lose this type, because their failure can mean that their work was skipped.
+	 * Returns a {@code DurablePublishFuture}, so that {@link #isTimeoutAfterStoring} also
+	 * works on the returned stage. That is safe because the action runs even after a
+	 * timeout. Stages such as {@code thenApply} lose this type, since a timeout skips
+	 * their work.
 	 */
 	@Override
 	public CompletableFuture<PublishResult> whenComplete(BiConsumer<? super PublishResult, ? super Throwable> action) {

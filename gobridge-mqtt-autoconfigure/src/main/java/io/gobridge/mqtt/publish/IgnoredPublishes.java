@@ -87,8 +87,8 @@ public final class IgnoredPublishes {
 	public static void committed() {
 		IgnoredPublishes current = CURRENT.get();
 		CompletableFuture<Void> attempt = current.lastAttempt;
-		// Later publishes need a new future: this commit may only be that of a key
-		// look-up, which precedes the handler.
+		// Later publishes need a new future: the committed transaction may only have
+		// looked up de-duplication keys, with the handler still to run.
 		current.lastAttempt = null;
 		if (attempt != null) {
 			attempt.complete(null);

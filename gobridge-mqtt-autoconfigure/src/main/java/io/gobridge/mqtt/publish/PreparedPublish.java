@@ -59,9 +59,9 @@ public final class PreparedPublish {
 	 * it is stored in the outbox, which has its own retries and dead letters
 	 */
 	public CompletableFuture<?> send(@Nullable Predicate<MqttPublishException> waitsOffline) {
-		// The new future never completes, so a failure is not counted as a lost publish.
-		// This is a handler's reply, which the route retries, dead-letters or counts as
-		// lost itself.
+		// The future tells store() when a failure counts as a lost publish, and never
+		// completes here: this message is a handler's reply, whose failure the route
+		// handles and counts itself.
 		return this.template.isDurable(this.options)
 				? this.template
 					.store(this.message.topic(), this.message.payload(), this.options, new CompletableFuture<>())

@@ -18,12 +18,15 @@ final class PublishRateLimiter {
 	 */
 	private static final long PERIOD = Duration.ofMillis(1050).toNanos();
 
-	/** How much of a late timer's delay is made up for. */
+	/**
+	 * The most time that is made up for by sending sooner, after a message was sent late.
+	 */
 	private static final long CATCH_UP = Duration.ofMillis(20).toNanos();
 
 	/**
-	 * The lowest rate that is derived from the broker's answers per second, because a
-	 * single stall at low traffic says little about the broker's limit.
+	 * The floor of the rate that {@link #slowDown} estimates from the broker's answers,
+	 * since a stall at low traffic says little about the broker's limit. Halving the
+	 * current rate can still go lower.
 	 */
 	private static final int MIN_FIRST_RATE = 10;
 

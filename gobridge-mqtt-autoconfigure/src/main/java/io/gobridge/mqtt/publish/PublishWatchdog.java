@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconnects when the broker leaves a publish unanswered: it would occupy the window
- * forever, and may only be resent on a new connection (MQTT 5, section 4.4). Counts
- * checks instead of reading the clock, so that a pause of this process is not blamed on
- * the broker. Guarded by the lock of {@link OutboundMessages}.
+ * Reconnects when the broker leaves a publish unanswered: it would occupy the in-flight
+ * window forever, and may only be resent on a new connection (MQTT 5, section 4.4).
+ * Counts checks instead of reading the clock, so that a pause of this process is not
+ * blamed on the broker. Guarded by the lock of {@link OutboundMessages}.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class PublishWatchdog {
@@ -83,8 +83,9 @@ final class PublishWatchdog {
 		// may be queued behind up to 65,535 PUBREL packets.
 		boolean releasing = this.inFlight.released() > this.released;
 		this.released = this.inFlight.released();
-		// While the reader is paused, the answer may just be unread, and a needless
-		// reconnect would lose the messages of a session that ends with its connection.
+		// Do not count time while reading from the socket is paused: the answer may just
+		// be unread, and a needless reconnect would lose the messages of a session that
+		// ends with its connection.
 		if (this.readerPaused.getAsBoolean() || releasing || this.reconnecting || this.timeout.isZero()) {
 			return;
 		}

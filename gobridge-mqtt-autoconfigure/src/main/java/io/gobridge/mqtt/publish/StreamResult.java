@@ -15,8 +15,9 @@ import reactor.util.context.Context;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 
 /**
- * The engine's subscriber to a {@code Mono} that a handler returns. Other subscribers may
- * drop errors; here an error fails the handler, unless it recovers. Internal.
+ * The engine's subscriber to a {@code Mono} that a handler returns. An error that reaches
+ * this subscriber fails the handler's call, whereas other subscribers may drop errors.
+ * Internal.
  */
 public final class StreamResult extends CompletableFuture<@Nullable Object> implements CoreSubscriber<Object> {
 

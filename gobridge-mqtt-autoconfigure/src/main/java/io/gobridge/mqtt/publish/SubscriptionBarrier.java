@@ -52,7 +52,8 @@ final class SubscriptionBarrier {
 	}
 
 	/**
-	 * Makes the publishes of each connection wait for the first run of a reconciler.
+	 * Enables the barrier, and wraps the reconciler, which makes a connection's
+	 * subscriptions, so that the publishes of each connection wait for its first run.
 	 */
 	Reconciler decorate(Reconciler reconciler) {
 		this.enabled = true;

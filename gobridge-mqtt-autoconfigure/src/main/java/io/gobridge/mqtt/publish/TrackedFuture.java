@@ -143,10 +143,10 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 	}
 
 	/**
-	 * Marks the failure as seen when this future fails, and not when the recovery
-	 * function runs, which an executor may delay. For an asynchronous recovery, this is
-	 * called both before and after the stage is added: stages fire in either order, and
-	 * the executor's thread may take over the remaining stages.
+	 * Marks the failure as seen as soon as this future fails, since an executor may delay
+	 * the recovery function. An asynchronous recovery calls this both before and after
+	 * adding its stage. Dependent stages run in no fixed order, and a mark that came
+	 * after the recovery might run late, on the executor's thread.
 	 */
 	private <F> F tracked(F recovery) {
 		super.whenComplete((result, failure) -> this.outcome.received(failure));

@@ -22,7 +22,10 @@ public interface ContinuedIntake {
 	 */
 	void finishHandlers();
 
-	/** Whether no handler runs, and none has a message left to settle. */
+	/**
+	 * Whether no handler runs, and no message that was given to a handler is still
+	 * unfinished.
+	 */
 	boolean areHandlersIdle();
 
 	/**

@@ -48,8 +48,8 @@ final class DegradationList {
 	volatile boolean degradedAtStop;
 
 	/**
-	 * Whether texts name properties without the session's prefix. Only the value in the
-	 * first list of {@link #family} is used.
+	 * Whether problem texts name configuration properties without the session's prefix.
+	 * Only the value in the first list of {@link #family} is used.
 	 */
 	volatile boolean bareKeys;
 
