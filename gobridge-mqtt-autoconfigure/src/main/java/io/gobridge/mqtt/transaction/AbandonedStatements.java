@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
  * timeout ends only the client's wait, so each retry would take one more of the server's
  * connections for as long as writes are blocked.
  * <p>
- * The statements are not cancelled. They are known only by their user and their age, so
- * one may belong to other code. And a cancelled commit shows its rows before the standby
- * has them, which an idempotent handler would take for success.
+ * The statements are not cancelled. They are recognized only by database user and age,
+ * and so may belong to other code. Also, a commit that is cancelled while it waits for
+ * the database's standby leaves its rows visible but not replicated, and an idempotent
+ * handler would take them as safely stored.
  */
 final class AbandonedStatements {
 
@@ -114,7 +115,8 @@ final class AbandonedStatements {
 
 	/**
 	 * Returns the ages of running statements in milliseconds, by their connection.
-	 * @param ofCall whether to list only those that can have timed out during the call
+	 * @param ofCall whether to list only statements that can have timed out during the
+	 * handler's call
 	 */
 	private Map<Long, Long> find(DataSource pool, boolean ofCall) {
 		Map<Long, Long> ages = new HashMap<>();

@@ -64,8 +64,9 @@ public final class DatabaseFailures {
 	}
 
 	/**
-	 * Whether a route should wait for the database. Beyond {@link #isUnavailable}, that
-	 * holds for subclasses of Spring's exceptions and for a server that takes no writes.
+	 * Whether a route should wait for the database. Unlike {@link #isUnavailable}, this
+	 * includes a read-only or full database, and subclasses of Spring's exceptions for an
+	 * unavailable database.
 	 * @param failure any exception
 	 * @return whether the same work can succeed once the database is repaired
 	 */
@@ -141,7 +142,7 @@ public final class DatabaseFailures {
 	/**
 	 * Whether data has broken a constraint of the database or of Bean Validation, or does
 	 * not fit its column (SQL state classes 23 and 22). A missing partition and a used-up
-	 * sequence have such states too, but can hit any data.
+	 * sequence have such states too, but do not count, since the data is not at fault.
 	 * @param failure any exception
 	 * @return whether the data is at fault, and not a dependency
 	 */

@@ -32,8 +32,8 @@ public final class ReadOnlyWatch {
 	private boolean aborted;
 
 	/**
-	 * Whether the transaction that is being rolled back had not been aborted by the
-	 * database.
+	 * Whether the read-only transaction that is being rolled back was still usable. On
+	 * PostgreSQL, this shows that it has not refused a write.
 	 */
 	private boolean intact;
 

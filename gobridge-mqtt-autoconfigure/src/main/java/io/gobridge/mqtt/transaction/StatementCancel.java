@@ -26,8 +26,8 @@ public final class StatementCancel {
 	}
 
 	/**
-	 * Prepares the cancel request for a connection. Returns {@code null} unless the
-	 * driver is PostgreSQL's or MariaDB's, or if a pool hides the driver.
+	 * Prepares the cancel request for a connection. Returns {@code null} if the driver is
+	 * neither PostgreSQL's nor MariaDB's, or if a pool hides the driver.
 	 */
 	public static @Nullable StatementCancel of(Connection connection) {
 		try {

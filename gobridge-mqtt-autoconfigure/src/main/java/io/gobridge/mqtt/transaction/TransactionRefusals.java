@@ -17,8 +17,9 @@ public final class TransactionRefusals {
 			+ "atomic, or remove deduplicateBy.";
 
 	/**
-	 * Matches a single exception. The SQL states are the standard's "invalid transaction
-	 * termination" and "active SQL-transaction".
+	 * Matches an exception that reports an operation as not allowed in a transaction,
+	 * without examining its causes. The SQL states are the standard's "invalid
+	 * transaction termination" and "active SQL-transaction".
 	 */
 	private static final Predicate<Throwable> REFUSAL = OutageTable.state("2D000|25001")
 		.or(OutageTable.type("org.springframework.transaction.", "IllegalTransactionStateException",

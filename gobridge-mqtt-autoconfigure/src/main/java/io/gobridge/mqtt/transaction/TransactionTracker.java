@@ -239,9 +239,9 @@ public final class TransactionTracker implements TransactionExecutionListener {
 		}
 
 		/**
-		 * Whether the transaction is still active on the thread. Its resources decide, if
-		 * it has any: a transaction of another manager suspends the synchronizations, but
-		 * leaves the resources bound.
+		 * Whether the transaction is still active on the thread. If it has resources,
+		 * this checks that they are bound, since another manager's transaction suspends
+		 * only its synchronizations.
 		 */
 		boolean isBound() {
 			return this.resources.isEmpty() ? !this.transaction.isSuspended()
