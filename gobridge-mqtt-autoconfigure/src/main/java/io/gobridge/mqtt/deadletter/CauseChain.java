@@ -52,8 +52,9 @@ public final class CauseChain {
 	/** The causes of a failure, outermost first. */
 	static List<DeadLetterCause> of(Throwable failure, DeadLetterCode code) {
 		List<Throwable> chain = chain(failure);
-		// Only the engine's outermost exceptions count as quoting no value. As the cause
-		// of an application's exception, they may quote data derived from the payload.
+		// Mark a message as free of payload data only while the chain begins with the
+		// engine's own exceptions. As the cause of an application's exception, even an
+		// engine exception may quote data derived from the payload.
 		long valueFree = chain.stream().takeWhile((link) -> MessageSeal.applies(code, link)).count();
 		SortedSet<Integer> kept = choose(chain);
 		List<DeadLetterCause> causes = new ArrayList<>();

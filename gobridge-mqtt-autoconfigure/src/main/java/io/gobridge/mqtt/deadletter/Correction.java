@@ -44,7 +44,7 @@ record Correction(byte[] payload, boolean utf8) {
 
 	/**
 	 * The charset of a content type, if it is multi-byte. A single-byte charset does not
-	 * matter, since a payload that is valid UTF-8 is then read as UTF-8 anyway.
+	 * matter: payload conversion ignores it if the payload is valid UTF-8.
 	 */
 	private static @Nullable Charset multiByteCharset(@Nullable String contentType) {
 		try {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param frames its top stack frames, and further down those at which the stack enters
  * the application or a library, such as {@code com.example.A.b(A.java:12)}
  * @param omittedFrames how many frames were left out, between and below them
- * @param valueFree whether the engine wrote the message and quoted no value, so that the
- * endpoint shows it to everybody
+ * @param valueFree whether the engine wrote the message and quoted no payload,
+ * correlation data or user property value, so that the endpoint shows it to everybody
  */
 public record DeadLetterCause(String exceptionClass, @Nullable String message, List<String> frames, int omittedFrames,
 		boolean valueFree) {

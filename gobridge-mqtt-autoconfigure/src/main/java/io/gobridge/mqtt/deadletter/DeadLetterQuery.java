@@ -3,9 +3,9 @@ package io.gobridge.mqtt.deadletter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects dead letters by a filter and by their cause. A type of its own, so that an
- * implementation that only knows {@link DeadLetterFilter} cannot select too many by
- * overlooking a condition.
+ * Selects dead letters by a filter and by their cause. The extra conditions are not part
+ * of {@link DeadLetterFilter}, since an existing implementation would ignore them there,
+ * and select too many dead letters.
  *
  * @param filter the conditions on session, route, code, topic and time
  * @param exceptionClass the full name of the exception's class; subclasses do not match

@@ -241,8 +241,9 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 		private void deleteOwn(DeadLetterStore store, DeadLetterFilter old,
 				Function<DeadLetterQuery, DeadLetterSearch> search, BooleanSupplier stopped) {
-			// Take the session names from the stored groups, to include the retired
-			// sessions that belonged to this session.
+			// Take the session names from the store, since this session also owns the
+			// dead letters of its retired client identifiers, under names like
+			// "default/old-client-id".
 			search.apply(DeadLetterQuery.of(old))
 				.groups()
 				.stream()

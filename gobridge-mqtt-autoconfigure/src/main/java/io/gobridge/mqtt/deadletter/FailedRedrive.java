@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param message why it failed, in the engine's words
  * @param exceptionClass the class of the exception, or {@code null} if there was none
  * @param exceptionMessage what the exception or the rejection said
- * @param valueFree whether the engine wrote the exception's message and quoted no value,
- * so that the endpoint shows it to everybody
+ * @param valueFree whether the engine wrote the exception's message and quoted no
+ * payload, correlation data or user property value, so that the endpoint shows it to
+ * everybody
  */
 public record FailedRedrive(Instant at, String message, @Nullable String exceptionClass,
 		@Nullable String exceptionMessage, boolean valueFree) {

@@ -8,10 +8,11 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that a dead letter's exception message quotes no value ({@link ValueFreeText}),
- * and so may be shown to everybody. The seal is a checksum of that message at the end of
- * the dead letter's identifier. So every store keeps the seal, even a custom store, and
- * replacing the message invalidates it. Dead letters of earlier versions have no seal.
+ * Records that a dead letter's exception message quotes no payload or other sensitive
+ * value ({@link ValueFreeText}), and so may be shown to everybody. The seal is a checksum
+ * of that message at the end of the dead letter's identifier. So every store keeps the
+ * seal, even a custom store, and replacing the message invalidates it. Dead letters of
+ * earlier versions have no seal.
  */
 final class MessageSeal {
 

@@ -9,7 +9,8 @@ public final class NotHandledException extends RuntimeException {
 
 	/**
 	 * Wraps the failure of one step of a redrive.
-	 * @param message the step, in the engine's words and without values
+	 * @param message describes the step, without quoting the payload or other sensitive
+	 * values
 	 * @param cause the exception of that step
 	 */
 	public NotHandledException(String message, Throwable cause) {

@@ -4,8 +4,9 @@ package io.gobridge.mqtt.deadletter;
  * A session into which dead letters can be redriven. Internal.
  *
  * @param session its name
- * @param provided whether a topology provider has defined the session. It may then belong
- * to one user, so its routes are not offered for other sessions' dead letters
+ * @param provided whether the application has defined the session at run time, through a
+ * topology provider. It may then belong to one user, so its routes are not offered for
+ * other sessions' dead letters
  */
 public record RedriveTarget(String session, boolean provided, Redrive redrive) {
 }

@@ -21,7 +21,10 @@ public final class StandbyException extends RuntimeException {
 		return this.session;
 	}
 
-	/** Whether replicas share the session, so that its leader can be asked. */
+	/**
+	 * Whether this instance is a replica, which can forward the redrive to the session's
+	 * leader.
+	 */
 	public boolean isReplica() {
 		return this.replica;
 	}
