@@ -52,14 +52,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the messages of a session from their arrival until their routes have settled
- * them. Safe for any thread, and only {@link #open} blocks: all file work runs as one
- * task at a time on the given executor, in small steps between the commits.
+ * (finished with) them. Safe for any thread, and only {@link #open} blocks: all file work
+ * runs as one task at a time on the given executor, in small steps between the commits.
  * <p>
  * A <i>commit</i> appends new messages to a segment file and syncs it. A
- * <i>checkpoint</i> stores the routes' progress. A <i>sweep</i> ({@link QueueSweep})
- * reassigns stored messages after the routes have changed. An <i>order</i> is an
- * operator's request to discard or move a backlog. The <i>reserve</i> is a file that is
- * deleted to make room on a full disk.
+ * <i>checkpoint</i> stores the routes' progress. Each route gets its messages from a
+ * <i>reader</i>. After the routes have changed, a <i>sweep</i> ({@link QueueSweep})
+ * reassigns stored messages as the <i>sorter</i> ({@link RecordSorter}) decides. An
+ * <i>order</i> is an operator's request to discard or move a backlog. The <i>reserve</i>
+ * is a file that is deleted to make room on a full disk.
  */
 public final class Inbox {
 
@@ -121,7 +122,10 @@ public final class Inbox {
 
 	private final Runnable changed;
 
-	/** Appends, and commands that must keep their place among them. */
+	/**
+	 * The messages to append and the commands to run, in one queue so that they keep
+	 * their order.
+	 */
 	private final Queue<Object> tasks = new ConcurrentLinkedQueue<>();
 
 	private final Queue<InboxEntry> settled = new ConcurrentLinkedQueue<>();
@@ -218,8 +222,9 @@ public final class Inbox {
 	}
 
 	/**
-	 * Stores again the messages that the database has lost in a failover. This precedes
-	 * all routes, so that the first sweep treats the messages like any backlog.
+	 * Stores again the messages that the database has lost in a failover. This runs
+	 * before any route is added, so that the first sweep treats the messages like any
+	 * backlog.
 	 */
 	private void storeLacking() {
 		if (this.appender.addLacking(this.uncommitted)) {
@@ -282,8 +287,8 @@ public final class Inbox {
 		InboxReader reader = new InboxReader(callbacks, key, this.settings.window(), this.memory, available);
 		changeRoutes(() -> {
 			if (this.scheduler.hasPredecessor(reader)) {
-				// The route's previous reader reads first, so assign the older queues to
-				// it before the new reader could get them.
+				// The new reader has to wait until the route's previous reader closes.
+				// Assign the older queues first, so that they go to the previous reader.
 				beginDueSweep();
 			}
 			this.scheduler.add(reader);
@@ -367,8 +372,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether the disk hangs or the replica cannot renew its lease. Either also holds up
-	 * the handlers.
+	 * Whether the disk hangs or, for an inbox in a database, this replica cannot renew
+	 * its lease. Either also holds up the handlers.
 	 */
 	public boolean isStalled() {
 		SharedVolume shared = SharedVolume.of(this.settings.directory());
@@ -771,8 +776,8 @@ public final class Inbox {
 
 	/**
 	 * Pauses discards and sweeps if new messages are waiting. A commit stores at most the
-	 * broker's in-flight window, so a rewrite after every commit would overflow the
-	 * broker's queue.
+	 * broker's in-flight window. With a slow segment rewrite after every commit, the
+	 * inbox would fall behind until the broker's queue overflows.
 	 */
 	private void yieldToIntake() {
 		if (!this.tasks.isEmpty()) {
@@ -800,9 +805,10 @@ public final class Inbox {
 				|| (sweep != null && attempt(SORTED, () -> advance(sweep)))
 				|| (!sparse.isEmpty() && attempt(COMPACTED, () -> rewrite(sparse)));
 		if (sweep != null && this.failed.contains(SORTED)) {
-			// While the sweep fails, readers do not wait for unmatched messages. Any
-			// route might get those, so all routes would wait, and a full disk would stay
-			// full.
+			// A reader normally waits while the sweep may still give it older messages,
+			// and messages that matched no filter may go to any reader. Do not wait for
+			// those while the sweep fails: if the disk is full, only running routes can
+			// free space.
 			this.scheduler.release(sweep.sorter,
 					(queue) -> sweep.includes(queue) && queue.key().kind() != QueueKey.Kind.UNMATCHED);
 		}
@@ -841,8 +847,8 @@ public final class Inbox {
 		}
 		try {
 			boolean more = work.run();
-			// After the disk has refused a write, commits take no messages, so their
-			// success does not end the failure.
+			// Once a full disk has refused a write, a commit may succeed by storing
+			// nothing. That must not clear the reported failure.
 			if (!action.equals(WRITTEN) || !this.log.space().isExhausted()) {
 				this.health.succeeded(action);
 			}

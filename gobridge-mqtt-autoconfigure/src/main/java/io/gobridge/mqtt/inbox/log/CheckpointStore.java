@@ -27,7 +27,10 @@ final class CheckpointStore {
 
 	private final StoreDirectory directory;
 
-	/** The salt of each file, or {@code null} if the file has to be created. */
+	/**
+	 * The random salt in each file's checksums, or {@code null} if the file has to be
+	 * created.
+	 */
 	private final @Nullable Long[] salts = new Long[2];
 
 	/**

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segment files of an inbox. Records are appended to the last segment, in checksummed
  * batches called frames; a sealed segment is only ever replaced as a whole. A record is
- * kept until all its <i>owners</i>, the queues of its routes, have finished it. Only for
- * the thread of the inbox, except for {@link #bytes()}.
+ * kept until all its <i>owners</i>, the queues of its routes, have finished it. A
+ * <i>checkpoint</i> stores the owners' progress and the list of segments. Only for the
+ * thread of the inbox, except for {@link #bytes()}.
  */
 public final class InboxLog<O extends RecordOwner> {
 
@@ -118,7 +119,10 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.directory.explain(action, failure);
 	}
 
-	/** Gives a value its sequence number, for {@link #append}. */
+	/**
+	 * Creates the record of an encoded message with the next sequence number, for
+	 * {@link #append}.
+	 */
 	public InboxRecord<O> newRecord(long receivedAt, List<O> owners, byte[] value) {
 		return new InboxRecord<>(this.nextSequence++, receivedAt, owners, -1, value.length, FrameFile.checksum(value));
 	}
@@ -212,7 +216,8 @@ public final class InboxLog<O extends RecordOwner> {
 			this.directory.replace(temporary(), segment.path);
 		}
 		catch (IOException ex) {
-			// The next attempt uses another file name, so this file would be left behind.
+			// Delete the segment in case the rename took effect. The next attempt uses
+			// another name, so this file would be left behind.
 			Files.deleteIfExists(segment.path);
 			throw ex;
 		}
@@ -261,7 +266,9 @@ public final class InboxLog<O extends RecordOwner> {
 		return segment == this.active;
 	}
 
-	/** The next record begins a new segment. */
+	/**
+	 * Stops appending to the active segment, so that the next record begins a new one.
+	 */
 	public void seal() {
 		this.active = null;
 	}

@@ -148,9 +148,9 @@ public final class InboxSpace {
 	}
 
 	/**
-	 * How many bytes of dead letters the log can still take. Each dead letter lets a
-	 * record finish, so they may exceed the maximum size by an eighth, and use all of the
-	 * volume that a compaction does not need.
+	 * How many bytes of dead letters the log can still take. A failed message leaves the
+	 * backlog only once its dead letter is stored. So dead letters may exceed the maximum
+	 * size by an eighth, and use all of the volume that a compaction does not need.
 	 */
 	public long roomForDeadLetters(long bytes) {
 		long forCompaction = Math.min(this.segmentSize, this.usable / 2);

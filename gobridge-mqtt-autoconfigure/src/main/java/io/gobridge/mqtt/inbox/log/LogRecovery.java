@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds the state of a log from its last checkpoint and the segments that have changed
- * since. Every frame is synced before the next begins, so a crash can only tear the last
- * one, whose messages were never acknowledged. Anything else that is unreadable is
- * damage.
+ * since. Every frame (a batch of records) is synced before the next begins, so a crash
+ * can only tear the last one, whose messages were never acknowledged. Anything else that
+ * is unreadable is damage.
  */
 public final class LogRecovery<O extends RecordOwner> {
 
@@ -152,9 +152,9 @@ public final class LogRecovery<O extends RecordOwner> {
 	}
 
 	/**
-	 * Skips the sequence and owner numbers that unreadable records may have, since those
-	 * records may become readable before the repair. The segment's length in bytes bounds
-	 * their count.
+	 * Skips the sequence numbers and queue numbers that unreadable records may use. Those
+	 * records may become readable again before the repair, and would then clash with new
+	 * records. The segment's length in bytes bounds their count.
 	 */
 	private void skipUnseenNumbers(Segment<O> segment) {
 		this.log.neverUse(Math.max(segment.first, segment.last) + segment.length);

@@ -15,8 +15,8 @@ import io.gobridge.mqtt.store.FrameFile;
 
 /**
  * Replaces neighbouring segments by one that holds their unfinished, readable records.
- * This reclaims space, gets rid of damage, and moves records to other owners. Sequence
- * numbers stay, and with them the order.
+ * This reclaims space, gets rid of damage, and moves records to other owners (the queues
+ * for which a record is kept). Sequence numbers stay, and with them the order.
  */
 public final class SegmentRewriter<O extends RecordOwner> {
 

@@ -25,8 +25,8 @@ public final class BacklogCursor {
 	private static final int BUDGET = 128 << 10;
 
 	/**
-	 * Charged to the budget for each frame, on top of its bytes, since small frames cost
-	 * time too.
+	 * Charged to the budget for each frame (a batch of records), on top of its bytes,
+	 * since small frames cost time too.
 	 */
 	private static final int FRAME_COST = 256;
 

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores and carries out <i>orders</i>: an operator's requests to discard, move or
  * dead-letter the backlog of a route. This class runs the discards, a move is part of the
- * next {@link QueueSweep}, and a reader writes the dead letters. Any thread may attach
- * the routes, submit or end an order; the rest is for the thread of the inbox.
+ * next <i>sweep</i> ({@link QueueSweep}), which reassigns stored messages, and a reader
+ * writes the dead letters. Any thread may attach the routes, and list, submit or end
+ * orders; the rest is for the thread of the inbox.
  * <p>
- * A discard spares messages that a move or a rename adds after the operator's count. The
- * target route of a move gets the moved messages ahead of its newer messages, except
- * those that it has already taken into memory.
+ * An operator counts the messages before a discard, which spares those that a move or a
+ * rename adds to the backlog later. The target route of a move gets the moved messages
+ * ahead of its newer messages, except those that it has already taken into memory.
  */
 public final class BacklogOperator {
 

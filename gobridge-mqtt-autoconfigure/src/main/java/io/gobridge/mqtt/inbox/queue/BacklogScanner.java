@@ -173,8 +173,9 @@ public final class BacklogScanner {
 
 		@Override
 		boolean advance() {
-			// Limit the selection to the present queues. Otherwise a discard based on
-			// this count would also delete messages that a running move adds later.
+			// Limit the selection to the queues that exist now. Messages that are moved
+			// to this route later get new queues, so a discard that confirms this count
+			// cannot delete them.
 			this.cursor.endWithQueue(BacklogScanner.this.queues::sealQueues);
 			return super.advance();
 		}

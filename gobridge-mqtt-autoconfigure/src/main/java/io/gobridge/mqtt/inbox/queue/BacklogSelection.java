@@ -53,8 +53,8 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 	}
 
 	/**
-	 * Whether an entry is known to be selected. A released entry has no topic, and so
-	 * matches no topic filter.
+	 * Whether an entry is known to be selected. If its message was dropped from memory,
+	 * the topic is unknown and matches no topic filter.
 	 */
 	boolean includes(InboxEntry entry) {
 		return includes(entry.sequence, entry.topicIfHeld(), entry.receivedAt);

@@ -15,9 +15,9 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the count of a backlog into the token that confirms its discard, and back. A
- * token is signed, so it needs no memory, and holds only for its selection and while this
- * inbox is open.
+ * Before a discard, an operator counts the messages and gets a token with which to
+ * confirm it. This class issues and checks those tokens. A token is signed, so it needs
+ * no memory, and holds only for its selection and while this inbox is open.
  */
 public final class DiscardTokens {
 

@@ -27,7 +27,7 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 
 	private static final Logger logger = LoggerFactory.getLogger(FailoverBuffer.class);
 
-	/** The heap that a message takes besides its value. */
+	/** The heap that a message takes besides its encoded bytes. */
 	private static final int OVERHEAD = 80;
 
 	/**
@@ -119,9 +119,9 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * Offers no message for eviction while a recovery could need it. The first session to
-	 * recover stores a burst of waiting messages, which would evict those of the other
-	 * sessions.
+	 * Offers no message for eviction while a recovery could need it. The buffers of all
+	 * sessions share one memory limit, and the first session to recover stores a burst of
+	 * messages, which would evict those of the other sessions.
 	 */
 	@Override
 	public synchronized OptionalLong oldestBeyond(long floor) {
@@ -219,8 +219,9 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	 */
 	public synchronized void close() {
 		long surviving = (this.volume != null) ? this.volume.survivingRenewals() : Long.MAX_VALUE;
-		// A message is safe if the database has kept a later renewal of the lease. Add 1,
-		// since a renewal may have been under way when the message was stored.
+		// A message is safe if the database has kept a later renewal of the lease. A mark
+		// stands for the messages of RENEWALS_PER_MARK renewals. Add 1, since a renewal
+		// may have been under way when a message was stored.
 		this.marks.stream()
 			.filter((mark) -> mark.renewals + RENEWALS_PER_MARK + 1 > surviving)
 			.findFirst()

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the messages that have arrived since the last sync as one batch, a <i>frame</i>.
  * Messages that do not fit, or could not be written, stay unacknowledged in memory; the
  * broker's in-flight window bounds them. Dead letters go first and have more room, since
- * each lets a record finish: behind messages that do not fit, they would keep a full
- * inbox full.
+ * a failed message frees its space only once its dead letter is stored.
  * <p>
  * QoS 0 messages queue together with QoS 1 and 2, which keeps the order. They have less
  * room and are dropped when it runs out, since they would hold up messages that fit. Only
@@ -85,8 +84,8 @@ public final class InboxAppender {
 
 	/**
 	 * Queues the messages from the failover buffer that the database has lost. Call it
-	 * before the first checkpoint, while the route history still restores keys as it does
-	 * for stored records.
+	 * before the first checkpoint, which ends the recovery of the {@link RouteHistory}:
+	 * the history has to learn the routes of these messages first.
 	 * @return whether there are QoS 0 messages among them
 	 */
 	public boolean addLacking(AtomicInteger uncommitted) {
@@ -137,8 +136,8 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Whether a QoS 0 message was dropped, and the room for QoS 0 has stayed within a
-	 * hundredth of the inbox since.
+	 * Whether a QoS 0 message was dropped, and the free room for QoS 0 has not risen
+	 * above 1% of the inbox's limit since.
 	 */
 	public boolean isDropping() {
 		InboxSpace space = this.log.space();
@@ -248,8 +247,8 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Moves the messages that fit into the batch, and returns the new size of the batch
-	 * in bytes.
+	 * Moves the messages that fit into the given room from a queue to the batch, and
+	 * returns the new size of the batch in bytes.
 	 */
 	private long take(Deque<PendingAppend> line, long room, List<PendingAppend> batch, long batched) {
 		long bytes = batched;

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns the queues of an inbox to the open readers, and has the readers filled with
- * records. A reader is <i>held</i> while a {@link QueueSweep} or an operator's order may
- * still change its older records. Only for the thread of the inbox.
+ * records. A reader is <i>held</i> (suspended) while its older records may still change:
+ * by an operator's discard or move, or by a <i>sweep</i> ({@link QueueSweep}), which
+ * reassigns records after the routes have changed. Only for the thread of the inbox.
  */
 public final class InboxReadScheduler {
 
@@ -200,8 +201,8 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Hands the records of a new frame to the readers that have caught up, which saves
-	 * reading them back.
+	 * Hands the records of a newly written batch (frame) to the readers that have caught
+	 * up, which saves reading them back.
 	 * @param at where the frame begins in the last segment
 	 */
 	void appended(List<InboxRecord<InboxQueue>> records, List<MqttDelivery> messages, long at) {

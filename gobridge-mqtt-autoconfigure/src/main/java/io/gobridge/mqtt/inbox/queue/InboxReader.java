@@ -83,8 +83,9 @@ public final class InboxReader {
 	private final Queue<Recalled> recalled = new ConcurrentLinkedQueue<>();
 
 	/**
-	 * The heap bytes of the recalled entries. They have their own limit, since entries
-	 * that were read ahead may be waiting for a recall.
+	 * The heap bytes of the recalled entries. They have their own limit: entries that
+	 * were read ahead may be waiting behind a parked entry, and must not use up the
+	 * memory for its recall.
 	 */
 	private final AtomicLong recalledBytes = new AtomicLong();
 
@@ -267,8 +268,9 @@ public final class InboxReader {
 	}
 
 	/**
-	 * Settles a duplicate of a record that is in several of this reader's queues. Without
-	 * the journal entry, a crash would bring the duplicate back.
+	 * Settles a duplicate of a record that is in several of this reader's queues.
+	 * Settling also writes to the inbox's journal, without which a crash would bring the
+	 * duplicate back.
 	 */
 	void skipped(InboxEntry copy) {
 		copy.release();

@@ -29,7 +29,10 @@ public interface IntakeCallback {
 	default void numbered(long sequence) {
 	}
 
-	/** The message is on the disk, or nobody wants it any more. */
+	/**
+	 * Called when the message is durable, or when it has no recipient left and so need
+	 * not be stored.
+	 */
 	void stored();
 
 	/** The inbox was closed before it could store the message. */

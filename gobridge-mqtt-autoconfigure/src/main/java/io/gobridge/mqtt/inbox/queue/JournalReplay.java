@@ -21,10 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the journal of a crashed process to a log that was just recovered. It finishes
- * the records settled since the last checkpoint, and finds the <i>suspects</i>: the
- * messages that were in a handler. Unreadable parts are left out, which only repeats
- * work. Replaying twice changes nothing.
+ * Applies the journal of a crashed process to a log that was just recovered. It marks as
+ * finished the records that routes have settled (were done with) since the last
+ * checkpoint, and finds the <i>suspects</i>: the messages that were in a handler.
+ * Unreadable parts are left out, which only repeats work. Replaying twice changes
+ * nothing.
  */
 public final class JournalReplay {
 
@@ -74,8 +75,9 @@ public final class JournalReplay {
 				finishRecords(segment);
 			}
 			catch (IOException ex) {
-				// Stop the replay for the queues of this segment, or they would skip its
-				// unread records.
+				// Stop the replay for the queues of this segment. Finishing their records
+				// in later segments would move their read position past the unhandled
+				// records here.
 				this.finished.keySet().removeIf((queue) -> segment.lastSequenceOf(queue) >= 0);
 				warn(ex);
 			}
@@ -91,8 +93,8 @@ public final class JournalReplay {
 		while (chunk.hasRemaining()) {
 			JournalEvent event = JournalEvent.ofCode(chunk.get());
 			Subject subject = new Subject(chunk.getLong(), chunk.getLong());
-			// The record may be lost. A new record with the same number would be taken
-			// for finished.
+			// Never reuse a sequence number from the journal, even if its record is lost.
+			// Another replay would apply the old events to the new record.
 			this.log.neverUse(subject.sequence());
 			switch (event) {
 				case RESTATED -> {

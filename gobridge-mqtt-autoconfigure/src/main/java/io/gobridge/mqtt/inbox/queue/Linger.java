@@ -7,9 +7,9 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a sync wait for more messages, but only for as many as the broker is known to
- * send. A broker does not disclose its window, and waiting while that is full would slow
- * intake until the broker's queue overflows.
+ * Lets the inbox's disk sync wait for more messages, but only for as many as the broker
+ * is known to send. A broker does not disclose its in-flight window, and waiting while
+ * that is full would slow intake until the broker's queue overflows.
  * <p>
  * The largest batch (frame) synced so far shows that the window is at least that large. A
  * sync waits for half as many messages, so the broker can send the other half meanwhile.

@@ -42,8 +42,9 @@ final class MessageCodec {
 				| (message.payloadIsUtf8() ? UTF_8 : 0) | (properties ? PROPERTIES : 0);
 		byte[] topic = message.topic().getBytes(StandardCharsets.UTF_8);
 		byte[] payload = message.payload();
-		// With properties, the size is unknown, so start small: the writer then grows to
-		// fit a large payload exactly.
+		// The size of the properties is unknown, so with properties the payload is left
+		// out of the estimate. The writer then grows to fit a large payload exactly,
+		// whereas a slightly low estimate would double its buffer.
 		FieldWriter fields = new FieldWriter(
 				9 + topic.length + 4 * identifiers.length + (properties ? 256 : payload.length))
 			.writeByte(flags)

@@ -15,20 +15,22 @@ import io.gobridge.mqtt.inbox.log.SegmentRewriter;
  * suspended meanwhile. Only for the thread of the inbox.
  * <p>
  * A record at the head of its queue is finished as if it were handled, which needs no
- * room on the disk. Further back, the queue would have to remember each earlier record
- * that stays. So the segment is rewritten instead, unless that keeps failing.
+ * room on the disk. To finish a record further back, the queue would have to move its
+ * read position there, and keep the number of each skipped record in memory. So the
+ * segment is rewritten instead, unless that keeps failing.
  */
 final class QueueDiscard implements BacklogCursor.Visitor {
 
 	/**
-	 * A rewrite gets a second attempt, since a failure on a full disk frees the reserved
-	 * space.
+	 * A rewrite gets a second attempt, since the inbox frees reserved disk space when a
+	 * write fails on a full disk.
 	 */
 	private static final int REWRITE_ATTEMPTS = 2;
 
 	/**
-	 * Roughly the number of batches in which records are withdrawn from the route. Each
-	 * withdrawal scans all records that the route has parked on disk.
+	 * Roughly the number of batches in which records are withdrawn from the route. It is
+	 * limited since each withdrawal scans all records that the route has set aside
+	 * (parked).
 	 */
 	private static final int WITHDRAWALS = 64;
 

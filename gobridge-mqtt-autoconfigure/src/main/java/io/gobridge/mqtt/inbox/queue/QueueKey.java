@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The recipient of inbox records, usually one registration of a route. Compared by
  * identity: each registration has its own key. A <i>tick</i> is a point in the logical
- * time of the {@link RouteHistory}.
+ * time of the {@link RouteHistory}. A <i>wanted</i> filter is a topic filter that a route
+ * or a setting asks for.
  */
 public final class QueueKey {
 

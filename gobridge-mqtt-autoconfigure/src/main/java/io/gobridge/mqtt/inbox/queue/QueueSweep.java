@@ -33,7 +33,10 @@ public final class QueueSweep {
 
 	private final Map<QueueKey, InboxQueue> targets = new HashMap<>();
 
-	/** Records from this sequence number on were sorted when they arrived. */
+	/**
+	 * The sweep ends before this sequence number. Later records were assigned to the
+	 * current routes when they arrived.
+	 */
 	private final long end;
 
 	private long position;
@@ -97,8 +100,9 @@ public final class QueueSweep {
 	}
 
 	/**
-	 * Excludes barred records: an operator is skipping them, and the skip must still find
-	 * them in their queue.
+	 * Whether this sweep decides about a record of a queue. A barred record is left
+	 * alone: an operator is removing it from the backlog, and that removal must still
+	 * find it in its queue.
 	 */
 	private boolean isToBeSorted(InboxRecord<InboxQueue> record, InboxQueue queue) {
 		return this.sources.contains(queue) && record.sequence() < this.end && queue.isUnfinished(record.sequence())

@@ -14,7 +14,10 @@ import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
-/** The queues of an inbox. Only for its thread, except for {@link #backlogs()}. */
+/**
+ * The queues of an inbox. Only for the thread of the inbox, except for
+ * {@link #backlogs()}, {@link #strandedOf} and the thread-safe history and orders.
+ */
 public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	/**

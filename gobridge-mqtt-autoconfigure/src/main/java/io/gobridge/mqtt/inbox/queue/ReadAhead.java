@@ -32,8 +32,8 @@ final class ReadAhead {
 	private static final int BUDGET = 1 << 20;
 
 	/**
-	 * Charged to the budget for each frame, on top of its bytes, since small frames cost
-	 * time too.
+	 * Charged to the budget for each frame (a batch of records), on top of its bytes,
+	 * since small frames cost time too.
 	 */
 	private static final int FRAME_COST = 1024;
 

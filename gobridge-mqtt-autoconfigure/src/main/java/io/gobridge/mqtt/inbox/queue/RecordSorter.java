@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what becomes of inbox records that no reader takes, after the routes or the
- * wanted filters have changed. A {@link QueueSweep} applies it to the stored records.
- * Called on the thread of the inbox, possibly more than once for a record.
+ * session's topic filters have changed. A {@link QueueSweep} applies it to the stored
+ * records. Called on the thread of the inbox, possibly more than once for a record.
  */
 public interface RecordSorter {
 

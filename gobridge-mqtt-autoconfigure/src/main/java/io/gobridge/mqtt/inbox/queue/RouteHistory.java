@@ -43,9 +43,9 @@ public final class RouteHistory {
 	private final Map<RouteIdentity, Registration> resumable = new HashMap<>();
 
 	/**
-	 * The routes that ended last, if the checkpoint has no running route. Opening the
-	 * inbox writes such a checkpoint, so a process that gets no further would otherwise
-	 * hide the routes from its successor.
+	 * The routes that ended last, if the checkpoint has no running route. That happens
+	 * when a process opens the inbox and ends before it registers any route.
+	 * {@link #routesOfPreviousRun} then still finds the routes of the run before.
 	 */
 	private List<RouteIdentity> endedLast = List.of();
 
@@ -79,8 +79,9 @@ public final class RouteHistory {
 		Registration registration = this.running.remove(route);
 		if (registration != null) {
 			put(registration, this.tick);
-			// Resume no more registrations: a route resumed now would seem to have run
-			// beside the route that has just ended.
+			// From now on, a route of the previous run begins a new registration.
+			// Continuing its old one would show it as running together with the route
+			// that has just ended.
 			this.resumable.clear();
 		}
 	}
@@ -188,9 +189,10 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Restores the key of a message that the database has lost. The period of its route
-	 * may be forgotten, and then counts as lasting until now. Otherwise a route that ran
-	 * at the same time could be mistaken for the successor.
+	 * Restores the key of a message that the database has lost in a failover. If the
+	 * history has already forgotten when its route ran, the route counts as having run
+	 * until now. Otherwise a route that has had the same message could take it over, and
+	 * handle it twice.
 	 */
 	synchronized QueueKey restoreLost(QueueKey lost) {
 		QueueKey key = restore(lost.encode());
@@ -202,8 +204,9 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Adds the registrations that this inbox knew before its database lost commits. A
-	 * route that was removed meanwhile would otherwise seem renamed.
+	 * Adds the registrations that this inbox knew before its database lost commits.
+	 * Without them, a route that was removed meanwhile could seem renamed, and another
+	 * route would take over its backlog.
 	 */
 	synchronized void restore(RouteHistory before) {
 		synchronized (before) {
