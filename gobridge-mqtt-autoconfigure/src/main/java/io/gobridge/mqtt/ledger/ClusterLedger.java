@@ -32,8 +32,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 	private final SubscriptionLedger ledger;
 
 	/**
-	 * The ledger for the session's own history. After {@link #takeOver}, it is the view
-	 * that the takeover has returned.
+	 * The ledger for the session's own history: {@link #ledger}, or the result of that
+	 * ledger's {@code takeOver} once this instance has become the leader.
 	 */
 	private final SubscriptionLedger own;
 
@@ -81,8 +81,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 
 	@Override
 	public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity, @Nullable LedgerIdentity earlier) {
-		// Earlier versions recorded by address only, so a cluster's history has no
-		// earlier identity.
+		// The identity that earlier releases used applies only without a cluster, since
+		// they recorded histories by broker address alone.
 		return this.own.read(identity, this.addresses.isEmpty() ? earlier : null).thenCompose((found) -> {
 			StoredHistory target = StoredHistory.of(identity, this.own, found);
 			return (this.addresses.isEmpty() && target.forwards().isEmpty())
@@ -181,16 +181,16 @@ public final class ClusterLedger implements SubscriptionLedger {
 			}
 			SubscriptionLedger shared = ClusterLedger.this.ledger;
 			BooleanSupplier leads = ClusterLedger.this.ours;
-			// Take this history over too: the previous leader may have had other
-			// settings, and used it.
+			// A new leader also takes over this history, to block late writes of the
+			// previous leader, which may have used it under other settings.
 			return ((leads != null) ? shared.takeOver(identity, leads) : CompletableFuture.completedFuture(shared))
 				.thenCompose((taken) -> taken.read(identity, earlier)
 					.thenAccept((found) -> histories.put(identity, StoredHistory.of(identity, taken, found))));
 		}
 
 		private CompletableFuture<Void> move() {
-			// Ignore a superseded history: the session has continued with a copy, so
-			// filters may be missing here.
+			// Ignore a history that was copied elsewhere before (superseded). The session
+			// has continued with the copy, so the original may lack filters.
 			this.followed.values().removeIf((history) -> history.isSuperseded() || history.content().isEmpty());
 			List<LedgerHistory> sources = new ArrayList<>();
 			this.listed.values().forEach((history) -> history.content().ifPresent(sources::add));
