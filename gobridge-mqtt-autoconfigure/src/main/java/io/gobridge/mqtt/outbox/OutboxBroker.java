@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Records which broker an outbox is sent to, and warns if that broker changes. The
- * sessions' leases cannot detect this, since replicas with different client identifiers
- * may share an outbox.
+ * Records which broker an outbox is sent to, and warns if that broker changes. The broker
+ * recorded with a session's lease is not enough, since sessions with different client
+ * identifiers may share an outbox.
  *
  * @param outbox the name of the outbox
  * @param keys the prefix of the session's property keys

@@ -95,8 +95,8 @@ public final class OutboxWatch {
 	}
 
 	/**
-	 * Lengthens the count's rest, for the time that an outbox spent reading its messages
-	 * after a failed count.
+	 * Lengthens the count's current rest. After a failed count, an outbox reads its
+	 * messages instead, which loads the database too.
 	 */
 	void charge(long nanos) {
 		this.countPace.charge(nanos);
@@ -112,7 +112,7 @@ public final class OutboxWatch {
 			return CompletableFuture.completedFuture(false);
 		}
 		// Ignore a failed peek. The outbox would take it for a failed count and read its
-		// messages, and that read would lengthen the rest.
+		// messages, and the time of that read would postpone the next count (see charge).
 		return this.store.get()
 			.<Boolean>submitStatements(
 					(template) -> this.peekPace.run(template::execute, () -> peek(template, senders)))
