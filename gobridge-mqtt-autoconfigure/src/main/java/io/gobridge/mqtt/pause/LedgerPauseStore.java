@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that history.
  * <p>
  * A leading replica reads the pauses only once. So each read and write first takes the
- * history over: a former leader's write then either precedes the new leader's read, or
- * fails.
+ * history over, which fences off earlier writers: a former leader's write then either
+ * precedes the new leader's read, or fails.
  *
  * @param leads whether this replica certainly holds the lease; {@code null} without
  * replicas

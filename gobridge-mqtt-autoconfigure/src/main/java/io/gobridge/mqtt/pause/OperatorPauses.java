@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  * pauses, and reports pauses that end without an operator.
  * <p>
  * A session with an inbox stores its pauses in its directory, since its backlog must not
- * wait for a database. So does a session with no ledger outside that directory. Other
- * sessions store them in the ledger. Both places are read, and a pause in the wrong place
- * is moved.
+ * wait for a database. So does a session with no ledger (the stored list of its
+ * subscriptions) outside that directory. Other sessions store them in the ledger. Both
+ * places are read, and a pause in the wrong place is moved.
  * <p>
  * Thread-safe: decisions are made under the lock of the registry.
  */

@@ -22,8 +22,9 @@ import io.gobridge.mqtt.store.StoreException;
  * @param declared whether the route is declared, and not registered at run time, so that
  * its absence at a start is final
  * @param since when the operator asked, in whole milliseconds
- * @param successors routes with this id in their {@code formerly} that must not inherit
- * the pause, because they already have, or existed before the pause
+ * @param successors routes that list this route as a former id ({@code formerly}) but
+ * must not inherit the pause, because they have inherited it already, or existed before
+ * it
  */
 record Pause(String route, String session, boolean persistent, boolean declared, Instant since,
 		List<String> successors) {
