@@ -75,8 +75,8 @@ public final class AbandonableCall {
 	}
 
 	/**
-	 * Waits until the current thread's handler may run, as when a replica's lease has
-	 * lapsed. Throws if it must not run.
+	 * Waits until the current thread's handler may run, which it may not while a replica
+	 * cannot renew its lease. Throws if it must not run at all.
 	 */
 	public static void admitCurrent() {
 		AbandonableCall call = CURRENT.get();

@@ -109,8 +109,8 @@ public enum Loss implements TagValue {
 	}
 
 	/**
-	 * The remedy for one session. An exclusive session cannot have an inbox, so it is
-	 * pointed to the replicated preset instead.
+	 * The remedy for one session. A session with {@code session.mode=exclusive} cannot
+	 * have an inbox, so it is pointed to the replicated preset instead.
 	 */
 	String remedy(boolean exclusive) {
 		return exclusive ? this.remedy.replace(Remedies.QOS0_INBOX, Remedies.REPLICATED) : this.remedy;

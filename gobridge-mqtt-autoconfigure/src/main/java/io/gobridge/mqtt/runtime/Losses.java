@@ -60,8 +60,8 @@ public final class Losses {
 
 	/**
 	 * Creates the empty counts of a session.
-	 * @param exclusive whether the session is exclusive, and so cannot follow remedies
-	 * that need an inbox
+	 * @param exclusive whether the session has {@code session.mode=exclusive}, and so
+	 * cannot follow remedies that need an inbox
 	 */
 	public Losses(String session, boolean exclusive, SessionClock clock, LogLimit.Timer timer) {
 		this.exclusive = exclusive;
