@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A process that makes no claim, and has its ledger and dead letters elsewhere, locks
  * only its inboxes. So the inbox locks are tested too, but only under the directory's
- * lock: otherwise the test could block the process that has just won the directory. Used
- * by one thread at a time. Internal.
+ * lock: a test takes the inbox's lock briefly, which could otherwise lock out the process
+ * that has just won the directory. Used by one thread at a time. Internal.
  */
 public final class DirectoryClaim {
 

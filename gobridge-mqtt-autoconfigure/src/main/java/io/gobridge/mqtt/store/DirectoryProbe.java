@@ -26,8 +26,9 @@ public final class DirectoryProbe {
 			if (store.isRefusing() || store.lock().tryAcquire().lock() == null) {
 				return false;
 			}
-			// Test the inbox locks only under the directory's lock, or the test could
-			// block a process that has just won the directory.
+			// A test takes the inbox's lock briefly. So test only under the directory's
+			// lock, or a process that has just won the directory could find its inbox
+			// locked.
 			try {
 				for (Path inbox : inboxes) {
 					if (StoreLock.holderOf(inbox) != null) {

@@ -48,9 +48,9 @@ public final class IdleTransactionTimeout {
 	}
 
 	/**
-	 * The timeout for a handler's transaction. It saves the previous value in its own SQL
-	 * variable, since a store may use the connection between the commit and the
-	 * completion.
+	 * The timeout for a handler's transaction. It saves the connection's previous timeout
+	 * in its own SQL variable. A store may use the connection before that value is
+	 * restored, and would overwrite a shared variable.
 	 * @param timeout must be positive
 	 */
 	public static IdleTransactionTimeout ofHandlers(Duration timeout) {

@@ -28,8 +28,8 @@ public final class PollPace {
 	private static final Logger logger = LoggerFactory.getLogger(PollPace.class);
 
 	/**
-	 * A poll may take {@code 1/SHARE} of the time, so that the two polls of an outbox
-	 * together stay within a tenth.
+	 * A poll may take {@code 1/SHARE} of the time. An outbox has two kinds of poll, which
+	 * together then stay within a tenth.
 	 */
 	private static final int SHARE = 20;
 
