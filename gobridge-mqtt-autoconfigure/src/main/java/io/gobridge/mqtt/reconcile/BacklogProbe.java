@@ -18,9 +18,10 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
  * a connection began. Unsubscribing a filter earlier would delete its queued messages.
  * <p>
  * Artemis serves each filter's queue until it is empty or finds our Receive Maximum used
- * up. So the queues are empty if the window has never filled and the broker keeps falling
- * silent. Messages and acknowledgements in transit hide both, so they are measured across
- * round trips. These use UNSUBSCRIBE, which is processed in order with acknowledgements.
+ * up. So the queues are empty if that <i>window</i> has never filled and the broker keeps
+ * falling silent. Messages and acknowledgements in transit hide both, so they are
+ * measured across round trips. These use UNSUBSCRIBE, which is processed in order with
+ * acknowledgements.
  * <p>
  * A <i>run</i> is one series of round trips. The first run starts with the connection,
  * when every queue is served. Later runs prove this only for filters that deliver during
@@ -53,7 +54,10 @@ final class BacklogProbe {
 	/** For each filter that has caught up, how many packets had arrived by then. */
 	private final Map<String, Long> caughtUp = new HashMap<>();
 
-	/** How many packets the broker may have sent before this run. */
+	/**
+	 * How many packets had arrived when the first round trip of this run ended. The
+	 * broker may have sent them before the run began.
+	 */
 	private long earlierPackets;
 
 	private boolean earlierPacketsReleased;

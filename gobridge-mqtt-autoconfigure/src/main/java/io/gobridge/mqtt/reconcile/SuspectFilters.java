@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A filter is a suspect once two connections have ended before the broker answered for
  * it. Since that may have another cause, the filter is then unsubscribed alone, on a
- * connection that has been stable for the grace window. Only if that connection ends too
- * is the filter given up.
+ * connection that has been stable for a grace period. Only if that connection ends too is
+ * the filter given up.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class SuspectFilters {
@@ -47,8 +47,8 @@ final class SuspectFilters {
 	void sent(Packet packet) {
 		for (ManagedFilter filter : packet.filters()) {
 			if (!packet.subscribe() && filter.broker() == BrokerState.UNPROVEN) {
-				// No suspect: the broker has answered an UNSUBSCRIBE for this filter
-				// before.
+				// The filter is not suspected, since the broker has answered an
+				// UNSUBSCRIBE for it before.
 				continue;
 			}
 			Evidence repeated = (!packet.subscribe() && includes(filter)) ? Evidence.FATAL : Evidence.SUSPECT;

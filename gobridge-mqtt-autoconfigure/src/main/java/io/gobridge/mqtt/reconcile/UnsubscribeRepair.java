@@ -41,7 +41,7 @@ final class UnsubscribeRepair {
 
 	/**
 	 * Notes that the broker has confirmed a repeated UNSUBSCRIBE of the filter, a grace
-	 * window after the first. Only such a filter is repaired.
+	 * period after the first. Only such a filter is repaired.
 	 */
 	void confirmed(TopicFilter filter) {
 		if (!filter.isShared()) {
