@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The acknowledgment that a handler gets for one attempt at a message. The acknowledgment
- * of any attempt can settle the message. A reported failure applies only to its own
- * attempt, so that a late report cannot fail the next attempt.
+ * of any attempt can <i>settle</i> the message: acknowledge it, reject it or have it
+ * redelivered. A reported failure applies only to its own attempt, so that a late report
+ * cannot fail the next attempt.
  * <p>
  * The monitor guards the fields, and no other lock is taken under it.
  */

@@ -8,8 +8,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Reorders messages by the group that the interceptors have given them. A batch has only
- * one group, so interleaved groups would otherwise make small batches.
+ * Reorders messages by their <i>group</i>, a label such as the tenant that the
+ * application's interceptors give each message. A batch has only one group, so
+ * interleaved groups would otherwise make small batches.
  */
 final class BatchGrouper {
 
@@ -18,7 +19,8 @@ final class BatchGrouper {
 
 	/**
 	 * Orders messages into runs of one group. Each message joins the first run of its
-	 * group that does not overtake an earlier message with its order key.
+	 * group that does not overtake an earlier message with the same order key, which is
+	 * normally the topic.
 	 */
 	static List<RoutedDelivery> arrange(List<RoutedDelivery> deliveries) {
 		List<List<RoutedDelivery>> runs = new ArrayList<>();

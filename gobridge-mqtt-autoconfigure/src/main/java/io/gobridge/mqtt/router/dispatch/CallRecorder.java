@@ -9,11 +9,17 @@ import java.util.List;
  */
 public interface CallRecorder {
 
-	/** Records nothing, for a route without an inbox. */
+	/**
+	 * Records nothing, for a route that does not read its messages from the durable
+	 * inbox.
+	 */
 	CallRecorder NONE = new CallRecorder() {
 	};
 
-	/** Whether a message must not share a call with others. */
+	/**
+	 * Whether a message needs a handler call of its own, outside any batch, as a suspect
+	 * does.
+	 */
 	default boolean isSuspect(RoutedDelivery delivery) {
 		return false;
 	}
@@ -32,8 +38,8 @@ public interface CallRecorder {
 	}
 
 	/**
-	 * Blocks until handlers may run. On a replica, they must wait while its lease has
-	 * lapsed.
+	 * Blocks until handlers may run. In a replicated session, they wait while this
+	 * instance cannot renew its lease as the leader.
 	 * @throws java.util.concurrent.CancellationException if the session stops first
 	 */
 	default void admit() {
@@ -51,7 +57,10 @@ public interface CallRecorder {
 		flush();
 	}
 
-	/** Writes the pending notes, for when no further call follows at once. */
+	/**
+	 * Writes out the ends of calls that {@link #returned} has noted. Needed when no
+	 * further handler call follows at once.
+	 */
 	default void flush() {
 	}
 

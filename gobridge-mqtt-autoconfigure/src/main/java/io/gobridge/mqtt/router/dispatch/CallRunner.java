@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes every call to the handler of one route. From the outside in, a call is recorded
  * in the crash journal ({@link CallRecorder}), prepared so that an operator can abandon
- * it, watched for durable publishes whose result the handler ignores, observed and
- * intercepted.
+ * it if it hangs, watched for ignored publishes, observed and intercepted. A durable
+ * publish is <i>ignored</i> if the handler does not use its result, so the attempt has to
+ * wait until the publish is stored.
  * <p>
  * A method that takes an {@link Outcome} must be the last thing that a step of a
  * {@link Worker} does. The outcome is reported exactly once: on the same thread, or on
@@ -100,7 +101,7 @@ public final class CallRunner {
 		this.recorder = recorder;
 	}
 
-	/** Whether the handler settles its messages itself. */
+	/** Whether the handler acknowledges its messages itself. */
 	boolean isManual() {
 		return this.route.definition().ackMode() == AckMode.MANUAL;
 	}
@@ -124,8 +125,8 @@ public final class CallRunner {
 		try {
 			CompletionStage<?> stage = intercepted(List.of(delivery), () -> invoke(delivery, acknowledgment));
 			if (stage == null) {
-				// Checked after the interceptors, since their transaction may have rolled
-				// the acknowledgement back too.
+				// Checks for a rolled-back acknowledgement only after the interceptors
+				// have run, since the transaction may be theirs.
 				throwIfFailed(delivery);
 			}
 			else {
@@ -263,8 +264,8 @@ public final class CallRunner {
 				}
 				return null;
 			}));
-		// An interrupt must not reach the next message, just as between the tasks of a
-		// lane.
+		// Clears the thread's interrupt flag, so that it does not fail the next message
+		// of the transaction.
 		this.life.clearInterrupt();
 	}
 
@@ -374,8 +375,9 @@ public final class CallRunner {
 
 	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work) throws Exception {
-		// After a socket timeout, this waits for the statements that were left running.
-		// It encloses the interceptors, whose transactions may time out too.
+		// After a socket timeout, pools().call() waits for the SQL statements that still
+		// run in the database. That call encloses the interceptors, whose transactions
+		// may time out too.
 		return this.context.ports().pools().call(this.route.id(), () -> betweenInterceptors(deliveries, work));
 	}
 

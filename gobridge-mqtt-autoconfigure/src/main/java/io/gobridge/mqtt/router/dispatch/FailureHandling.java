@@ -8,7 +8,12 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import org.jspecify.annotations.Nullable;
 
-/** Decides and carries out what follows when a delivery of one route is not handled. */
+/**
+ * Decides and carries out what follows when a delivery of one route is not handled.
+ * <p>
+ * The <i>inbox</i> stores received messages durably until they are handled. In an
+ * <i>outage</i>, a dependency of the handler is unavailable.
+ */
 public interface FailureHandling extends Recovery {
 
 	/**
@@ -32,8 +37,8 @@ public interface FailureHandling extends Recovery {
 
 	/**
 	 * Gives a message back to the broker or inbox without calling the handler, if the
-	 * route is being stopped or removed during an outage. Otherwise each message would
-	 * delay the stop with an attempt that fails.
+	 * route is being stopped or removed during an outage. Otherwise each queued message
+	 * would delay the stop with an attempt that fails.
 	 * @return whether the message was turned away
 	 */
 	boolean turnsAway(RoutedDelivery delivery);
@@ -46,14 +51,18 @@ public interface FailureHandling extends Recovery {
 	void crashed(RoutedDelivery delivery);
 
 	/**
-	 * Decides about a stored retry that has failed again, on a thread that may block.
+	 * Decides what becomes of a message that was stored for a later retry and has failed
+	 * again. The decision is made on a thread that may block.
 	 * @param message the message before this attempt
 	 * @param then gets the decision: {@link MqttFailureDecision#DEFAULT} if the message
 	 * waits out an outage, {@code null} if the session stops
 	 */
 	void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then);
 
-	/** Reports that a QoS 0 message was dropped because its lane's queue was full. */
+	/**
+	 * Reports that a QoS 0 message was dropped because the queue in front of its handler
+	 * was full.
+	 */
 	void shed();
 
 }

@@ -60,14 +60,15 @@ public final class HandlerCall implements HandlerAttempt {
 	}
 
 	/**
-	 * The messages of this attempt that came from the broker, and not from a store.
-	 * Messages that de-duplication has filtered out are omitted.
+	 * The messages of this attempt that came from the broker, and not from the store of
+	 * dead letters and retries. Messages that de-duplication has filtered out are
+	 * omitted.
 	 */
 	public List<RoutedDelivery> received() {
 		return isRedriven() ? List.of() : deliveries(MessageKeys.Verdict.NEW);
 	}
 
-	/** The context for work that follows the attempt. */
+	/** The attempt's context, in which later work such as sending replies runs. */
 	public AttemptContext context() {
 		return first().context();
 	}

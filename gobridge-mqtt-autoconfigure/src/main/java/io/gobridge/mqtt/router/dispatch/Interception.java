@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The answers of the application's interceptors about one message: whether they accept
- * it, and its group. Also runs the message's attempts between their callbacks.
+ * it, and its <i>group</i>, a label such as the tenant that all messages of a batch must
+ * share. Also runs the message's attempts between their callbacks.
  */
 final class Interception {
 
@@ -163,8 +164,8 @@ final class Interception {
 
 	/**
 	 * Calls {@code afterAttempt} in reverse order, and returns the failure of the
-	 * attempt. An interceptor may finish the handler's work, so if it throws, no message
-	 * of a batch counts as handled.
+	 * attempt. An interceptor may still have to commit the handler's work, so if it
+	 * throws, no message of a batch counts as handled.
 	 */
 	private @Nullable Throwable after(List<MqttAttempt> entered, @Nullable Throwable thrown) {
 		Throwable outcome = thrown;

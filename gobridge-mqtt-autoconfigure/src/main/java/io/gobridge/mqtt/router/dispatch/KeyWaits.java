@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * failures. The messages of a <i>held</i> key wait in the inbox while other keys
  * continue. An outage is <i>inferred</i> if most keys fail with an exception that is not
  * known to mean an outage.
+ * <p>
+ * Messages with the same <i>order key</i>, normally the topic, are handled in order. A
+ * <i>lane</i> is a queue whose messages a route handles one at a time.
  */
 public interface KeyWaits {
 
 	/**
 	 * Holds the key of a message, if the message is not to be attempted yet. Must not be
-	 * called while an earlier message of the key still waits for its call.
+	 * called while an earlier message of the key still waits for its handler call.
 	 * @return whether the key was held
 	 */
 	boolean holdsBack(RoutedDelivery delivery);

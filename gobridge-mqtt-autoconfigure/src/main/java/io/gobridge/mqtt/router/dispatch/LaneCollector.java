@@ -9,9 +9,9 @@ import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Collects the messages of a lane, to handle them together as a batch or shared
- * transaction. The collector can queue itself in the lane as a task, to run after the
- * tasks that already wait there.
+ * Collects the messages of a lane, a queue whose tasks run one at a time, to handle them
+ * together in one batch or transaction. The collector can queue itself in the lane as a
+ * task, to run after the tasks that already wait there.
  */
 abstract class LaneCollector implements LaneTask {
 
@@ -29,7 +29,10 @@ abstract class LaneCollector implements LaneTask {
 		this.lane = lane;
 	}
 
-	/** Takes a message that the interceptors have been asked about. */
+	/**
+	 * Collects a message. The caller has already asked the application's interceptors
+	 * whether they accept it.
+	 */
 	abstract void add(RoutedDelivery delivery);
 
 	/** Called when the lane runs this collector as a task. */
@@ -67,8 +70,8 @@ abstract class LaneCollector implements LaneTask {
 	}
 
 	/**
-	 * Removes the messages that their source has taken back, as when their connection has
-	 * ended.
+	 * Removes the messages that are no longer to be handled, for example because their
+	 * connection has ended and the broker will redeliver them.
 	 */
 	void purge() {
 		this.lock.run(() -> this.waiting.removeIf(RoutedDelivery::stale));

@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The redrives of dead letters and the stored retries that are in progress on the routes
- * of a session. They are tracked here because neither a connection nor the inbox knows of
- * them. Safe for any thread.
+ * Tracks the dead letters and stored retries that a session's routes are handling again
+ * right now. They come from a store, so neither a connection nor the inbox knows of them.
+ * Safe for any thread.
  */
 public final class OpenRedeliveries {
 

@@ -5,13 +5,19 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.SettlementResult;
 
-/** Reacts to the outcome of a handler's call, for example by retrying the delivery. */
+/**
+ * Reacts to the outcome of a handler's call, for example by retrying the delivery.
+ * <p>
+ * A <i>lane</i> is a queue whose messages a route handles one at a time. Messages with
+ * the same <i>order key</i>, normally the topic, are handled in order. In an
+ * <i>outage</i>, a dependency of the handler is unavailable.
+ */
 public interface Recovery {
 
 	/**
 	 * Called when a handler has thrown. The retries run next on the calling thread, so
 	 * that the lane keeps its order. In an outage the whole lane waits for the message,
-	 * or only its order key if failures are isolated.
+	 * or only its order key with {@code route.isolate-failures}.
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a dead letter (a <i>redrive</i>) or a stored retry through a route again, taking
- * the broker's place as the source of the message. Settling the message only completes a
- * future. The message gets one attempt, and its store decides what follows a failure.
+ * the broker's place as the source of the message. Settling (acknowledging) the message
+ * only completes a future. The message gets one attempt, and its store decides what
+ * follows a failure.
  */
 public final class RedriveSource implements Settlement, Recovery {
 
@@ -137,8 +138,8 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	/**
-	 * Unregisters this redelivery, but not before its call ends: a handler that has
-	 * acknowledged manually may still hang.
+	 * Unregisters this redelivery, but not before its handler call ends: a handler that
+	 * has acknowledged manually may still hang.
 	 */
 	private void close() {
 		AbandonableCall call = this.routed.call();
@@ -201,16 +202,17 @@ public final class RedriveSource implements Settlement, Recovery {
 					"The session is exclusive or replicated, and another instance leads it: ask that one"));
 			return;
 		}
-		// This call is not in the crash journal. Records the end of the previous call, so
-		// that a crash now is not blamed on the previous message.
+		// The journal that finds the cause of a crash does not record this handler call.
+		// Flushing it records the end of the previous call, so that a crash now is not
+		// blamed on the previous message.
 		this.runner.recorder().flush();
 		delivery.handle();
 	}
 
 	/**
-	 * Fails the redelivery. A {@link RedriveException} from the handler becomes a
-	 * rejection: with any other reason, its text would be taken for our own and shown to
-	 * everybody.
+	 * Fails the redelivery. A {@link RedriveException} from the handler gets the reason
+	 * {@code REJECTED}. The text of any other reason counts as written by this library,
+	 * and is shown even to users who may not see application data.
 	 */
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {

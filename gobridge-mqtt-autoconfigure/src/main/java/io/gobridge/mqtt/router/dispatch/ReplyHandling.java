@@ -10,7 +10,7 @@ public interface ReplyHandling {
 
 	/**
 	 * Sends the replies in a handler's result.
-	 * @param running the call, if it can be abandoned
+	 * @param running the handler call, if an operator can abandon it
 	 * @return completes when the requests may be acknowledged, or {@code null} if there
 	 * are no replies. It fails only if the session has stopped, the call was abandoned,
 	 * the route ends during an outage, or a stream of replies fails

@@ -25,9 +25,11 @@ import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 
 /**
- * One database transaction in which the handler is called for several messages of one
- * interceptor group. To interceptors, the crash journal and an operator who skips a
- * message, it is one call, like a batch.
+ * One database transaction in which the handler is called for several messages. They come
+ * from one <i>lane</i>, a queue that is handled in order, and the application's
+ * interceptors have put them in the same group, such as a tenant. To interceptors, the
+ * journal that records calls for crash recovery, and an operator who skips a message, the
+ * transaction is one call, like a batch.
  * <p>
  * A failure here counts against no message. The messages that the handler got are
  * repeated, each in its own transaction, and only those attempts count.
@@ -70,7 +72,7 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 
 	/**
 	 * How many messages have joined the transaction. Volatile, like the next two fields,
-	 * since another thread takes over if the call is abandoned.
+	 * since another thread takes over if an operator abandons a hanging call.
 	 */
 	private volatile int admitted = 1;
 
@@ -172,9 +174,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * Rolls back when a call is stuck. On another connection, the call may wait for a
-	 * lock that an earlier message holds, which the database does not see as a deadlock.
-	 * The messages are repeated once the call has returned.
+	 * Rolls back when the handler is stuck on any message but the first. Through a second
+	 * database connection, it may wait for a lock that this transaction took for an
+	 * earlier message, which the database does not see as a deadlock. The messages are
+	 * repeated once the handler has returned.
 	 */
 	private void stuck() {
 		Runnable rollBack = (this.admitted > 1) ? this.rollBack.getAndSet(null) : null;
@@ -254,8 +257,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * Sends the replies of a message that has committed, and settles it.
-	 * @param published completes when the ignored durable publishes are stored
+	 * Sends the replies of a message whose transaction has committed, and finishes its
+	 * delivery.
+	 * @param published completes when the durable publishes whose results the handler has
+	 * ignored are stored
 	 */
 	private void conclude(int index, @Nullable CompletionStage<?> published) {
 		RoutedDelivery delivery = this.deliveries.get(index);
@@ -283,9 +288,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * The acknowledgment within a shared transaction, which settles nothing. Giving a
-	 * message back only rolls back, and takes effect when the message is repeated alone.
-	 * The cause may be another message, and a redelivery would include the earlier
+	 * The acknowledgment within a shared transaction, whose methods have no effect. A
+	 * handler that rejects its message or asks for redelivery only causes a rollback, and
+	 * decides again when the message is repeated alone. Acting at once would be wrong:
+	 * another message may be the cause, and a redelivery would include the earlier
 	 * messages of the topic.
 	 */
 	private enum Postponed implements Acknowledgment {

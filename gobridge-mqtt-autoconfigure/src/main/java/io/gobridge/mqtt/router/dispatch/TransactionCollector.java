@@ -11,7 +11,8 @@ import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Worker;
 
 /**
- * Forms the shared transactions of one lane, from the messages that already wait in it.
+ * Groups the messages that already wait in a <i>lane</i>, a queue whose tasks run one at
+ * a time, so that they share database transactions.
  * <p>
  * Each task of the lane runs at most one transaction, and the remaining messages wait
  * here for the next task. So a pause, an outage or a stop takes effect between two
@@ -75,8 +76,9 @@ final class TransactionCollector extends LaneCollector {
 	}
 
 	/**
-	 * Takes the messages of the next transaction. Only the first has passed
-	 * {@link RoutedDelivery#begins}.
+	 * Takes the messages of the next transaction. Only the first has been claimed with
+	 * {@link RoutedDelivery#begins}. The transaction claims each later message when it
+	 * reaches it.
 	 */
 	private List<RoutedDelivery> takeNext() {
 		while (size() > 0) {

@@ -3,9 +3,9 @@ package io.gobridge.mqtt.router.dispatch;
 import java.time.Duration;
 
 /**
- * Adapts how many messages a lane puts into its next {@link SharedTransaction}. Staying
- * below the configured maximum only serves to avoid wasted work. Used by one thread at a
- * time.
+ * Adapts how many messages go into the next {@link SharedTransaction}, a database
+ * transaction for several handler calls. The limit falls below the configured maximum
+ * only to avoid wasted work. Used by one thread at a time.
  */
 final class TransactionLimit {
 

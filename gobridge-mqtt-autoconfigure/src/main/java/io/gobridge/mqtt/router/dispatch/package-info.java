@@ -1,5 +1,5 @@
 /**
- * Takes a delivery through one route (its lane, its batch and its handler). Internal.
+ * Takes a delivery through one route: its queue, its batch and its handler. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.router.dispatch;
