@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * once, the cause of their failures is <i>blamed</i>: messages that fail with it no
  * longer wait for an outage to end. An operator can also give up the messages of a cause.
  * A <i>run</i> is the messages of one key that were given up in a row. Not thread-safe.
+ * <p>
+ * Messages with the same <i>order key</i>, normally the topic, are handled in order. A
+ * message that is <i>given up</i> becomes a dead letter or is dropped.
  */
 final class Blame {
 
@@ -75,8 +78,9 @@ final class Blame {
 	 */
 	Verdict judge(String key, FailureHistory message, Instant arrival, boolean ownFault) {
 		boolean shortRun = this.runs.of(key).length() < this.runLimit;
-		// Retry delays are not shortened in a long run, since nothing else slows the dead
-		// letters when an outage hits a single topic.
+		// In a short run, the time that a message was queued is deducted from its retry
+		// delays. A long run may be an outage of this one topic, and then only the full
+		// delays limit how fast its messages are given up.
 		this.runs.failed(key, message, arrival, this.clock.now(), ownFault || shortRun);
 		FailureCause cause = message.cause;
 		if (cause == null) {
@@ -105,9 +109,10 @@ final class Blame {
 	}
 
 	/**
-	 * Chooses a key to test, when a message begins to wait for an inferred outage. In a
-	 * backlog, all keys at times reach a bad message together. So the test comes early if
-	 * giving up a message with the same cause has helped this key before.
+	 * Chooses a key to test, when a message begins to wait for an inferred outage. A test
+	 * normally waits until the failures have lasted for the interval. It comes earlier if
+	 * this message's key has recovered before by giving up a message with the same cause,
+	 * since in a backlog all keys may reach a bad message together.
 	 * @param failing for how many nanoseconds the oldest waiting message has failed
 	 * @return the gate of the key to test, if a test is due
 	 */

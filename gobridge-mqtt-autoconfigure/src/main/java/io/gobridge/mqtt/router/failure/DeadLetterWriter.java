@@ -34,9 +34,10 @@ import org.slf4j.LoggerFactory;
  * which is the embedded store. If there is none, or it refuses too, the message is left
  * to the broker.
  * <p>
- * With an inbox, a record is durable there first, and the inbox writes it to the store.
- * So a store that is full or down holds up neither a route nor the acknowledgements. A
- * record that the inbox cannot take goes to whichever of the two has room first.
+ * If the session has an <i>inbox</i>, its durable queue of received messages, a record is
+ * durable there first, and the inbox writes it to the store. So a store that is full or
+ * down holds up neither a route nor the acknowledgements. A record that the inbox cannot
+ * take goes to whichever of the two has room first.
  * <p>
  * Its monitor guards its fields, and no store or callback is called under it.
  */
@@ -63,7 +64,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	private final Supplier<@Nullable AcknowledgmentTracker> connection;
 
-	/** Whether a message was left to the broker, and needs a new connection. */
+	/**
+	 * Whether a message stays unacknowledged because no store took its dead letter. The
+	 * broker redelivers it only on a new connection.
+	 */
 	private final AtomicBoolean left = new AtomicBoolean();
 
 	/** How many records the store has refused since it last worked. */
@@ -104,16 +108,16 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	/**
-	 * The tracker of replies that no redelivery would repeat. Each start creates a new
-	 * tracker.
+	 * The tracker of the unsent replies whose handler will not be called again, and which
+	 * a stop would therefore lose. Each start creates a new tracker.
 	 */
 	synchronized OnlyCopyTracker onlyCopies() {
 		return this.onlyCopies;
 	}
 
 	/**
-	 * Also true while replies that no redelivery would repeat are being sent, since they
-	 * may yet become dead letters.
+	 * Whether a stop now would lose a dead letter. That includes unsent replies whose
+	 * handler will not be called again, since they may yet become dead letters.
 	 */
 	@Override
 	public boolean holdsOnlyCopies() {
@@ -135,8 +139,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
 			@Nullable AttemptContext context) {
 		Buffer buffer = buffer();
-		// The inbox takes a record only while the message's source still waits for the
-		// outcome. Otherwise the record gets one attempt at the store.
+		// The inbox refuses a record once its message can no longer be acknowledged, as
+		// after the connection has ended. Such a record gets one attempt at the store.
 		if (buffer == null || !owed.getAsBoolean()) {
 			return writeToStore(letter, owed, context);
 		}
@@ -146,8 +150,9 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	/**
 	 * Writes a record to the inbox, and tries the store whenever the inbox takes too
-	 * long. Waiting for a full inbox could last forever, since only settled messages free
-	 * space. Trying both at once would write the record twice.
+	 * long. Waiting for a full inbox could last forever, since the failed message frees
+	 * its own space there only once this record is written. Trying both at once would
+	 * write the record twice.
 	 */
 	private CompletableFuture<DeadLetterMetadata> writeBuffered(Buffer buffer, DeadLetter record, BooleanSupplier owed,
 			@Nullable AttemptContext handler) {
@@ -196,8 +201,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	/**
-	 * Notes on the dead letter of a skipped message how its abandoned handler call has
-	 * ended. Never blocks.
+	 * Notes on a dead letter how the handler call has ended that was still running when
+	 * an operator skipped the message. Never blocks.
 	 */
 	public void noteLateEnd(String id, String text) {
 		FailedRedrive note = new FailedRedrive(this.context.clock().now(), text, null, null, false);

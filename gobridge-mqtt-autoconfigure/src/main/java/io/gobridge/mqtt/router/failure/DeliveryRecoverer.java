@@ -18,9 +18,9 @@ import org.slf4j.event.Level;
 
 /**
  * Carries out the decision about a delivery that a route has given up: dead letter, drop,
- * redelivery or stored retry. The caller must have the right to settle, from
- * {@link RoutedDelivery#takeSettlement}. The lane continues while a record is written,
- * and the acknowledgement follows the write.
+ * redelivery or stored retry. The caller must have the sole right to end the delivery,
+ * from {@link RoutedDelivery#takeSettlement}. The route continues with its next message
+ * while a record is written, and the acknowledgement follows the write.
  */
 public final class DeliveryRecoverer {
 

@@ -30,6 +30,11 @@ import org.slf4j.event.Level;
  * </ul>
  * A stop ends each of these waits, and the message is left to its source, the broker or
  * the inbox.
+ * <p>
+ * A <i>lane</i> is a queue whose messages a route handles one at a time. If failures are
+ * <i>isolated</i>, only the messages with the same order key (normally the topic) wait. A
+ * <i>failed future</i> is a message whose handler has returned a future that failed
+ * later. A <i>settled</i> message has its final outcome, such as an acknowledgement.
  */
 final class FailedDelivery {
 
@@ -76,8 +81,8 @@ final class FailedDelivery {
 		this.failure = failure;
 		this.ended = ended;
 		this.history = FailureHistory.of(delivery);
-		// Keeps the history with the message, since each failure that a manual handler
-		// reports after returning creates a new FailedDelivery.
+		// Keeps the history with the message, since each failure that a manually
+		// acknowledging handler reports after returning creates a new FailedDelivery.
 		delivery.progress().heldWith(this.history);
 		this.attempt = this.history.attempts + 1;
 	}
@@ -141,8 +146,8 @@ final class FailedDelivery {
 			this.policy.abandon(this.delivery, this.failure);
 		}
 		else {
-			// On its first turn, a failed future always counts as being in an outage,
-			// although that may have ended meanwhile.
+			// On its first turn, a failed future is treated as waiting for an outage, and
+			// so gets a probe: the outage may have ended while it was queued.
 			follow(decision(hasTurn), hasTurn);
 		}
 	}
@@ -201,8 +206,8 @@ final class FailedDelivery {
 			if (this.wait != null) {
 				this.scheduler.endWait(this.wait);
 			}
-			// Writes the settlement to the inbox's journal now. Outside the lane's own
-			// thread, no next call would do so.
+			// Records in the inbox's journal that the message is done. Normally the
+			// lane's next handler call does that, but none may follow on this thread.
 			this.delivery.flushProgress();
 		}
 		finally {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Outcomes are ordered by sequence numbers, since a clock may give several the same time.
  * Not thread-safe.
+ * <p>
+ * Messages with the same <i>order key</i>, normally the topic, are handled in order. In
+ * an <i>outage</i>, a dependency of the handler is unavailable.
  */
 final class FailureEvidence {
 
@@ -22,8 +25,8 @@ final class FailureEvidence {
 
 	/**
 	 * How many keys may fail in a row before further keys have to wait for their first
-	 * attempt. Broken devices may be neighbors, and should not delay the keys behind
-	 * them.
+	 * attempt. The number is high, so that a few broken devices whose messages arrive
+	 * together do not delay healthy devices.
 	 */
 	static final int UNDELAYED_KEYS = 64;
 
@@ -44,7 +47,7 @@ final class FailureEvidence {
 	/** The keys with a message that has begun to fail since the last success. */
 	private final Set<String> failedInARow = new HashSet<>();
 
-	/** The broken keys, whose messages get one attempt each. */
+	/** The broken keys, whose messages normally get no retries. */
 	private final KeyLog broken = new KeyLog();
 
 	private long sequence;
@@ -218,8 +221,9 @@ final class FailureEvidence {
 			return;
 		}
 		if (this.failures.contains(key)) {
-			// Dates the key's failure back to before those successes, so that they keep
-			// counting against an outage.
+			// Dates the key's failure back to the message's first failure. Every period
+			// in isOutage() that includes the failure then also includes the later
+			// successes of other keys.
 			this.failures.put(key, message.firstFailure);
 		}
 		this.broken.put(key, ++this.sequence);

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * attempt.
  * <p>
  * An outage is either <i>recognized</i> by its exception, or <i>inferred</i> because most
- * order keys of the route fail. {@link Blame} explains tests and blamed causes.
+ * order keys of the route fail. An order key is normally the topic. To <i>test</i> an
+ * inferred outage, {@link Blame} gives up a few messages. If the next message succeeds,
+ * the cause of their failures is <i>blamed</i> on bad messages.
  */
 final class FailureHistory {
 
@@ -22,8 +24,8 @@ final class FailureHistory {
 	int attempts;
 
 	/**
-	 * How many attempts do not count as retries, in addition to
-	 * {@link RoutedDelivery#probes}.
+	 * How many attempts use up no retry because of an outage, in addition to those that
+	 * {@link RoutedDelivery#probes} counts.
 	 */
 	int uncounted;
 
@@ -62,7 +64,8 @@ final class FailureHistory {
 	Duration overlap = Duration.ZERO;
 
 	/**
-	 * Whether the last call blocked its lane until it failed. A returned future does not.
+	 * Whether the last handler call held up the messages queued behind it until it
+	 * failed. A future that fails after the handler has returned does not.
 	 */
 	boolean tookLane;
 

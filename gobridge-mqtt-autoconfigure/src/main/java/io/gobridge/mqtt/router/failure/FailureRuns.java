@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * that a message waited behind a run is deducted from its own retry delays, or a topic
  * that carries one bad device among many would fall ever further behind. Times are
  * wall-clock times, like a message's arrival. Not thread-safe.
+ * <p>
+ * Messages with the same <i>order key</i>, normally the topic, are handled in order.
+ * {@link Blame} <i>tests</i> a suspected outage by giving up a few messages of one key.
  */
 final class FailureRuns {
 
@@ -26,7 +29,8 @@ final class FailureRuns {
 
 	/**
 	 * Notes how long a failed message has waited behind its key's run. This is checked at
-	 * each failure, since a future may have failed before that wait too.
+	 * each failure, since with an asynchronous handler the first failure may come before
+	 * the earlier messages are given up.
 	 * @param overlaps whether that time shortens its retry delays
 	 */
 	void failed(String key, FailureHistory message, Instant arrival, Instant now, boolean overlaps) {
@@ -59,8 +63,8 @@ final class FailureRuns {
 
 	/**
 	 * Ends the run of a key. Giving up the run has <i>cured</i> the key if the message
-	 * that waited behind it succeeds at its first attempt, since time cannot have made
-	 * the difference then.
+	 * that waited behind it succeeds at its first attempt, which shows that the messages
+	 * were bad and no dependency was down.
 	 * @return the causes of the messages that a test of {@link Blame} gave up, if that
 	 * has cured the key. The runs of all keys then start again
 	 */
@@ -81,8 +85,8 @@ final class FailureRuns {
 	 * The messages of a key that were given up since its last success. A failure that no
 	 * dependency can have caused extends the run's time, but not its length.
 	 *
-	 * @param spared a cause whose {@link Blame} has kept one of the messages from waiting
-	 * for an outage
+	 * @param spared the cause of a message that did not wait for an outage to end,
+	 * because that cause is known to lie in bad messages
 	 */
 	record Run(Instant start, Instant end, int length, @Nullable FailureCause cause, List<FailureCause> tested,
 			@Nullable FailureCause spared) {

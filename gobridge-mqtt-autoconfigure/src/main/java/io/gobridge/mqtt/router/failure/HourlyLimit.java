@@ -39,8 +39,8 @@ final class HourlyLimit {
 	private static final Duration HOUR = Duration.ofHours(1);
 
 	/**
-	 * How many hours of counts a topic keeps. Several are in use at once, since stored
-	 * retries fail long after their arrival.
+	 * How many hours of counts a topic keeps. Several are in use at once, since a message
+	 * counts in the hour of its arrival, and a delayed retry may fail hours later.
 	 */
 	private static final int HOURS_KEPT = 8;
 

@@ -10,10 +10,10 @@ import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the messages of one order key wait in the inbox, while the lane continues with
- * other keys. Opening the gate gives the oldest message an attempt. The gate stays until
- * that attempt has an outcome, and a new gate replaces it after a failure. The lock of
- * the {@link RouteScheduler} guards it.
+ * Makes the messages of one order key (normally a topic) wait on disk in the inbox, while
+ * the route continues with other keys. Opening the gate gives the oldest message an
+ * attempt. The gate stays until that attempt has an outcome, and a new gate replaces it
+ * after a failure. The lock of the {@link RouteScheduler} guards it.
  */
 final class KeyGate {
 
@@ -22,8 +22,9 @@ final class KeyGate {
 	final Cause cause;
 
 	/**
-	 * The key's interceptor group and topic prefixes, as hashes from
-	 * {@link KeyProbeOrder#branches}.
+	 * Hashes of the key's topic prefixes and of the group, such as a tenant, that
+	 * interceptors have given it. {@link KeyProbeOrder} uses them to share attempts
+	 * fairly during an outage.
 	 */
 	final int[] branches;
 
@@ -47,8 +48,8 @@ final class KeyGate {
 	private final int attempts;
 
 	/**
-	 * Whether another attempt is useless for now, as while the handler's durable publish
-	 * still waits in the outbox.
+	 * Whether another attempt is useless for now, because a message that the handler has
+	 * published still waits in the outbox and would only be stored twice.
 	 */
 	BooleanSupplier postponed = () -> false;
 

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * This class only decides. The {@link RouteScheduler} calls it under its lock, and makes
  * the keys wait.
+ * <p>
+ * Messages with the same <i>order key</i>, normally the topic, are handled in order. A
+ * <i>lane</i> is a queue whose messages a route handles one at a time.
  */
 final class KeyIsolation {
 
@@ -64,8 +67,9 @@ final class KeyIsolation {
 		if (recognized ? message.outageFailures == 0 : first && failure.slow && message.verdict == Verdict.NONE) {
 			this.branches.failed(key, failure.callLength);
 		}
-		// Failures with a blamed cause also count towards an outage, or a busy key could
-		// lose its backlog before other keys show the outage.
+		// A failure counts towards an outage even if Blame attributes its cause to bad
+		// messages. Otherwise, in a real outage with that cause, a busy key could give up
+		// its whole backlog before other keys show the outage.
 		this.evidence.failed(key, message, recognized || failure.cause != null);
 		if (recognized) {
 			message.firstFailureTime = this.clock.nanoTime();
@@ -98,8 +102,9 @@ final class KeyIsolation {
 					|| (failure.cause != null && this.evidence.isFailing());
 			return (failure.proposed == MqttFailureDecision.RETRY && !excused) ? failure.end : failure.proposed;
 		}
-		// A verdict of Blame may be wrong, so it must not mark the key as broken: the
-		// failures of a broken key no longer count towards an outage.
+		// Giving up a message marks its key as broken only if Blame had no part in it.
+		// Blame may be wrong, and the failures of a broken key no longer count towards an
+		// outage.
 		if (failure.proposed != MqttFailureDecision.RETRY && !failure.conflict && failure.retryable
 				&& message.verdict == Verdict.NONE) {
 			this.evidence.retriesUsedUp(key, message);
@@ -108,15 +113,17 @@ final class KeyIsolation {
 	}
 
 	/**
-	 * Notes a success, and returns whether it ends a delay of the key's topic branch. See
-	 * {@link SlowBranchTracker#succeeded}.
+	 * Notes a success, and returns whether keys with the same topic prefix were being
+	 * delayed for slow failures. See {@link SlowBranchTracker#succeeded}.
 	 */
 	boolean succeeded(String key, BooleanSupplier calm) {
 		this.evidence.succeeded(key);
 		return this.branches.succeeded(key, calm);
 	}
 
-	/** An operator gives up the waiting messages of a cause. */
+	/**
+	 * Gives up the waiting messages that fail with this cause, at an operator's request.
+	 */
 	void giveUp(FailureCause cause) {
 		this.blame.giveUp(cause);
 		this.branches.clear();

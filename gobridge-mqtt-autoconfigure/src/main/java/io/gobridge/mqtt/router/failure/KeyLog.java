@@ -10,8 +10,8 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * A bounded set of order keys, each with the sequence number of its latest event, such as
- * a failure. Not thread-safe.
+ * A bounded set of order keys (normally topics), each with the sequence number of its
+ * latest event, such as a failure. Not thread-safe.
  */
 final class KeyLog {
 

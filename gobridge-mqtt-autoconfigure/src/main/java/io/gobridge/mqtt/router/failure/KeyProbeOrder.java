@@ -16,13 +16,14 @@ import io.gobridge.mqtt.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses which waiting order key of a route <i>probes</i> next, and when. A probe is a
- * handler call that shows whether an outage is over, and one key probes at a time. An
- * <i>untried</i> key waits for its first attempt.
+ * Chooses which waiting order key (normally a topic) of a route <i>probes</i> next, and
+ * when. A probe is a handler call that shows whether an outage is over, and one key
+ * probes at a time. An <i>untried</i> key waits for its first attempt. Keys share
+ * <i>lanes</i>, which run one handler call at a time.
  * <p>
- * Interceptor groups take turns, and within each group the branches of the topic tree do,
- * so that a small tenant's recovery is found beside a large tenant's outage. Not
- * thread-safe.
+ * The application's interceptors may put keys into <i>groups</i>, such as tenants. Groups
+ * take turns, and within each group the <i>branches</i> (topic prefixes) do, so that a
+ * small tenant's recovery is found beside a large tenant's outage. Not thread-safe.
  */
 final class KeyProbeOrder {
 
@@ -192,7 +193,8 @@ final class KeyProbeOrder {
 
 	/**
 	 * Removes keys from the waiting set, and returns them in the order of their turns.
-	 * The order matters, since failures of the first keys may hold the rest again.
+	 * The order matters, since failures of the first keys may make the remaining keys
+	 * wait again.
 	 */
 	private List<KeyGate> take(Stream<KeyGate> gates) {
 		List<KeyGate> taken = gates.sorted(this::compareTurns).toList();

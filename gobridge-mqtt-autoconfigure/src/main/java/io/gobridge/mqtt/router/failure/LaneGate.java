@@ -12,8 +12,10 @@ import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds up a lane whose messages or replies wait out an outage in memory, because
- * failures are not isolated or the inbox does not have the message.
+ * Holds up a <i>lane</i>, a queue of messages that are handled in order, while its failed
+ * messages or replies wait in memory for an outage to end. Messages wait here if they
+ * cannot wait on disk: {@code route.isolate-failures} is off, or the inbox does not have
+ * them.
  * <p>
  * Many returned futures can fail at once. So only the oldest message <i>probes</i>: it
  * calls the handler again when the {@link ProbeScheduler} gives it a turn. The other
@@ -161,7 +163,10 @@ final class LaneGate implements ProbeScheduler.Waiter {
 		/** The handler has succeeded. */
 		HANDLED,
 
-		/** The message was given up, left to the broker or inbox, or settled manually. */
+		/**
+		 * The message was given up, left for redelivery, acknowledged by the application,
+		 * or put back into the inbox to wait there.
+		 */
 		ENDED
 
 	}

@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
  * Times the calls of each lane, so that order keys that fail slowly get at most half of
  * the lane's time while other keys wait. Each slow failure adds its duration to a
  * <i>rest</i>, in which the lane's slow keys get no call. Not thread-safe.
+ * <p>
+ * A <i>lane</i> is a queue whose messages a route handles one at a time. Messages with
+ * the same <i>order key</i>, normally the topic, are handled in order.
  */
 final class LaneRests {
 
@@ -72,8 +75,9 @@ final class LaneRests {
 	}
 
 	/**
-	 * Whether the lane's slow keys have to rest. Short rests first add up, since each
-	 * rest makes the keys read their messages from the inbox again.
+	 * Whether the lane's slow keys have to rest. A rest begins only once it has added up
+	 * to over a second, since the messages of resting keys have to be read from disk
+	 * again.
 	 */
 	boolean isResting(int lane) {
 		return this.restEnds[lane] - this.nanoTime.getAsLong() > SlowBranchTracker.BUDGET.toNanos();

@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
  * Decides whether one route waits out an <i>outage</i>, in which a dependency is
  * unavailable, and for how long. The {@link RouteScheduler} does the waiting. A
  * <i>probe</i> is a handler call that shows whether the outage is over.
+ * <p>
+ * The <i>inbox</i> stores received messages durably until they are <i>settled</i>, which
+ * is handled or given up. A <i>lane</i> is a queue whose messages a route handles one at
+ * a time. Messages with the same <i>order key</i>, normally the topic, are handled in
+ * order.
  */
 public final class Outages {
 
@@ -130,16 +135,17 @@ public final class Outages {
 
 	/** Whether a failure is an outage, on a route that waits them out. */
 	boolean isOutage(Throwable failure) {
-		// A durable publish that fails after our transaction has committed is no outage.
-		// With de-duplication, a probe would find a duplicate and hide the loss. Without
-		// it, a probe would repeat every message of a shared transaction.
+		// If one of the handler's publishes cannot be stored after our transaction has
+		// committed, calling the handler again does not help. De-duplication would skip
+		// the call and so hide the lost publish, and a transaction of several messages
+		// would repeat all of their work.
 		boolean committed = deduplicates() || this.route.definition().transactionSize() > 0;
 		return waits() && recognizes(failure) && !(failure instanceof IgnoredPublishes.NotStoredException && committed);
 	}
 
 	/**
-	 * Whether a stored retry waits for the end of an outage. Its record does not say when
-	 * it first failed, so the timeout runs from its arrival.
+	 * Whether a message that was stored for a later retry waits for the end of an outage.
+	 * Its record does not say when it first failed, so the timeout runs from its arrival.
 	 */
 	boolean excuses(DeadLetter stored, Throwable failure) {
 		return isOutage(failure) && isWithinTimeout(this.ages.since(stored.metadata().receivedAt()));
@@ -282,7 +288,7 @@ public final class Outages {
 
 		/**
 		 * Whether a failure may be treated as an outage. A removed route has to finish,
-		 * so it may do that only if the message can go back to its source.
+		 * so it may do that only if the message can go back to the broker or inbox.
 		 */
 		private boolean mayWait() {
 			return !isRouteGone() || mustLeave();

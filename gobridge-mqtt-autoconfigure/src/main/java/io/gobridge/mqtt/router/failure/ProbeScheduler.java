@@ -21,9 +21,9 @@ import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Schedules a session's <i>probes</i>, the handler calls that show whether an outage is
- * over, from a start to the next stop. Waiters take turns, so that neither threads nor
- * probes grow with the number of lanes. One thread watches all waiters, and only while
- * there are any.
+ * over, from a start to the next stop. A <i>waiter</i> is a queue of messages that an
+ * outage holds up. Waiters take turns, so that neither threads nor probes grow with their
+ * number. One thread watches all waiters, and only while there are any.
  * <p>
  * Causes take turns, so a small outage does not queue behind a large one. Each success
  * starts two more probes of its cause beyond the limits, so the end of an outage spreads
@@ -234,7 +234,10 @@ public final class ProbeScheduler {
 		}
 	}
 
-	/** A lane, or the order keys of a route, waiting for a turn to probe. */
+	/**
+	 * Messages that wait for a turn to probe: one of a route's queues, or all of its
+	 * topics that wait on disk.
+	 */
 	interface Waiter {
 
 		/** Whether the wait is over without a probe. Must not block. */

@@ -94,8 +94,8 @@ public final class RedeliveryCounter {
 				remove(this.counts.keySet().iterator().next());
 			}
 			if (connections > 1) {
-				// Reported before the old count is removed, or the session's problem
-				// would end and begin again.
+				// The repeat is reported before the old count is removed, or the session
+				// would briefly be reported as recovered.
 				repeats(key, delivery.delivery().topic(), connections);
 			}
 			remove(key);

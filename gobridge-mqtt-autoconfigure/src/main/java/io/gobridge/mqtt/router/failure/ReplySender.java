@@ -48,6 +48,10 @@ import io.gobridge.mqtt.session.OutboundPublish;
 /**
  * Sends the replies of one route. A failed reply is retried on its own and then kept as
  * an outbound dead letter; the failure never reaches the handler's failure policy.
+ * <p>
+ * A <i>request</i> is the message that a reply answers. It may have come through the
+ * <i>inbox</i>, which stores received messages durably. In an <i>outage</i>, such as a
+ * lost connection, a reply may wait without using up its retries.
  */
 public final class ReplySender implements ReplyHandling {
 
@@ -128,8 +132,8 @@ public final class ReplySender implements ReplyHandling {
 			return null;
 		}
 		if (this.outages.waits()) {
-			// The handler has succeeded, so its outage probe ends now. The replies may
-			// still wait for another outage.
+			// If this handler call was testing whether an outage is over, that test ends
+			// now. The replies may still have to wait for an outage of their own.
 			call.received().forEach(RoutedDelivery::endProbe);
 		}
 		boolean stored = call.received()
@@ -145,7 +149,8 @@ public final class ReplySender implements ReplyHandling {
 	 * de-duplication key or acknowledged.
 	 */
 	private boolean isLastCall(HandlerCall call) {
-		// After a stop, "settled" may only mean that the request was left for redelivery.
+		// After a stop, isSettled() is also true for a request that was left for
+		// redelivery, so it proves no acknowledgement.
 		return this.outages.deduplicates()
 				|| (call.received().stream().anyMatch(RoutedDelivery::isSettled) && !this.life.isStopped());
 	}
@@ -153,7 +158,8 @@ public final class ReplySender implements ReplyHandling {
 	private CompletableFuture<Void> sendPart(@Nullable Object result, Origin origin) {
 		if (origin.isAbandoned() && !(result instanceof StreamedReplies)) {
 			Objects.requireNonNull(origin.running()).endsAs(AbandonableCall.Ending.RETURNED);
-			// A stream ends with this failure too, when it offers its next part.
+			// An operator has abandoned the handler call, so nothing is sent. A stream of
+			// replies gets this failure when it offers its next part.
 			return CompletableFuture.failedFuture(new AbandonableCall.AbandonedException());
 		}
 		if (result instanceof StreamedReplies stream) {
@@ -171,7 +177,8 @@ public final class ReplySender implements ReplyHandling {
 		CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
 		for (int from = 0; from < replies.size(); from += CHUNK_SIZE) {
 			List<Reply> chunk = replies.subList(from, Math.min(from + CHUNK_SIZE, replies.size()));
-			// Sending on the lane keeps the replies in the order of their requests.
+			// The first chunk is sent on the calling thread if that may block, which
+			// keeps the replies in the order of their requests.
 			Executor thread = (from == 0 && PreparedPublish.mayWait(pending.template())) ? Runnable::run
 					: this.executor;
 			sent = sent.thenComposeAsync((previous) -> CompletableFuture.allOf(chunk.stream()
@@ -229,7 +236,7 @@ public final class ReplySender implements ReplyHandling {
 	 * @param stored whether a request at QoS 0 has come through the inbox
 	 * @param lastCall whether it is known that the handler is not called again
 	 * @param manual the requests that the application may acknowledge at any time
-	 * @param running the call, if it can be abandoned
+	 * @param running the call, if an operator can abandon it
 	 */
 	private record Origin(AttemptContext context, boolean stored, boolean lastCall, List<RoutedDelivery> manual,
 			@Nullable AbandonableCall running) {
@@ -503,8 +510,8 @@ public final class ReplySender implements ReplyHandling {
 				giveUp(letter, failure, "is dropped. Set dead-letter.store to keep it", "was dropped");
 				return;
 			}
-			// Except at QoS 0, the write is retried until the stores close, since a
-			// redelivery of the request would repeat the handler.
+			// Unless the request is at-most-once, the write is retried until the stores
+			// close, since a redelivery of the request would repeat the handler.
 			CompletableFuture<DeadLetterMetadata> written = isAtMostOnce()
 					? writes.writeOnce(() -> letter, this.context)
 					: writes.writeUntilClosed(letter, ReplySender.this.onlyCopies, this.context);

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * The session is degraded from the first failure until the store takes a record. Since
  * there may be no other record for a long time, a successful {@link #probe} also ends
  * that state once no write is being retried.
+ * <p>
+ * A dead letter may first wait in the <i>inbox</i>, the session's durable queue of
+ * received messages.
  */
 public abstract class RetryingWriter {
 
@@ -110,8 +113,8 @@ public abstract class RetryingWriter {
 	/**
 	 * Writes a record, and retries after failures.
 	 * @param letter creates the record, once
-	 * @param owed whether the message's source still waits for the outcome; retries end
-	 * when it does not
+	 * @param owed whether the broker or inbox still waits for the message's outcome;
+	 * retries end when it does not
 	 * @param context the context of the handler that had the message, if any
 	 * @return completes when the record is durable, on any thread; fails when it was
 	 * given up

@@ -35,10 +35,12 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the order keys and lanes of one route wait after failures. Each waiting key or
- * lane has a {@link KeyGate} or {@link LaneGate}, which opens after a delay, with a turn
- * of the {@link ProbeScheduler}, or because another key has succeeded. The session is
- * degraded while a gate waits out an outage.
+ * Makes the order keys and lanes of one route wait after failures. Messages with the same
+ * <i>order key</i>, normally the topic, are handled in order. A <i>lane</i> is a queue
+ * whose messages a route handles one at a time. Each waiting key or lane has a
+ * {@link KeyGate} or {@link LaneGate}, which opens after a delay, with a turn of the
+ * {@link ProbeScheduler}, or because another key has succeeded. The session is degraded
+ * while a gate waits out an outage.
  * <p>
  * A <i>probe</i> is a handler call that shows whether an outage is over. An outage is
  * <i>recognized</i> by its exception, or <i>inferred</i> because most keys fail. An
@@ -52,8 +54,8 @@ import org.jspecify.annotations.Nullable;
 public final class RouteScheduler implements KeyWaits {
 
 	/**
-	 * How many messages in a row {@link Blame} may give up, on a route that keeps dead
-	 * letters.
+	 * How many messages in a row {@link Blame} may give up to tell bad messages from an
+	 * outage, on a route that keeps dead letters.
 	 */
 	private static final int RUN_LIMIT = 8;
 
@@ -164,7 +166,8 @@ public final class RouteScheduler implements KeyWaits {
 		String key = key(delivery);
 		FailureHistory history = FailureHistory.of(delivery);
 		return change(() -> {
-			// Probes, and the keys that they release, are already paced by KeyProbeOrder.
+			// A probe, or a message that has waited for a recognized outage, is not held
+			// again: KeyProbeOrder has already chosen its time.
 			if (isProbe(key) || (history.outageFailures > 0 && !history.inferred)) {
 				return false;
 			}
@@ -263,8 +266,8 @@ public final class RouteScheduler implements KeyWaits {
 		if (!isolates(delivery)) {
 			return false;
 		}
-		// While most keys fail, the whole back-off is needed to see whether others
-		// succeed.
+		// While most keys fail, the retry delay is not shortened, since it takes time to
+		// see whether other keys succeed.
 		Duration pause = history.suspectsOutage ? delay : history.shorten(delay);
 		String exception = OutageFailures.describeWithoutText(failure);
 		return change(() -> openAfter(close(delivery, Cause.RETRY, history, exception), pause));
@@ -302,8 +305,9 @@ public final class RouteScheduler implements KeyWaits {
 				}
 			}
 			else if (this.evidence.hasOutage()) {
-				// Reported only after a probe has failed too. In a backlog with bad
-				// messages, an inferred outage often ends before its first probe.
+				// The session is reported as degraded only after a probe has failed too.
+				// In a backlog with bad messages, an inferred outage often ends before
+				// its first probe.
 				show(new Shown(inferred, failure, report), history.outageFailures > 1);
 				this.blame.test(history, this.evidence.outageLength(), inferredGates()).ifPresent((tested) -> {
 					this.log.outageTested(this.route, tested.owner());

@@ -9,9 +9,10 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Finds the branches of the topic tree in which calls fail slowly, as when one tenant's
- * connection pool times out. Trying every device of that tenant would block the lanes for
- * one timeout each, so the remaining order keys of the branch are delayed. A wrong guess
- * lasts only until the first success in the branch. Not thread-safe.
+ * connection pool times out. Trying every device of that tenant would block a handler
+ * thread for one timeout each, so the remaining keys (normally topics) of the branch are
+ * delayed. A wrong guess lasts only until the first success in the branch. Not
+ * thread-safe.
  */
 final class SlowBranchTracker {
 
@@ -46,7 +47,8 @@ final class SlowBranchTracker {
 	/**
 	 * Clears the branches of a key that has succeeded, and returns whether they were
 	 * delaying keys.
-	 * @param calm whether no failure holds up the route, so that no branch is slow
+	 * @param calm whether no failure holds up the route. If so, all branches are cleared
+	 * and the result is {@code false}
 	 */
 	boolean succeeded(String key, BooleanSupplier calm) {
 		if (this.branches.isEmpty() || calm.getAsBoolean()) {
