@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * exceed its own queue.
  * <p>
  * Few brokers disclose their window, so this watches the queues on our side: that of each
- * lane, and that of the connection as a whole. With an inbox, lanes hold up no
- * acknowledgement, and the queue in front of its disk takes their place.
+ * lane, and that of the connection as a whole. A <i>lane</i> is a queue whose messages a
+ * route handles one at a time. With an <i>inbox</i>, messages are acknowledged once they
+ * are on disk, so the queue in front of the disk is watched instead of the lanes.
  * <p>
  * A window in which the number of messages still reaches new highs is not full. So there
  * is no warning in that case, until half of the window is used.
@@ -105,8 +106,8 @@ public final class BrokerQueueWatch {
 	}
 
 	/**
-	 * Enables the watch, unless the session only runs to be emptied. Called before the
-	 * session starts.
+	 * Enables the watch, unless the session only runs to empty its queue at the broker
+	 * before it is ended. Called before the session starts.
 	 */
 	public void enable() {
 		this.enabled = !this.context.settings().emptying();
@@ -178,8 +179,9 @@ public final class BrokerQueueWatch {
 		}
 		for (Lane lane : lanes(connection)) {
 			boolean queued = lane.size() > 0;
-			// A queue lasts until its last message is handled: HiveMQ CE sends more only
-			// then.
+			// A lane counts as having a queue until its last message is handled. HiveMQ
+			// CE sends more only then, so an empty lane does not show that the broker's
+			// queue is empty.
 			if (queued || (previous.containsKey(lane) && !lane.isIdle())) {
 				long since = previous.getOrDefault(lane, now);
 				queues.put(lane, since);

@@ -26,8 +26,8 @@ final class DroppedFilters {
 	private @Nullable TopicTrie<String> byTopic;
 
 	/**
-	 * Adds the filters of edited routes that the new plan lacks, and forgets the filters
-	 * that it has again.
+	 * Adds the filters of edited routes that are missing from the plan, the subscriptions
+	 * that are wanted now. Forgets the filters that are wanted again.
 	 */
 	void planned(Collection<RouteRegistration> before, SubscriptionPlan plan) {
 		before.stream()

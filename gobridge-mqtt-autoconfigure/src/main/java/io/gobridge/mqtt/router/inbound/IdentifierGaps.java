@@ -15,8 +15,9 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
 final class IdentifierGaps {
 
 	/**
-	 * Mosquitto's default window. Fewer repeats show that an earlier connection's window
-	 * was not full, so that there was no queue for a message to overtake.
+	 * Mosquitto's default limit of unacknowledged messages. With fewer repeats than this,
+	 * the earlier connection had not reached the limit. So the broker had no queued
+	 * messages, whose identifiers could arrive out of order.
 	 */
 	private static final int SMALLEST_WINDOW = 20;
 

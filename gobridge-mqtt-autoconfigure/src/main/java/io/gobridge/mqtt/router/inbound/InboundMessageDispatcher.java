@@ -38,11 +38,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands each delivery to the lanes of its routes. A delivery without a route waits: for
- * the <i>grace window</i>, or longer if it is <i>covered</i>, which means that a known
- * filter matches it. A route that is registered later gets the waiting deliveries in
- * order, before newer deliveries. A route is <i>awaited</i> while a provider may still
- * bring it.
+ * Hands each delivery to the <i>lanes</i> of its routes, the queues in front of their
+ * handlers, either directly or through the durable <i>inbox</i>. A delivery without a
+ * route waits: for the <i>grace window</i>, or longer if it is <i>covered</i>, which
+ * means that a filter that is still wanted matches it. A route that is registered later
+ * gets the waiting deliveries in order, before newer deliveries. A route is
+ * <i>awaited</i> while the application's route providers may still register it.
+ * <p>
+ * A broker may send one copy of a message for each matching subscription. Until it is
+ * known whether this broker does, {@link NamingEvidence} <i>holds</i> a message
+ * unacknowledged if it lacks some of their Subscription Identifiers.
  * <p>
  * A look-up in the immutable {@link RouteTable} needs no lock. One lock guards the
  * routes, the waiting deliveries and the grace window.
@@ -80,7 +85,10 @@ final class InboundMessageDispatcher {
 
 	private volatile boolean suspended;
 
-	/** The routes of the last change. The next field has their plan. */
+	/**
+	 * The routes that were last passed to {@link #routes(Collection, SubscriptionPlan)}.
+	 * The next field has their subscriptions.
+	 */
 	private Set<RouteRegistration> wanted = Set.of();
 
 	private SubscriptionPlan plan = SubscriptionPlan.of(List.of());
@@ -249,8 +257,8 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Tells the timing of batches that a QoS 1 or 2 delivery has taken a place in the
-	 * Receive Maximum.
+	 * Tells {@link BatchTiming} that one more QoS 1 or 2 delivery counts against the
+	 * Receive Maximum. Batches cannot grow once that is used up.
 	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void accepted() {
@@ -356,9 +364,10 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * The routes that get a message now. Without an inbox, a message cannot be kept for
-	 * only some of its routes. So no route gets it while it matches an earlier
-	 * subscription whose route is awaited.
+	 * The routes that get a message now. While routes are awaited, a QoS 1 or 2 message
+	 * goes to no route if it matches a subscription that has no route yet, and no inbox
+	 * can keep it. Otherwise the running routes would acknowledge it, and the awaited
+	 * route would miss it.
 	 */
 	private List<RouteDispatch> wanting(RouteTable by, PendingBuffer.Entry entry) {
 		boolean waits = by.awaited().any() && entry.receipt != null && inboxFor(entry) == null
@@ -368,8 +377,9 @@ final class InboundMessageDispatcher {
 		}
 		List<RouteDispatch> routes = by.wanting(entry.delivery, entry.identifiers);
 		if (routes.isEmpty() && entry.identifiers.length == 0 && !this.coverage.covers(entry.topic())) {
-			// Falls back on recently removed filters only. Otherwise the message may be
-			// meant for the next route that uses the topic.
+			// If a matching filter was removed a moment ago, the message goes to the
+			// routes that had that filter. Long after the removal, it may instead be
+			// meant for a future route on this topic.
 			return by.reading(entry.topic(), this.coverage.removedOn(entry.topic()));
 		}
 		return routes;
@@ -531,7 +541,7 @@ final class InboundMessageDispatcher {
 		Receipt receipt = packet.receipt;
 		int[] identifiers = packet.identifiers;
 		// Only a message's first copy waits to see whether other matching subscriptions
-		// send a copy. For a later copy, those may have come already.
+		// send a copy. A later copy might wait for copies that have already arrived.
 		List<WantedSubscription> missed = packet.served.isEmpty() ? this.evidence.missed(by, delivery, identifiers)
 				: List.of();
 		CompletableFuture<Boolean> earlier = packet.earlierCopies;

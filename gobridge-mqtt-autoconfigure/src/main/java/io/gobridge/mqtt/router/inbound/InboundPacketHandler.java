@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes the packets of one connection: filters out retransmissions and messages over the
  * memory limit, and has the rest tracked and dispatched.
+ * <p>
+ * A <i>reply</i> answers a request that the application has sent.
  */
 final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
@@ -93,8 +95,9 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private void take(MqttDelivery received, int packetId, int[] named) {
 		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
-		// Ignores the Subscription Identifiers of a rewritten topic: RabbitMQ sends one
-		// copy, and omits the identifier of a filter with dots.
+		// Ignores the Subscription Identifiers if RabbitMQ has turned the topic's dots
+		// into slashes: it sends one copy, and omits the identifier of a filter with
+		// dots.
 		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
 		if (ArrivalLog.isEnabled()) {
 			ArrivalLog.arrived(delivery,
@@ -106,8 +109,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		}
 		this.scaleIn.arrived(delivery);
 		if (this.tracker.isQuiesced()) {
-			// A reply still reaches its request: the reconnect waits for handlers, which
-			// may wait for this reply.
+			// The connection is closing, but a reply still reaches its request: the close
+			// waits for handlers, which may wait for this reply.
 			this.replies.take(delivery);
 			this.tracker.refuse(delivery.qos());
 			this.dispatcher.storeOrRefuse(delivery, identifiers);

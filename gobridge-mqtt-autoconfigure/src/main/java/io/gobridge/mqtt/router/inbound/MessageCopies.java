@@ -159,8 +159,8 @@ final class MessageCopies {
 		private boolean retained;
 
 		/**
-		 * Completes with whether all copies so far were settled, and not left to the
-		 * broker.
+		 * Completes with {@code true} once all copies so far may be acknowledged, or with
+		 * {@code false} if any was left for the broker to redeliver.
 		 */
 		private @Nullable CompletableFuture<Boolean> fate;
 

@@ -33,7 +33,10 @@ final class MissedRetained {
 
 	private final Map<String, RouteRegistration> routes = new HashMap<>();
 
-	/** The routes of each filter when it was last subscribed or joined. */
+	/**
+	 * The ids of the routes that each filter had when it was last subscribed, or when its
+	 * routes last changed.
+	 */
 	private final Map<String, Set<String>> served = new HashMap<>();
 
 	/** The subscriptions that the broker has granted on this connection, by filter. */
@@ -56,8 +59,8 @@ final class MissedRetained {
 	}
 
 	/**
-	 * Checks a new plan for routes that join a subscription without changing it. They
-	 * cause no SUBSCRIBE, and so get no retained messages.
+	 * Checks the wanted subscriptions for routes that join a subscription without
+	 * changing it. They cause no SUBSCRIBE, and so get no retained messages.
 	 */
 	void planned(Collection<RouteRegistration> routes, SubscriptionPlan plan, boolean connected) {
 		this.routes.clear();

@@ -16,9 +16,9 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
  * copies of its message. If the packet has no recipient and does not wait, earlier copies
  * have served every route.
  *
- * @param routes the routes in the table that have no other copy
- * @param awaited the inbox backlogs of routes that a provider may still bring, and that
- * have no other copy
+ * @param routes the registered routes that have no other copy
+ * @param awaited the inbox queues of routes that are expected but not registered yet, and
+ * that have no other copy
  * @param waits whether the packet has to wait for a route
  */
 record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<QueueKey> awaited, boolean waits) {
@@ -39,8 +39,8 @@ record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<Q
 			unnamed.earlierCopies = earlier;
 			return new Recipients(unnamed, List.of(), List.of(), message.assignToAll(qos));
 		}
-		// Decided once for each route id, since a route that is registered again is in
-		// the table twice.
+		// Decided once for each route id, since the old and the new registration of a
+		// route may both be in the list.
 		Map<String, Boolean> needs = new HashMap<>();
 		Set<String> served = new HashSet<>();
 		for (RouteDispatch route : wanting) {

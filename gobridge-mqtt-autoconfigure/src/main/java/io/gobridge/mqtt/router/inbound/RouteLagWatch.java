@@ -70,7 +70,10 @@ public final class RouteLagWatch {
 		this.ages = new ClockSteps(context.clock());
 	}
 
-	/** Begins to watch, also without a connection: an inbox feeds its routes anyway. */
+	/**
+	 * Begins to watch, even without a connection, since routes keep handling the messages
+	 * stored in the inbox.
+	 */
 	public void start() {
 		this.lock.run(() -> {
 			stop();
@@ -134,9 +137,9 @@ public final class RouteLagWatch {
 	}
 
 	/**
-	 * When the route's oldest message arrived. The activity omits QoS 0 messages that
-	 * bypass the inbox, so each lane's running message is checked too, which is its
-	 * oldest.
+	 * When the route's oldest message arrived. {@link RouteActivity} omits QoS 0 messages
+	 * that are not stored in the inbox. So the running messages are checked too, each of
+	 * which is the oldest of its queue.
 	 */
 	private static @Nullable Instant oldest(Route route, RouteActivity activity) {
 		Instant oldest = activity.oldest();

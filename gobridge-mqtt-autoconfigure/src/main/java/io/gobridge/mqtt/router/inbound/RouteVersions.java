@@ -40,9 +40,10 @@ final class RouteVersions {
 	}
 
 	/**
-	 * Returns the removed routes that their provider has brought back, under the same or
-	 * a new id. They must leave the routing table without waiting for the broker's
-	 * answer, or both registrations would get the messages.
+	 * Returns the removed routes that the application's route provider has supplied
+	 * again, under the same or a new id. The old registrations must leave the routing
+	 * table without waiting for an UNSUBACK, or both registrations would get the
+	 * messages.
 	 */
 	static List<RouteRegistration> returned(Collection<RouteRegistration> removed,
 			Collection<RouteRegistration> current) {

@@ -71,8 +71,8 @@ final class SkippedMessages {
 	 */
 	synchronized OfEpoch of(AcknowledgmentTracker tracker, IntConsumer drops) {
 		if (!tracker.epoch().isResumed()) {
-			// Forgets the earlier gaps, since another process may have received their
-			// messages.
+			// The broker's session is not as this process left it. So the earlier gaps
+			// are forgotten, since another process may have received their messages.
 			this.skipped.clear();
 			this.doubtfulDrops = 0;
 			this.reconnectRequested = false;

@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs what a stop leaves in the inbox and at the broker. Every deployment under load
- * leaves something, so it warns only if the next process may not simply continue.
+ * Logs how many unhandled messages a stopping session leaves in its durable inbox and at
+ * the broker. Every deployment under load leaves some, so it warns only if the next
+ * process may not simply continue.
  */
 final class StopBacklogLog {
 
