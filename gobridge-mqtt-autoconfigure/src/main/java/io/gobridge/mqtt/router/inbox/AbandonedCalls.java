@@ -22,6 +22,8 @@ import org.slf4j.event.Level;
  * The handler calls of one session that still run although an operator has skipped their
  * messages, which made dead letters of them. The calls outlast a stop of the session.
  * Safe for any thread.
+ * <p>
+ * To <i>redrive</i> a dead letter is to hand it to a route again.
  */
 public final class AbandonedCalls {
 
@@ -39,7 +41,7 @@ public final class AbandonedCalls {
 
 	private final Mutex lock = new Mutex();
 
-	/** Oldest first. */
+	/** The abandoned calls that still run, oldest first. */
 	private final Set<Call> calls = new LinkedHashSet<>();
 
 	AbandonedCalls(String session, Degradations degradations) {

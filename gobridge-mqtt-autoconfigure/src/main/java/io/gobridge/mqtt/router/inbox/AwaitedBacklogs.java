@@ -26,7 +26,8 @@ public final class AwaitedBacklogs {
 	private final RouteHistory history;
 
 	/**
-	 * The queue keys of the awaited routes. The history counts them as running only after
+	 * The keys of the inbox queues of the awaited routes. The {@link RouteHistory}, which
+	 * records when each route was registered, counts these routes as running only after
 	 * the first {@link #update}.
 	 */
 	private List<QueueKey> keys;
@@ -41,9 +42,9 @@ public final class AwaitedBacklogs {
 	}
 
 	/**
-	 * Ends the backlogs that are no longer awaited. Must be called before the routes are
-	 * added, or the history would show a route and its replacement as running at the same
-	 * time.
+	 * Stops storing messages for the routes that are no longer awaited. Must be called
+	 * before the routes are added, or the history would show a route and its replacement
+	 * as running at the same time.
 	 */
 	public void update(AwaitedRoutes awaited, Collection<RouteRegistration> routes) {
 		if (this.keys.isEmpty()) {

@@ -34,9 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An operator's actions on the backlogs of one open inbox. An <i>order</i> discards a
- * backlog, moves it, or turns it into dead letters, and each order is logged. A backlog
- * is <i>stranded</i> if no route reads it. Safe for any thread, and nothing blocks.
+ * An operator's actions on <i>backlogs</i>, the stored messages that wait for each route
+ * in a session's open inbox. An <i>order</i> discards a backlog, moves it, or turns it
+ * into dead letters, and each order is logged. A backlog is <i>stranded</i> if no route
+ * reads it. Safe for any thread, and nothing blocks.
  */
 public final class BacklogControl {
 
@@ -82,7 +83,7 @@ public final class BacklogControl {
 		return this.inbox.scanner();
 	}
 
-	/** Issues and checks the confirmations of discards. */
+	/** Issues and checks the tokens with which an operator confirms a discard. */
 	public DiscardTokens tokens() {
 		return this.tokens;
 	}

@@ -35,8 +35,10 @@ import org.slf4j.event.Level;
  * route, keep waiting, become dead letters or are dropped. An instance is a snapshot of
  * the routes and the known filters, and is used by the thread of the inbox.
  * <p>
- * A backlog's <i>owner</i> is the route for which it was stored, and an <i>heir</i> is a
- * route that takes it over, by the rule in {@link BacklogSuccession}.
+ * A <i>backlog</i> is the stored messages (<i>records</i>) under one queue key, and is
+ * <i>stranded</i> if no route may take it. Its <i>owner</i> is the route for which it was
+ * stored, and an <i>heir</i> is a route that takes it over, by the rule in
+ * {@link BacklogSuccession}.
  */
 final class BacklogSorter implements RecordSorter {
 
@@ -115,8 +117,9 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * Whether this snapshot includes a queue. The queue's reader waits for that, so that
-	 * it calls no feed that is still being created.
+	 * Whether this snapshot includes a queue. The inbox reads a queue only from then on,
+	 * so that it never calls back a {@link RouteFeed} or {@link DeadLetterFeed} that is
+	 * still being constructed.
 	 */
 	@Override
 	public boolean knows(QueueKey route) {
@@ -151,9 +154,9 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * The routes being removed whose filters overlap a backlog. Such a route may be
-	 * halfway through taking the backlog over, and may return for the rest, so it must
-	 * not begin with its own, newer records.
+	 * The routes being removed whose filters overlap a backlog. Such a route may have
+	 * taken over half of the backlog, and get the rest if it is registered again. It has
+	 * to wait, or its own, newer records would overtake that rest.
 	 */
 	private Collection<QueueKey> leavingOnTopicsOf(QueueKey backlog) {
 		if (this.leaving.isEmpty() || this.known.contains(backlog)) {
@@ -281,8 +284,8 @@ final class BacklogSorter implements RecordSorter {
 	 * What is known about the routes that are missing.
 	 *
 	 * @param awaited whether a route that is registered at run time may still appear
-	 * @param provided the routes that a provider may still bring, whatever they were
-	 * before
+	 * @param provided the routes that the application's route providers may still
+	 * register
 	 * @param givenUp the ids whose stranded records are becoming dead letters
 	 * @param moves the stranded backlogs that an operator gives to a route
 	 */
@@ -344,8 +347,8 @@ final class BacklogSorter implements RecordSorter {
 				this.awaitsRoute = false;
 				return;
 			}
-			// The target of a move is treated as if its "formerly" setting named the
-			// owner, but only for this backlog.
+			// The route to which an operator moves this backlog is treated as the owner
+			// under a new id, but only for this backlog.
 			String target = expectations.targetOf(key.route());
 			Routes routes = (target != null) ? BacklogSorter.this.routes.withFormerId(target, key.route())
 					: BacklogSorter.this.routes;

@@ -27,13 +27,12 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * the backlog,
  * <li>the only new route with the owner's filter or, if the owner's filters were
  * narrowed, with any matching filter. Every peer must still subscribe, or the new route
- * could be that peer under a new id. A provided route never inherits in this way, since
- * it may belong to another user.
+ * could be that peer under a new id. A route from a route provider never inherits in this
+ * way, since it may belong to another user.
  * </ol>
- * Any other record stays in the inbox, <i>stranded</i>. If two routes exchange
- * overlapping filters, that applies to the messages that both got. If two routes are
- * merged, it applies to the topics that both got through different filters, from a broker
- * that sends a copy for each.
+ * Any other record stays in the inbox, <i>stranded</i>. For example, a message that two
+ * routes both got is stranded if they exchange their filters. It is also stranded if they
+ * are merged, and the broker had sent each route its own copy through a different filter.
  */
 final class BacklogSuccession {
 
@@ -114,8 +113,9 @@ final class BacklogSuccession {
 	}
 
 	/**
-	 * Records in the history which routes are renamed peers. Such a route may later lose
-	 * its {@code formerly}, while another route still names the peer.
+	 * Records in the history which routes are peers under a new id. Otherwise such a
+	 * route could inherit messages that it has already handled, once the old id is
+	 * removed from its {@code formerly} setting.
 	 */
 	private void rememberRenamedPeers(List<Route> subscribers, List<Period> peers) {
 		for (Route route : subscribers) {
@@ -160,8 +160,9 @@ final class BacklogSuccession {
 		if (sameFilter.size() == 1) {
 			return sameFilter;
 		}
-		// A backlog from version 1 of the inbox format has recorded only the peers with
-		// the same filter.
+		// Version 1 of the inbox format (since() is 0) recorded only the peers with the
+		// same filter. So for such a backlog, a route with another filter may be an
+		// unknown peer.
 		boolean peersAreKnown = this.backlog.since() > 0;
 		boolean single = newcomers.size() == 1 && newcomers.get(0).matching(topic).anyMatch(this::mayInherit);
 		return (peersAreKnown && single) ? newcomers : List.of();

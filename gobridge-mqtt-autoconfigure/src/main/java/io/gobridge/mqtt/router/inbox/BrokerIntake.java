@@ -8,9 +8,9 @@ import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.router.settlement.Receipt;
 
 /**
- * Follows a QoS 1 or 2 message into the inbox. Once the message is stored, this settles
- * its {@link Receipt} for the routes that read it from there, so that it can be
- * acknowledged.
+ * Follows a QoS 1 or 2 message into the inbox, the session's durable queue. Once the
+ * message is stored, this marks its {@link Receipt} as done for each route that reads it
+ * from there, so that it can be acknowledged.
  */
 final class BrokerIntake implements IntakeCallback {
 

@@ -104,8 +104,9 @@ final class DeadLetterFeed {
 	}
 
 	/**
-	 * Whether another write may begin. During a stop, only the dead letters of the last
-	 * handlers are written, and no long backlog.
+	 * Whether another write may begin. During a stop, only the session's general feed
+	 * writes, and only a limited number: enough for the dead letters of the last handler
+	 * calls, but not for a long backlog.
 	 */
 	private boolean mayWrite() {
 		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().routeWindow();
@@ -202,8 +203,8 @@ final class DeadLetterFeed {
 		QueueKey key = entry.key();
 		if (key.kind() == QueueKey.Kind.DEAD_LETTER) {
 			DeadLetter letter = DeadLetterCodec.decode(entry.delivery().topic(), entry.delivery().payload());
-			// Sets the current session name. The dead letter may have been imported from
-			// an earlier name, to which no redrive can go.
+			// Sets the current session name. The session may have been renamed, and a
+			// dead letter with the old name could never be handed to its route again.
 			return letter.reassign(this.context.settings().session(), letter.metadata().route());
 		}
 		Instant now = this.context.clock().now();

@@ -23,14 +23,14 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
- * The order keys of one route that are <i>held</i> behind a failed message. Their
- * messages are <i>parked</i>, which leaves them only on disk, and later <i>recalled</i>
- * from the inbox in order, the keys taking turns.
+ * The order keys (normally topics) of one route that are <i>held</i> behind a failed
+ * message. Their messages are <i>parked</i>, which leaves them only on disk, and later
+ * <i>recalled</i> from the inbox in order, the keys taking turns.
  * <p>
  * The failed message comes back alone, as the <i>trial</i>. The messages behind it then
  * <i>flow</i>, several at a time. A recalled message is <i>under way</i> until it has
- * {@link #passed}. A message that was left for redelivery waits for the feed's next
- * <i>round</i>.
+ * {@link #passed}. A message that was left for redelivery waits for the next <i>round</i>
+ * of redeliveries. A message is <i>settled</i> when the route is done with it.
  * <p>
  * Guarded by the lock of the {@link RouteFeed}. Callers hold that lock, except those of a
  * {@link Hold}.
@@ -48,7 +48,7 @@ final class HeldKeys {
 	private final SessionLoop loop;
 
 	/**
-	 * How many messages may flow at once, in addition to the route's window of unsettled
+	 * How many messages may flow at once, on top of the route's normal limit of unsettled
 	 * messages.
 	 */
 	private final int share;
@@ -394,8 +394,8 @@ final class HeldKeys {
 			}
 			release(recall, true);
 		}
-		// Cleared only after the last recalled message is in its lane, or awaitsRoute()
-		// would be true too early.
+		// Cleared only after the last recalled message was handed to the route, or
+		// awaitsRoute() would be true too early.
 		this.reading = !this.recalls.isEmpty() && !this.ended;
 		return null;
 	}

@@ -10,15 +10,16 @@ import io.gobridge.mqtt.session.Degradation.Reason;
 
 /**
  * Counts the heap that one route needs to track its held messages, which wait on disk
- * behind a failed message of their order key. A route may use as much as it leaves free
- * for the other routes of its session. At that bound it stops reading the inbox, which
- * this class reports. Guarded by the lock of the {@link RouteFeed}.
+ * behind a failed message of their order key (normally the topic). A route may use as
+ * much as it leaves free for the other routes of its session. At that bound it stops
+ * reading the inbox, which this class reports. Guarded by the lock of the
+ * {@link RouteFeed}.
  */
 final class HoldAccount {
 
 	/**
 	 * The heap for one held message: an entry in its key's list, and an entry in the
-	 * progress of its inbox queue.
+	 * inbox's table of unfinished messages.
 	 */
 	static final int MESSAGE_BYTES = 48;
 
@@ -29,8 +30,8 @@ final class HoldAccount {
 	static final int OBJECT_BYTES = 640;
 
 	/**
-	 * Caps the session's budget, so that the inbox's checkpoint file stays at about a
-	 * megabyte for a route, however large the heap.
+	 * Caps the session's budget, however large the heap. The inbox lists held messages in
+	 * its checkpoint file, which should stay at about a megabyte for a route.
 	 */
 	private static final long MAX_POOL = 128L << 20;
 

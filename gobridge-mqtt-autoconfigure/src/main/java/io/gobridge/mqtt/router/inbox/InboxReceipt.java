@@ -15,7 +15,8 @@ import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.settlement.Settlement;
 
 /**
- * The {@link Settlement} of one delivery from the inbox to one route. A redelivery gets a
+ * Tracks one delivery of a stored message from the inbox to a route, until the route
+ * <i>settles</i> it (is done with it) or leaves it for redelivery. A redelivery gets a
  * new receipt. The state is guarded by the lock of the {@link RouteFeed}.
  */
 final class InboxReceipt implements Settlement {
@@ -33,8 +34,8 @@ final class InboxReceipt implements Settlement {
 	@Nullable Participant participant;
 
 	/**
-	 * Whether an earlier message with the same order key awaits redelivery, so that this
-	 * message must not begin.
+	 * Whether an earlier message with the same order key (normally the topic) awaits
+	 * redelivery, so that this message must not begin.
 	 */
 	boolean overtakes;
 
@@ -48,8 +49,8 @@ final class InboxReceipt implements Settlement {
 	boolean runsAlone;
 
 	/**
-	 * Set if {@link HeldKeys} has read the message back from disk, until it is settled or
-	 * its handler returns.
+	 * Set if the message had to wait on disk because of a failure, and {@link HeldKeys}
+	 * has read it back. Cleared when it is settled or its handler returns.
 	 */
 	HeldKeys.@Nullable Recall recall;
 

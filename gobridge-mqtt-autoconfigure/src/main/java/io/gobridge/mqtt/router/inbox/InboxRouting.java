@@ -63,9 +63,12 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the routes of a session to its inbox, from a start to the next stop. Each
- * route reads through a {@link RouteFeed}, and a <i>sort</i> reassigns the stored
- * messages that no route reads.
+ * Connects the routes of a session to its <i>inbox</i>, the durable queue of received
+ * messages, from a start to the next stop. Each route reads its <i>backlog</i> through a
+ * {@link RouteFeed}, and <i>settles</i> a message when it is done with it. A <i>sort</i>
+ * reassigns the stored messages that no route reads. It relies on the <i>history</i> of
+ * which routes ran when, and gives missing routes a <i>grace window</i> to appear, for
+ * example from the application's route <i>providers</i>.
  * <p>
  * Changes are made under the lock of the dispatcher. This object's monitor, taken inside
  * that lock, guards the inputs of a sort and the changes of the phase.
@@ -105,7 +108,10 @@ public final class InboxRouting {
 
 	private final BacklogWatch watch;
 
-	/** The bytes that the routes may still take to keep track of held messages. */
+	/**
+	 * The heap budget for tracking the messages that wait on disk behind a failed
+	 * message.
+	 */
 	private final MemoryBudget.Share holdPool;
 
 	private final AtomicLong unstoredBytes = new AtomicLong();
@@ -232,7 +238,10 @@ public final class InboxRouting {
 		return this.phase != Phase.RUNNING;
 	}
 
-	/** Whether the inbox takes new messages. A disabled inbox only drains its backlog. */
+	/**
+	 * Whether the inbox is switched on. Otherwise a route uses it only until its backlog
+	 * is empty.
+	 */
 	public boolean isEnabled() {
 		return this.enabled;
 	}
@@ -282,9 +291,10 @@ public final class InboxRouting {
 	public void add(RouteDispatch route) {
 		RouteRegistration registration = route.route().registration();
 		List<String> filters = registration.definition().filters().stream().map(TopicFilter::value).toList();
-		// Leaving routes with the same filters are being replaced, so the history must
-		// not show them running beside the new route. Until they have left the table,
-		// both get the same records, which a route reads only once.
+		// The new route replaces the leaving routes with the same filters. They are ended
+		// in the history first, since a route does not inherit the backlog of a route
+		// that ran beside it. A message that is stored for both meanwhile is still read
+		// only once.
 		leaving().getOrDefault(filters, List.of()).forEach(this.inbox.history()::end);
 		List<String> formerly = registration.formerly();
 		QueueKey key = this.inbox.history()
@@ -340,8 +350,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Flushes the journal of handled messages when a route is paused, since no next call
-	 * will do so.
+	 * Flushes the journal of handled messages when a route is paused, since normally the
+	 * next handler call does that.
 	 */
 	public void pause(RouteDispatch route) {
 		this.inbox.flushJournalSoon();
@@ -353,8 +363,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Begins to end the feed of a removed or edited route. A paused route must still be
-	 * paused at this point.
+	 * Begins to end the feed of a removed or edited route. The caller must not resume a
+	 * paused route first, or it would get more of its backlog.
 	 */
 	public void finish(RouteDispatch route) {
 		if (route.route().isReplaced()) {
@@ -404,8 +414,9 @@ public final class InboxRouting {
 			Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		this.leaving = null;
-		// The first sort stores the routes that a provider may still bring, since opening
-		// the inbox has recorded them as ended.
+		// Opening the inbox has recorded all earlier routes as ended. So the first sort
+		// writes the history again if a provider may still bring some of them, or the
+		// next process would not know them.
 		this.routesUnstored |= this.sorter == null && table.awaited().any();
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
 		feeds.values().forEach(this::recordDroppedFilters);
@@ -474,7 +485,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Stores a message for its routes, and settles it for them once it is synced.
+	 * Stores a message for its routes. Once it is synced to disk, those routes no longer
+	 * hold up its acknowledgement. Routes that bypass the inbox get the message directly.
 	 * @param receipt {@code null} at QoS 0
 	 * @return how many routes have ended and have not taken it
 	 */
@@ -520,8 +532,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Stores a message for routes that a provider may still bring, and settles it for
-	 * each route once it is synced.
+	 * Stores a message for routes that a provider may still bring. Once it is synced to
+	 * disk, those routes no longer hold up its acknowledgement.
 	 */
 	public void storeForAwaited(List<QueueKey> keys, MqttDelivery delivery, @Nullable Receipt receipt,
 			int[] identifiers) {
@@ -663,8 +675,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Resumes the unfinished orders to turn backlogs into dead letters. Runs only after
-	 * the grace window, since a missing route may be back by then.
+	 * Resumes an operator's unfinished orders to turn backlogs into dead letters. Runs
+	 * only after the grace window, since a missing route may be back by then.
 	 */
 	private void resumeDeadLetters() {
 		for (BacklogOrder order : this.inbox.operator().running(BacklogOrder.Action.DEAD_LETTER)) {
@@ -718,7 +730,10 @@ public final class InboxRouting {
 		return this.inbox.isBlocked();
 	}
 
-	/** Whether the inbox's disk hangs, so that no lane can begin a call. */
+	/**
+	 * Whether the inbox's disk hangs. No handler call can begin then, since each is first
+	 * recorded on that disk.
+	 */
 	public boolean isStalled() {
 		return this.inbox.isStalled();
 	}
@@ -737,8 +752,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Whether all begun deliveries are settled and the dead-letter feeds are idle. Calls
-	 * that have caused the stop are ignored, since they wait for it.
+	 * Whether all begun deliveries are settled and the dead-letter feeds are idle. A
+	 * handler that has caused the stop, as with {@code System.exit}, is ignored, since it
+	 * waits for the stop to end.
 	 */
 	public boolean isSettled() {
 		return claimed().stream()

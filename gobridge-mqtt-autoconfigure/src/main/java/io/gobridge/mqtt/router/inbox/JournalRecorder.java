@@ -41,8 +41,8 @@ final class JournalRecorder implements CallRecorder {
 
 	@Override
 	public boolean isSuspect(RoutedDelivery delivery) {
-		// A message that was held back, as after a failure, also gets a call of its own,
-		// but needs no turn.
+		// A message that has failed or had to wait also stays out of batches. Unlike a
+		// real suspect, it may run at the same time as other suspects.
 		return delivery.settlement() instanceof InboxReceipt receipt
 				&& (receipt.progress.heldWith() != null || this.journal.isSuspect(receipt.entry));
 	}
@@ -59,8 +59,9 @@ final class JournalRecorder implements CallRecorder {
 		for (RoutedDelivery delivery : deliveries) {
 			if (delivery.settlement() instanceof InboxReceipt receipt) {
 				stored = true;
-				// A probe of an outage is not recorded: it may hang until somebody kills
-				// the process, which is not the message's fault.
+				// A call that tests whether an outage is over is not recorded: it may
+				// hang until somebody kills the process, which is not the message's
+				// fault.
 				if (delivery.runningProbe() == 0) {
 					called(receipt);
 				}
@@ -74,7 +75,7 @@ final class JournalRecorder implements CallRecorder {
 	private void called(InboxReceipt receipt) {
 		boolean suspect = this.journal.isSuspect(receipt.entry);
 		if (suspect) {
-			// Records the end of the lane's previous call first, since the wait for a
+			// Records the end of the previous handler call first, since the wait for a
 			// turn may be long.
 			this.journal.flush();
 			this.turns.take(receipt, () -> lostTurn(receipt.entry),

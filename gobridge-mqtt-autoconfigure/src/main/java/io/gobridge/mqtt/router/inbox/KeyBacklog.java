@@ -14,9 +14,9 @@ import io.gobridge.mqtt.router.inbox.HeldKeys.Hold;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 
 /**
- * The waiting messages of one order key, from the time that the key is held until they
- * have all come back. They are <i>parked</i> on disk, and <i>recalled</i> in order.
- * Guarded by the lock of the {@link RouteFeed}.
+ * The waiting messages of one order key (normally a topic), from the time that a failure
+ * puts the key on <i>hold</i> until they have all come back. They are <i>parked</i> on
+ * disk, and <i>recalled</i> in order. Guarded by the lock of the {@link RouteFeed}.
  * <p>
  * The message that caused the hold comes back alone, as the <i>trial</i>. The messages
  * behind it <i>flow</i>: several are under way at once, and one more for each that
@@ -135,8 +135,8 @@ final class KeyBacklog {
 	}
 
 	boolean mayFlow() {
-		// If a message was parked again, the later messages that are already recalled
-		// must be parked again first.
+		// The last condition keeps the order: after a message was parked again, nothing
+		// flows until the later messages that were already recalled are parked again too.
 		return mayRecall() && !this.awaitsRound && !isOldestHeld() && this.underWay < this.credit
 				&& this.returning.higher(this.parked.first()) == null;
 	}

@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * The message is first taken from its route, then the dead letter becomes durable, and
  * only then is the inbox record removed. So a crash in between repeats the message, and
  * never loses it.
+ * <p>
+ * A running handler call is <i>abandoned</i>: it is interrupted, and the route continues
+ * without it. A <i>redrive</i> hands a dead letter to its route again.
  */
 public final class MessageSkipper {
 
@@ -49,7 +52,10 @@ public final class MessageSkipper {
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-	/** How long the report of an abandoned redrive waits for the store. */
+	/**
+	 * The longest wait for the store to record an abandoned redrive, before a handler
+	 * call that still runs is reported.
+	 */
 	private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
 
 	private final RouterContext context;
@@ -193,7 +199,7 @@ public final class MessageSkipper {
 
 		/**
 		 * Takes the message from its route. Returns {@code false} if the route is already
-		 * settling it.
+		 * acknowledging it or giving it up.
 		 */
 		private boolean withdraw() {
 			boolean settling = false;

@@ -10,9 +10,11 @@ import io.gobridge.mqtt.router.dispatch.CallRecorder;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 
 /**
- * Records the handler calls of a replica's route, whose crash journal is in a database. A
- * commit for each call would halve the rate, so the journal is written asynchronously.
- * Calls wait only when it lags or the replica's lease has lapsed.
+ * Records a route's handler calls in a journal in the database, so that another replica
+ * knows after a crash which messages were running. Only the <i>leader</i>, the replica
+ * that holds the lease, calls handlers. A commit for each call would halve the rate, so
+ * the journal is written asynchronously. Calls wait only when the journal lags or the
+ * lease has <i>lapsed</i>, which means that it could not be renewed.
  * <p>
  * A message that kills its process would then leave no trace, and kill each replica in
  * turn. So after a crash, the first calls wait until they are recorded. If the fatal

@@ -45,12 +45,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds one route from the inbox as a broker would: in order, and within a <i>window</i>
- * of unsettled deliveries. A message that the route <i>leaves</i> unhandled is delivered
- * again in the next <i>round</i>, after a delay.
+ * Feeds one route from the <i>inbox</i>, the durable queue of received messages, as a
+ * broker would: in order, and within a <i>window</i> of unsettled deliveries. The route
+ * <i>settles</i> a message when it is done with it. A message that it <i>leaves</i>
+ * unhandled is delivered again in the next <i>round</i>, after a delay.
  * <p>
- * If failures are isolated, the messages of a waiting order key do not stay in the
- * window. {@link HeldKeys} <i>parks</i> them on disk, and <i>recalls</i> them later.
+ * With {@code route.isolate-failures}, a failed message <i>holds</i> only its order key
+ * (normally the topic), whose messages do not stay in the window. {@link HeldKeys}
+ * <i>parks</i> them on disk, and <i>recalls</i> them later.
  */
 final class RouteFeed {
 
@@ -59,8 +61,8 @@ final class RouteFeed {
 	private static final Duration FIRST_ROUND = Duration.ofSeconds(1);
 
 	/**
-	 * How many parked messages are recalled at a time: enough to keep a lane busy while
-	 * the next are read.
+	 * How many parked messages are recalled at a time: enough to keep a handler busy
+	 * while the next are read.
 	 */
 	private static final int RECALLS = 128;
 
@@ -330,7 +332,8 @@ final class RouteFeed {
 				this.held.passed(receipt, unhandled || receipt != settled);
 			}
 			pump();
-			// On a busy route, the next handler call flushes the journal.
+			// The settlement has to reach the inbox's journal on disk. On a busy route,
+			// the next handler call flushes the journal anyway.
 			if (this.dispatch.route().isIdle() || isPaused() || this.stopping) {
 				this.inbox.flushJournalSoon();
 			}

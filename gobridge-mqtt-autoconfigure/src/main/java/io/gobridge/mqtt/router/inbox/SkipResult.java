@@ -9,7 +9,8 @@ public sealed interface SkipResult {
 	 * The message is a dead letter, and has left the backlog; both are durable.
 	 *
 	 * @param deadLetter its id
-	 * @param stored completes once the dead letter has passed from the inbox to its store
+	 * @param stored completes once the dead letter, which is first buffered in the inbox,
+	 * has reached the dead-letter store
 	 */
 	record Skipped(String deadLetter, CompletableFuture<Void> stored) implements SkipResult {
 	}
@@ -20,7 +21,10 @@ public sealed interface SkipResult {
 		/** No message has had this id. */
 		UNKNOWN_ID,
 
-		/** The message is not in the route's backlog, or is already being settled. */
+		/**
+		 * The message is not in the route's backlog, or the route is already
+		 * acknowledging it or giving it up.
+		 */
 		SETTLED
 
 	}
