@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 import io.gobridge.mqtt.RunsOn;
 
 /**
- * A thread that runs the work of a {@link Lane}, with its stack of pending steps. A call
- * of application code is always the last action of a step, so all remaining work is on
- * that stack. A successor thread can therefore take over from a thread that hangs in a
- * call.
+ * A thread that runs the work of a {@link Lane}, a queue whose tasks run one at a time. A
+ * task may continue in further <i>steps</i>, which the worker keeps on a stack. A call of
+ * application code is always the last action of a step, so all remaining work is on that
+ * stack. A successor thread can therefore take over from a thread that hangs in a call.
  * <p>
  * Only the worker's thread uses the steps. They pass to the successor while that thread
  * is in a call.
