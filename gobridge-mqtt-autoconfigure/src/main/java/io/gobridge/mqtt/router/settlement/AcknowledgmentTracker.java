@@ -440,8 +440,8 @@ public final class AcknowledgmentTracker {
 	 * write an acknowledgement, which a DISCONNECT would overtake.
 	 */
 	public boolean isIdle() {
-		// A packet is first claimed and then released. Checking in the same order misses
-		// no packet between the two.
+		// A packet is first claimed by a handler, and then counted in "releasing" while
+		// it is settled. Checking in the same order misses no packet between the two.
 		return sum((receipt) -> receipt.isClaimed() ? 1 : 0) == 0 && this.releasing.get() == 0;
 	}
 

@@ -39,8 +39,9 @@ public final class DeferredAcknowledgment {
 	}
 
 	/**
-	 * Wraps the result of a settlement that may queue behind a deferred acknowledgement,
-	 * so that waiting for it inside the transaction cannot deadlock.
+	 * Wraps the future of an acknowledgement or rejection that may queue behind a
+	 * deferred acknowledgement, so that waiting for it inside the transaction cannot
+	 * deadlock.
 	 */
 	public static CompletableFuture<SettlementResult> guard(CompletableFuture<SettlementResult> result, Target target) {
 		return (result.isDone() || !TransactionSupport.PRESENT || TransactionTracker.current() == null) ? result

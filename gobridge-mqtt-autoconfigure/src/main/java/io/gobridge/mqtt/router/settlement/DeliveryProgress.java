@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state and attempt counts of a message on one route. It refers to neither payload
  * nor exception, so it can stay in memory while the message waits on disk, and the next
- * delivery continues it. A handler that has kept an earlier acknowledgment thus settles
- * the same message.
+ * delivery continues it. A handler that has kept an earlier acknowledgment can thus still
+ * <i>settle</i> the message, which is to decide its final outcome.
  * <p>
- * The lane, the handler's threads and an operator race to change the state. A move that
- * {@link DeliveryState} does not allow is therefore no error: the caller has lost the
- * race. The monitor guards the moves, and no other lock is taken under it. The counts
- * need no lock, since attempts run one after the other.
+ * The route's thread, the application's threads and an operator race to change the state.
+ * A move that {@link DeliveryState} does not allow is therefore no error: the caller has
+ * lost the race. The monitor guards the moves, and no other lock is taken under it. The
+ * counts need no lock, since attempts run one after the other.
  */
 public final class DeliveryProgress {
 
@@ -71,8 +71,8 @@ public final class DeliveryProgress {
 	}
 
 	/**
-	 * Takes back an attempt in a shared transaction that has failed, since another
-	 * message may be the cause.
+	 * Takes back an attempt in a failed transaction that several messages shared, since
+	 * another message may be the cause.
 	 */
 	public void undoAttempt() {
 		this.attempts--;

@@ -7,12 +7,13 @@ import java.util.Set;
 
 /**
  * The states of a message on one route, and the allowed moves between them. The message's
- * <i>source</i> is the broker, the inbox or a store. {@code docs/architecture.md} has a
+ * <i>source</i> is the broker, the inbox or a store. To <i>settle</i> a message is to
+ * tell its source that the route is done with it. {@code docs/architecture.md} has a
  * diagram.
  */
 public enum DeliveryState {
 
-	/** The message waits in a lane or a batch for its handler. */
+	/** The message waits in a queue or a batch for its handler. */
 	QUEUED,
 
 	/**
@@ -53,9 +54,9 @@ public enum DeliveryState {
 	private static final Map<DeliveryState, Set<DeliveryState>> MOVES = new EnumMap<>(DeliveryState.class);
 
 	static {
-		// A handler may settle at any time and on any thread, so every open state
-		// leads to SETTLING. The inbox may withdraw a record that it still has,
-		// whatever the route has made of it.
+		// A handler may settle at any time and on any thread, so every open state leads
+		// to SETTLING. An operator may remove any message that the inbox still has, so
+		// every other state leads to WITHDRAWN.
 		MOVES.put(QUEUED, EnumSet.of(RUNNING, WAITING, SETTLING, WITHDRAWN));
 		MOVES.put(RUNNING, EnumSet.of(AWAITS_ACK, AWAITS_COMMIT, WAITING, SETTLING, WITHDRAWN));
 		MOVES.put(AWAITS_ACK, EnumSet.of(WAITING, SETTLING, WITHDRAWN));

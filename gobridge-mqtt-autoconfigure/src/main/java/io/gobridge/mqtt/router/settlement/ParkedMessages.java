@@ -1,9 +1,10 @@
 package io.gobridge.mqtt.router.settlement;
 
 /**
- * A hold on an order key, whose messages stay in the inbox while the route handles other
- * keys. {@link Settlement#hold} returns the same instance for a key until it is resumed
- * or {@linkplain #isVoid void}. Safe for any thread; no method blocks.
+ * A hold on an order key (normally a topic), whose messages stay on disk in the inbox
+ * while the route handles other keys. {@link Settlement#hold} returns the same instance
+ * for a key until it is resumed or {@linkplain #isVoid void}. Safe for any thread; no
+ * method blocks.
  */
 public interface ParkedMessages {
 
@@ -18,19 +19,19 @@ public interface ParkedMessages {
 	long waiting();
 
 	/**
-	 * Offers the key's oldest message to its lane again, ahead of the unread backlog and
-	 * even if the window is full. It is a new delivery with the attempt and probe counts
-	 * of the held delivery, and with its {@link DeliveryProgress#heldWith()}. The key's
-	 * later messages follow once it is settled; it may also be held again, with a new
-	 * {@code ParkedMessages}. Only the first call has an effect.
+	 * Delivers the key's oldest message again, ahead of the unread backlog and even if
+	 * the route is at its limit of unfinished messages. The new delivery keeps the
+	 * attempt counts and the failure history ({@link DeliveryProgress#heldWith()}). The
+	 * key's later messages follow once the route is done with it; it may also be held
+	 * again, with a new {@code ParkedMessages}. Only the first call has an effect.
 	 */
 	void resume();
 
 	/**
 	 * Whether the message will not reach a handler through this hold, before or after
-	 * {@link #resume()}: it has expired, was lost to damage or was settled by hand, an
-	 * older message of its key was held after the resume, the route was removed, or the
-	 * session has stopped.
+	 * {@link #resume()}: it has expired, was damaged on disk or was acknowledged
+	 * manually, an older message of its key was held after the resume, the route was
+	 * removed, or the session has stopped.
 	 */
 	boolean isVoid();
 

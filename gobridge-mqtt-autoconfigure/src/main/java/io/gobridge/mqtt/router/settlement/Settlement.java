@@ -12,6 +12,10 @@ import io.gobridge.mqtt.message.SettlementResult;
  * its routes have done with it. A route either <i>settles</i> the message, when it is
  * done with it, or <i>leaves</i> it for redelivery. Dispatch and failure handling know
  * the source only through this interface. Safe for any thread.
+ * <p>
+ * The <i>inbox</i> stores received messages durably. Messages with the same <i>order
+ * key</i>, normally the topic, are handled in order. A <i>lane</i> is a queue whose
+ * messages a route handles one at a time.
  */
 public interface Settlement {
 
@@ -23,7 +27,10 @@ public interface Settlement {
 		return null;
 	}
 
-	/** Whether a handler may begin. If not, the source delivers the message again. */
+	/**
+	 * Whether a handler may begin. If not, the source takes care of the message, normally
+	 * by delivering it again.
+	 */
 	boolean begin(Participant participant);
 
 	/** Whether the source has taken the message back before any handler began. */
