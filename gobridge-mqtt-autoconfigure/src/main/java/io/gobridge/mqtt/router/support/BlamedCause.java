@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param cause the exception's class and line
  * @param since when the test ended
- * @param lastSeen when a message last failed with it
+ * @param lastSeen when a message last failed with this cause
  */
 public record BlamedCause(FailureCause cause, Instant since, Instant lastSeen) {
 

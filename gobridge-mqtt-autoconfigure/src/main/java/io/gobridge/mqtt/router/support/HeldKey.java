@@ -5,7 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An order key whose messages wait in the inbox while its route handles other keys.
+ * An order key, within which messages keep their order, whose messages wait on disk while
+ * its route handles other keys.
  *
  * @param key the topic, or the value of {@code orderBy}
  * @param cause why it waits
@@ -23,7 +24,10 @@ public record HeldKey(String key, Cause cause, @Nullable String exception, int a
 		/** The key's oldest message waits for a retry. */
 		RETRY,
 
-		/** The key's calls fail slowly, so it pauses to let other keys use its lane. */
+		/**
+		 * The key's handler calls fail slowly, so it pauses to let other keys use the
+		 * handler's thread.
+		 */
 		THROTTLED,
 
 		/** The key's oldest message has failed with an exception that means an outage. */

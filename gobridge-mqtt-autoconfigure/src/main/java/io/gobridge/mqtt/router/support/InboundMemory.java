@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * among configured sessions. If a provider adds sessions at run time, those limits are
  * common {@link MemoryBudget}s, since an even part for each of many sessions would be too
  * small for a burst. Internal.
+ * <p>
+ * Sessions from a provider are called <i>provided</i>. A session's <i>inbox</i> stores
+ * its received messages until they are handled.
  */
 public final class InboundMemory {
 
@@ -156,16 +159,16 @@ public final class InboundMemory {
 	}
 
 	/**
-	 * The budget for tracking the messages that wait on disk behind a failed message of
-	 * their order key.
+	 * The budget for tracking the messages that wait on disk behind a failed message to
+	 * keep their order.
 	 */
 	public MemoryBudget heldKeys() {
 		return budget(Purpose.HELD_KEYS, 4 * BUFFER_LIMIT);
 	}
 
 	/**
-	 * Returns the memory for the session's failover buffer, its copy of the last
-	 * acknowledged messages.
+	 * Returns the memory for the session's failover buffer, a copy of the last
+	 * acknowledged messages in case a database failover loses them.
 	 * @param size {@code inbox.failover-buffer}, if it is set. All provided sessions
 	 * inherit that key, so they share its bytes
 	 */

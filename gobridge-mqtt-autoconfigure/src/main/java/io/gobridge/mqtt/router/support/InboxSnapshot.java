@@ -3,7 +3,8 @@ package io.gobridge.mqtt.router.support;
 import java.util.Map;
 
 /**
- * The state of a session's inbox. Handled messages leave the counts within half a second.
+ * The state of a session's inbox, which stores received messages until they are handled.
+ * Handled messages leave the counts within half a second.
  *
  * @param bytes its size on disk
  * @param maxBytes the size at which it takes no more messages

@@ -5,8 +5,8 @@ import java.util.List;
 import io.gobridge.mqtt.deadletter.DeadLetterCause;
 
 /**
- * An outage that a route assumes because most of its order keys fail, although their
- * exception is not known to mean an outage.
+ * An outage that a route assumes because most of its order keys (normally topics) fail,
+ * although their exception is not known to mean an outage.
  *
  * @param cause the cause for which most keys wait
  * @param causes one such exception with its causes, whose messages may quote values

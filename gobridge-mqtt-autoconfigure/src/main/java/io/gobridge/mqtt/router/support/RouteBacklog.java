@@ -6,13 +6,14 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages in the inbox that one route has not settled.
+ * The stored messages in the inbox that one route has not finished with.
  *
  * @param messages how many there are
  * @param oldest when the oldest was received
  * @param catchUp when there will be none, at the speed of the last seconds; {@code null}
  * unless the backlog shrinks
- * @param missing whether the route does not exist
+ * @param missing whether no route reads some of them, because the route does not exist or
+ * has changed
  */
 public record RouteBacklog(long messages, Instant oldest, @Nullable Duration catchUp, boolean missing) {
 }
