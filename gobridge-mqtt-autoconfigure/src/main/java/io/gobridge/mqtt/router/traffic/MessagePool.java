@@ -20,7 +20,10 @@ final class MessagePool {
 
 	private final LongSupplier maxBytes;
 
-	/** The routes that have messages, in the order in which they are asked for room. */
+	/**
+	 * The routes that have messages, in the order in which they are considered for
+	 * dropping a message.
+	 */
 	private final Set<Share> holders = new LinkedHashSet<>();
 
 	private long bytes;

@@ -42,7 +42,8 @@ public final class Traffic {
 
 	public synchronized void start() {
 		stop();
-		// Only configured sessions add to the budget. Sessions from a provider share it.
+		// The limit is multiplied by the number of configured sessions only. Sessions
+		// that are added at run time share that total.
 		long messageBytes = this.recording.messageBytes() * this.memory.configuredSessions();
 		long topicBytes = this.recording.topicBytes() * this.memory.configuredSessions();
 		this.period = new Period(this.recording, this.clock.now(), () -> this.memory.perSession(messageBytes),
@@ -60,8 +61,9 @@ public final class Traffic {
 	}
 
 	/**
-	 * Clears the records when this instance becomes the leader of an exclusive session,
-	 * whose routes stay registered while another instance leads.
+	 * Clears the records when this instance becomes the leader of a session that only one
+	 * instance may run at a time. The routes stay registered while another instance
+	 * leads, so their records would be out of date.
 	 */
 	public synchronized void elected() {
 		Instant now = this.clock.now();
