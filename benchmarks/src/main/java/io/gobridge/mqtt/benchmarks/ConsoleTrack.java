@@ -78,8 +78,9 @@ final class ConsoleTrack extends RateTrack {
 			throw this.failures.remove();
 		}
 		this.rows.finish(messages);
-		// Lets the leader stop polling for further requests. Runs without consoles wait
-		// too, so that every run follows the same pause.
+		// After a standby's request, the leader polls for further requests for a while,
+		// which must not slow the next run. Runs without consoles wait too, so that every
+		// run follows the same pause.
 		Thread.sleep(OperatorComparison.UNTIL_ASLEEP_MILLIS);
 	}
 

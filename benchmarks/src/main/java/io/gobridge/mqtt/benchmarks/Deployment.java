@@ -188,8 +188,8 @@ final class Deployment implements AutoCloseable {
 				}
 			}
 			this.publisher.flush();
-			// countSites scans the table, so it is not called while more than markers are
-			// being inserted.
+			// countSites scans the table, which would slow the inserts. So it is called
+			// only once hardly any rows but markers arrive.
 			long stored = this.stored.get();
 			boolean quiet = stored - before[0] < 10 + fleet.devices() * copies;
 			before[0] = stored;

@@ -77,8 +77,8 @@ final class DeviceRoutes implements MqttTopologyProvider {
 		Set<String> wanted = Set.copyOf(this.jdbc.query("select topic from device", (row, number) -> row.getString(1)));
 		ReconcileSnapshot seen = null;
 		while (true) {
-			// Takes no snapshot while disconnected, when each call would copy all
-			// subscriptions.
+			// Takes no snapshot while the session is disconnected, since snapshot() then
+			// copies all subscriptions on each call.
 			ReconcileSnapshot now = CONNECTED.contains(engine.session().state()) ? engine.reconciler().snapshot()
 					: null;
 			if (now != null && now != seen && now.state() == ReconcileState.CONVERGED && filters(now).equals(wanted)) {

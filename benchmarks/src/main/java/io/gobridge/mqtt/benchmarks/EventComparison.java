@@ -36,9 +36,9 @@ final class EventComparison {
 		.toList();
 
 	/**
-	 * The setups that are compared on a broker with the default queue limit. Spring
-	 * Integration and HiveMQ keep QoS 0 messages on the heap, in the unbounded queues of
-	 * {@link PeerRoutes}.
+	 * The setups that are compared on a broker with the default queue limit. At QoS 0,
+	 * the backlog of Spring Integration and HiveMQ does not wait at the broker, but in
+	 * the unbounded queues of {@link PeerRoutes}.
 	 */
 	static final List<Setup> DEFAULT_QUEUE = List.of(Setup.PRESET, Setup.REPLICATED, Setup.INBOX, Setup.GOBRIDGE,
 			Setup.SPRING_INTEGRATION, Setup.HIVEMQ);

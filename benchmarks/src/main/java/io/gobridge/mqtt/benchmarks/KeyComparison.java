@@ -59,8 +59,9 @@ final class KeyComparison {
 		String url = deployment.table().url();
 		boolean sorted = deployment.setup().name().equals(Setup.SORTED.name());
 		StoredKeys counted = new StoredKeys(url, sorted, KeyedTraffic.COUNTING, this.storedKeys);
-		// Hashed keys are random whatever their values are, so both kinds of traffic can
-		// share one large table. Sorted keys need a table for each kind.
+		// With hashed keys, counters and UUIDs are spread over the index in the same way,
+		// so both kinds of traffic share one large table. Sorted keys need a table for
+		// each kind.
 		StoredKeys random = sorted ? new StoredKeys(url, true, KeyedTraffic.RANDOM, this.storedKeys) : counted;
 		List<KeyTrack> tracks = new ArrayList<>();
 		for (KeyedTraffic traffic : KeyedTraffic.values()) {

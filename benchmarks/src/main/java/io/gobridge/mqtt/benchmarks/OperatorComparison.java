@@ -40,8 +40,9 @@ final class OperatorComparison {
 	private static final int WARMING_CALLERS = 12;
 
 	/**
-	 * Lengthens the warm-up of the endpoints. A real console has usually been open for
-	 * hours, but it polls too seldom to warm up the JIT compiler during a measurement.
+	 * The endpoints are warmed up this many times as long as the configured warm-up.
+	 * Consoles poll too seldom to trigger JIT compilation during a measurement, whereas a
+	 * real console has usually been open for hours.
 	 */
 	private static final int WARMING_FACTOR = 12;
 
@@ -165,8 +166,9 @@ final class OperatorComparison {
 			double[] direct = new double[this.testbed.options().requests()];
 			double[] extra = new double[direct.length];
 			for (int pair = 0; pair < direct.length; pair++) {
-				// Waits until the leader has stopped polling for requests, since the
-				// result would otherwise be too good.
+				// Waits until the leader has stopped polling after the previous request.
+				// While it polls, it answers sooner than it would answer an occasional
+				// request.
 				Thread.sleep(UNTIL_ASLEEP_MILLIS + ThreadLocalRandom.current().nextLong(RENEWAL_MILLIS));
 				direct[pair] = millis(leader, request);
 				extra[pair] = millis(standby, request) - direct[pair];

@@ -16,8 +16,8 @@ abstract class RateTrack extends Track {
 
 	/**
 	 * How many messages the publisher runs ahead of the handler. Mosquitto also keeps the
-	 * messages that are handled but not yet acknowledged, and does not limit them to the
-	 * Receive Maximum. So the brokers need the {@link Setup#RAISED_QUEUE}.
+	 * handled messages until they are acknowledged, and the total can exceed its default
+	 * queue limit. So the brokers need the {@link Setup#RAISED_QUEUE}.
 	 */
 	static final int AHEAD = 800;
 

@@ -62,8 +62,8 @@ final class ReadingTable {
 	}
 
 	void verify(long readings) throws Exception {
-		// Rows can appear late: a handler counts its row before the engine commits the
-		// transaction.
+		// Waits for the rows, since a handler reports its row as stored before the engine
+		// commits the transaction.
 		Await.until(readings + " rows", Track.TIMEOUT, () -> count(1, readings).missing() == 0);
 		Count count = count(1, readings);
 		if (count.doubled() > 0) {

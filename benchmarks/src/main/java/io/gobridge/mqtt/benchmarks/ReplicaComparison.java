@@ -143,7 +143,8 @@ final class ReplicaComparison {
 			for (int number = 1; number <= GROWTH_PERIODS; number++) {
 				long largest = 0;
 				for (int sample = 0; sample < SAMPLES_PER_PERIOD; sample++) {
-					// Samples are spaced evenly, since autovacuum runs by the clock.
+					// Samples at fixed intervals, since the size rises and falls with
+					// PostgreSQL's periodic autovacuum.
 					Thread.sleep(period.dividedBy(SAMPLES_PER_PERIOD).toMillis());
 					largest = Math.max(largest, tableBytes(deployment));
 				}

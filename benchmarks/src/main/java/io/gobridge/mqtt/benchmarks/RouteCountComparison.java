@@ -90,8 +90,8 @@ final class RouteCountComparison {
 	}
 
 	/**
-	 * Checks that each route stores a reading. This also gives each route the meters and
-	 * state that it has in use.
+	 * Checks that each route stores a reading. This also creates each route's meters and
+	 * state, so that later measurements include them.
 	 */
 	private void verify(Deployment deployment, int routes, String suffix) throws Exception {
 		this.testbed.note("Publishing a reading to each route");

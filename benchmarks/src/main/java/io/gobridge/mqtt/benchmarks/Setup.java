@@ -166,8 +166,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	/**
 	 * Limits how many messages a route has in memory, normally through the Receive
-	 * Maximum. A replica keeps its large Receive Maximum, and gets
-	 * {@code inbox.route-window} instead.
+	 * Maximum. A setup with the {@code replicated} preset keeps its large Receive
+	 * Maximum, and gets {@code inbox.route-window} instead.
 	 */
 	Setup withRouteWindow(int window) {
 		if (!this.properties.contains(REPLICAS)) {

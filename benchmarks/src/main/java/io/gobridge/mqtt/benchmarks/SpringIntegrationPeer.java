@@ -55,9 +55,9 @@ final class SpringIntegrationPeer {
 	}
 
 	/**
-	 * Whether the event means that another process has taken over the session. A timeout
-	 * does not: the new process gets the same event when its SUBSCRIBE times out behind a
-	 * backlog.
+	 * Whether the event means that another process has taken over the session. Every
+	 * failure counts except a timeout, which also occurs when a backlog delays the answer
+	 * to this process's SUBSCRIBE.
 	 */
 	static boolean isTakeover(MqttConnectionFailedEvent event) {
 		return !(event.getCause() instanceof MqttException failure

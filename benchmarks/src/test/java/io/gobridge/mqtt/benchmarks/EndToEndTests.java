@@ -30,7 +30,7 @@ class EndToEndTests {
 	}
 
 	@Test
-	void aFleetThatSendsAtOnceCostsAPeerRowsUnlessItsWindowIsWide() throws Exception {
+	void hiveMqLosesRowsOfABurstUnlessItsReceiveMaximumIsLarge() throws Exception {
 		assertThat(run("parts=at-once", "scale=0.1", "patience=1", "contenders=hivemq"))
 			.contains("| `hivemq` | default | 300 | 0 | 0 | 0 |", "| `hivemq` | 60,000 (best) | 3,000 | 0 | 0 | 0 |")
 			.containsPattern("\\| `hivemq` \\| default \\| 3,000 \\| [1-9]");
