@@ -38,8 +38,9 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Describes the signatures of API types. Members and supertypes that name any other type
- * of this project are left out, so internal types are free to move.
+ * Describes the signatures of API types, for a comparison with a baseline: the
+ * description that was recorded from a release. Members and supertypes that name any
+ * other type of this project are left out, so internal types are free to move.
  */
 final class ApiSurface {
 

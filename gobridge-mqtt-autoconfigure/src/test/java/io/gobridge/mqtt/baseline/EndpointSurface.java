@@ -27,8 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Calls every operation of the endpoints over HTTP, and describes the status and the JSON
- * fields of each answer.
+ * Calls every operation of the Actuator endpoints over HTTP, and describes the status and
+ * the JSON fields of each response, for a comparison with earlier releases.
  */
 final class EndpointSurface {
 

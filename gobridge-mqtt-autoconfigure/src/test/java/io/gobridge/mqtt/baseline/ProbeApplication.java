@@ -44,7 +44,8 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * An application that exercises the properties, endpoints and meters that are compared
- * with earlier releases. It uses only the public API, so that it also runs on a release.
+ * with earlier releases. It uses only the public API, so that it also runs on those
+ * releases.
  * <p>
  * Of its sessions, one resumes a broker session with unknown subscriptions, one is
  * exclusive and has its subscription refused, one has an inbox, one is replicated, and
@@ -110,8 +111,9 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				.with(Property.CORRELATION_DATA, new byte[] { 1 })
 				.with(Property.MESSAGE_EXPIRY_INTERVAL, 3600L)
 				.userProperty("name", "value")
-				// These epoch seconds are read as milliseconds, which makes the route
-				// show a warning.
+				// Epoch seconds, which the handler's Instant reads as milliseconds. The
+				// route then warns of the implausible time, so that the endpoint shows a
+				// warning's fields too.
 				.userProperty("time", "1772359200")
 				.build());
 		}

@@ -38,8 +38,9 @@ class ReleaseBaselineTests {
 
 	@Test
 	void apiIsCompatible() throws IOException {
-		// The API of gobridge-mqtt-test is compiled and checked here: Maven builds that
-		// module later, and it lacks the optional dependencies.
+		// Compiles gobridge-mqtt-test from its sources, since Maven builds that module
+		// after this one. Its API cannot be checked there, since it lacks the optional
+		// dependencies.
 		try (URLClassLoader loader = Javac.compile(Path.of("../gobridge-mqtt-test/src/main/java"), this.folder,
 				System.getProperty("java.class.path"))) {
 			Set<String> types = typesOnApiPage();
@@ -92,8 +93,9 @@ class ReleaseBaselineTests {
 	}
 
 	/**
-	 * Returns the deliberate breaking changes listed in {@code corrected.txt}, if this
-	 * build has their replacement.
+	 * Returns the breaking changes that {@code corrected.txt} allows. Each line names a
+	 * subject, its old trait and its new trait, and applies only if this build has the
+	 * new trait.
 	 */
 	private static List<String> corrected(Surface now) throws IOException {
 		return Files.readAllLines(BASELINES.resolve("corrected.txt"))
