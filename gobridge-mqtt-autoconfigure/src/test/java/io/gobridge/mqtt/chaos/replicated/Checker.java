@@ -16,9 +16,10 @@ import io.gobridge.mqtt.chaos.replicated.History.Row;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 
 /**
- * Checks the {@link History} of a chaos round against rules 1 to 6 of "How this is
- * tested" in docs/delivery.md. A violation is accepted only with an {@link Excuse}, which
- * is a limit that the manual states.
+ * Checks the {@link History} of a chaos round for lost, duplicate and reordered messages,
+ * false reports, and operator requests without effect. These are rules 1 to 6 of "How
+ * this is tested" in docs/delivery.md. A violation is accepted only with an
+ * {@link Excuse}, which is a limit that the manual states.
  */
 final class Checker {
 
@@ -169,8 +170,9 @@ final class Checker {
 	}
 
 	/**
-	 * Whether the route called its handler during a pause. One call per concurrent thread
-	 * is allowed, since it may have begun before the pause.
+	 * Whether the route called its handler during a pause. One call per handler thread is
+	 * allowed, since it may have begun before the pause. So are late calls of a replica
+	 * that had lost its lease.
 	 */
 	private boolean hasCalls(String route, Span time) {
 		Setup setup = this.history.setup();

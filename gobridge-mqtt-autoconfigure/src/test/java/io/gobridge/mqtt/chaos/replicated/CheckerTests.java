@@ -201,7 +201,7 @@ class CheckerTests {
 	}
 
 	@Test
-	void aSuccessorThatSawNothingIsExcused() {
+	void anUnreportedLossIsExcusedIfTheNewLeaderCouldNotDetectIt() {
 		failOver();
 		lease(17_000, 2, 0, "standby");
 		this.standbyHindered.add(new Span(9_000, 14_000));
@@ -239,7 +239,7 @@ class CheckerTests {
 	}
 
 	@Test
-	void aSuccessorThatHasRestartedTheGuestIsNoWitnessOfItsLoss() {
+	void aNewLeaderThatRestartedTheGuestSessionNeedNotReportItsLoss() {
 		failOver();
 		loseRow(110);
 		lease(17_000, 2, 0, "standby");
@@ -249,7 +249,7 @@ class CheckerTests {
 	}
 
 	@Test
-	void onlyADeviceOfTheGuestCountsFromItsFirstDeliveredMessage() {
+	void onlyTheGuestSessionMayMissMessagesBeforeADevicesFirstDelivery() {
 		assertThat(Guest.sinceSubscription(SETUP, Set.of(1, 2, 3, 51, 52, 102), Set.of(51, 52)))
 			.containsExactlyInAnyOrder(1, 3, 51, 52, 102);
 	}

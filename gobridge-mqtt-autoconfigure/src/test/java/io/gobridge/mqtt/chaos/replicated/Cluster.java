@@ -150,9 +150,10 @@ final class Cluster implements AutoCloseable {
 				keys.add(prefix + "session.broker-type=mosquitto");
 			}
 			if (this.setup.provided()) {
-				// A short grace window for messages without a route, so that an outage of
-				// the route provider can outlast it. Also, removing an inherited topic
-				// filter keeps a session degraded for two such windows.
+				// Shortens how long a message waits for a matching route, so that an
+				// outage of the route provider can last longer than that. It also speeds
+				// up the removal of old topic filters, during which a session is not
+				// healthy.
 				keys.add(prefix + "router.unmatched-grace=5s");
 				continue;
 			}

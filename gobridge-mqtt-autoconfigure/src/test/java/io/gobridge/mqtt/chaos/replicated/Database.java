@@ -199,8 +199,8 @@ final class Database implements AutoCloseable {
 		Map<String, LeaseState> leases = new HashMap<>();
 		if (this.hasInbox) {
 			if (this.setup.guest()) {
-				// The guest session counts as having a free lease while it has no row.
-				// The row is created in mid-round, and a failover can lose it.
+				// The Guest session is added in mid-round, and a failover can lose its
+				// lease's row again. Without a row, its lease counts as free.
 				leases.put(Guest.NAME, new LeaseState(0, 0, null));
 			}
 			jdbc.query("select INBOX_ID, LEASE_NUMBER, BEAT, HOLDER from GOBRIDGE_SESSION_LEASE", (row) -> {

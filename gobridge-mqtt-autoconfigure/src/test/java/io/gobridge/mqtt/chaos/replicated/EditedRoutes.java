@@ -22,8 +22,8 @@ import org.springframework.transaction.support.TransactionTemplate;
  * network link as the handlers.
  * <p>
  * A row has only a revision number, which determines the route's topic filters and
- * settings. Concurrency and batch size never exceed those of the {@link Setup}, since the
- * {@link Checker} relies on them to check pauses.
+ * settings. Concurrency and batch size never exceed those of the {@link Setup}, from
+ * which the {@link Checker} computes how many rows may still follow a pause.
  */
 final class EditedRoutes implements MqttTopologyProvider {
 

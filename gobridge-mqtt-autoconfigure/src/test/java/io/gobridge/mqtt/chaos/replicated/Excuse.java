@@ -3,19 +3,23 @@ package io.gobridge.mqtt.chaos.replicated;
 /**
  * The documented limits under which a chaos round may break a delivery guarantee. Each
  * constant names its page of the manual, and the unit in which it is counted.
+ * <p>
+ * The leader is the replica that holds a session's lease in the database. When it notices
+ * that a database failover has lost its writes, it stores the lost messages again from
+ * memory.
  */
 enum Excuse {
 
 	/**
-	 * A database failover lost commits, and the leader died or lost its lease before it
-	 * had stored the messages again, or had itself taken over during the lost commits
+	 * A database failover lost commits, and the leader could not store their messages
+	 * again: it died or lost its lease first, or had only taken over during those commits
 	 * (replicas.md). Counted in messages.
 	 */
 	LEADER_LOST_IN_FAILOVER,
 
 	/**
-	 * A database failover lost only a handler's commit, and no write that the leader
-	 * could have noticed (replicas.md). Counted in messages.
+	 * A database failover lost a handler's commit but none of the leader's own writes, so
+	 * the leader could not notice it (replicas.md). Counted in messages.
 	 */
 	ONLY_HANDLER_COMMIT_LOST,
 
@@ -26,8 +30,9 @@ enum Excuse {
 	APPLICATION_DATABASE_WENT_BACK,
 
 	/**
-	 * A loss went unreported, because the new leader had not seen the lease renewals that
-	 * the database lost (replicas.md). Counted in failovers, for each session.
+	 * A loss went unreported, because the new leader could not detect it. It can only if,
+	 * as a standby, it saw lease renewals that the database then lost (replicas.md).
+	 * Counted in failovers, for each session.
 	 */
 	NO_WITNESS,
 
@@ -44,9 +49,10 @@ enum Excuse {
 	REQUEST_COMMIT_LOST,
 
 	/**
-	 * The stored list of subscriptions lacks the first connection of the {@link Guest}
-	 * session, so an operator must supply its topic filters as a baseline
-	 * (provided-sessions.md). This excuses no missing message. Counted in baselines.
+	 * The first connection of the {@link Guest} session was not recorded, so its
+	 * subscriptions at the broker are unknown. An operator must then post a baseline, a
+	 * list of its topic filters (provided-sessions.md). This excuses no missing message.
+	 * Counted in baselines.
 	 */
 	FIRST_CONNECTION_UNRECORDED
 

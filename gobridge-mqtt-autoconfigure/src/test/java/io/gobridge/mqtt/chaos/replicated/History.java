@@ -88,9 +88,9 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 			Set<String> published, int unstored, List<Report> losses, List<String> warnings) {
 
 		/**
-		 * Whether this replica started or restarted the session in the given time. A
-		 * newly started session has no copies of acknowledged messages to store again
-		 * after a failover, and may have missed lease renewals.
+		 * Whether this replica started or restarted the session in the given time, which
+		 * happens only to the {@link Guest}. A new session has nothing in memory with
+		 * which to detect or repair a failover's loss.
 		 */
 		boolean started(String session, Span time) {
 			return session.equals(Guest.NAME) && this.guestStarts.stream().anyMatch(time::contains);

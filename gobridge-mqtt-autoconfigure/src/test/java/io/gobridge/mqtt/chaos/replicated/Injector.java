@@ -116,9 +116,9 @@ final class Injector {
 			case EDIT -> replica.order("edit");
 			case GUEST -> {
 				replica.order("guest");
-				// If the guest session's subscriptions were not recorded, it waits for an
-				// operator to supply them as a baseline. Without one, it would miss the
-				// remaining faults.
+				// A fault may keep the new session's subscriptions from being recorded.
+				// The session then stays suspended, and untested, until an operator posts
+				// its topic filters (a baseline).
 				later(3, () -> this.requests.offerBaseline(this.cluster));
 			}
 			case DEPLOY -> {

@@ -18,8 +18,9 @@ import io.gobridge.mqtt.chaos.replicated.History.Report;
 record LossCheck(History history, Limits limits, Verdict verdict) {
 
 	/**
-	 * Identifies a warning that the failover buffer was too small. Such a warning is
-	 * always false, since no round fills that buffer.
+	 * Identifies a warning that the leader had too little memory for the messages that it
+	 * stores again after a failover. Such a warning is always false, since no round fills
+	 * that buffer.
 	 */
 	private static final String BLAMES_BUFFER = "inbox.failover-buffer";
 
@@ -39,9 +40,9 @@ record LossCheck(History history, Limits limits, Verdict verdict) {
 				.stream()
 				.filter((line) -> line.contains(BLAMES_BUFFER))
 				.forEach((line) -> untrue.add(replica.name() + " blames the buffer: " + line));
-			// A report of a drop by the broker is false, since its queue has no limit.
-			// The log is checked too, since a replica may be killed before its counter is
-			// read.
+			// A report of a drop by the broker is false, since the broker of a chaos
+			// round has no queue limit. The log is checked too, since a replica may be
+			// killed before its counter is read.
 			replica.warnings()
 				.stream()
 				.filter((line) -> line.contains(Runbook.BROKER_DROPPED.toString()))

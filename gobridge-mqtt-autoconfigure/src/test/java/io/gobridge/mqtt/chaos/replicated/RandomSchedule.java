@@ -137,8 +137,8 @@ final class RandomSchedule {
 		double seconds = switch (action) {
 			case DEPLOY, REDRIVE -> 0;
 			case KILL, RESTART, CRASH -> between(0, 4);
-			// Blocks writes long enough for a connection leak to exceed the allowed
-			// number of connections.
+			// A round fails if the replicas open too many connections while writes are
+			// blocked. The block is long, so that leaked connections have time to add up.
 			case BLOCK -> between(25, 40);
 			default -> between(1, longest);
 		};

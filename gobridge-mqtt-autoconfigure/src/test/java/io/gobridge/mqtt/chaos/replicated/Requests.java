@@ -13,7 +13,13 @@ import io.gobridge.mqtt.chaos.replicated.History.Span;
 
 import org.springframework.dao.DataAccessException;
 
-/** An operator's requests over HTTP, with the record of their answers. Thread-safe. */
+/**
+ * Sends an operator's HTTP requests during a chaos round, and records whether each was
+ * confirmed. Thread-safe.
+ * <p>
+ * The ledger is a session's stored list of subscriptions. If it is missing, an operator
+ * supplies the topic filters as a baseline.
+ */
 final class Requests {
 
 	final List<Request> sent = new CopyOnWriteArrayList<>();

@@ -164,7 +164,8 @@ public final class Round {
 			}
 			problems.addAll(outdatedRoutes(cluster));
 			if (cluster.setup.guest()) {
-				// Adds the guest session back at each poll, since a removal that a fault
+				// Adds the Guest session if it is absent, so that its messages are
+				// handled. This is repeated at each poll, since a removal that a fault
 				// has delayed may still commit.
 				Guest.bringBack(cluster.application.jdbc());
 				requests.offerBaseline(cluster);

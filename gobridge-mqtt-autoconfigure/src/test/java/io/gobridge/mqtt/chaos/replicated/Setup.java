@@ -39,10 +39,9 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	private static final int BAD_EVERY = 211;
 
 	/**
-	 * How many devices send bad messages in a round with a provided session. That session
-	 * leaves each route so few devices that all can reach a bad message in one backlog.
-	 * The route would infer an outage, and wait for minutes. So more than a third of each
-	 * route's devices then send none.
+	 * How many devices send bad messages in a round with the {@link Guest}. Each route
+	 * then has so few devices that all could fail at once, and the route would assume an
+	 * outage and wait for minutes. It does not while over a third of its devices succeed.
 	 */
 	private static final int UNRELIABLE_DEVICES = 30;
 

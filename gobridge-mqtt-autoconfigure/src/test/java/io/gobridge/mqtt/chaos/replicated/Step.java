@@ -75,19 +75,24 @@ record Step(double at, Action action, Role replica, Server server, double second
 
 		RESTART(false, true),
 
-		/** Crashes a server, which must be a database. */
+		/** Crashes a database server, and starts it again after the step's duration. */
 		CRASH(false, true),
 
 		/** Blocks a database's writes, and counts its connections. */
 		BLOCK(false, true),
 
-		/** Promotes a lagging standby, and resets the old connections. */
+		/** Promotes a lagging standby database, and resets the old connections. */
 		FAILOVER(false, true),
 
-		/** Promotes a lagging standby, and lets the old connections go silent. */
+		/**
+		 * Promotes a lagging standby database, and lets the old connections go silent.
+		 */
 		SILENT_FAILOVER(false, true),
 
-		/** A silent failover in which the leader dies with the primary. */
+		/**
+		 * Simulates the loss of an availability zone: a {@link #SILENT_FAILOVER} in which
+		 * the leading replica dies with the primary database.
+		 */
 		ZONE(false, true),
 
 		/** Pauses a route through the replica, and resumes it through any replica. */
