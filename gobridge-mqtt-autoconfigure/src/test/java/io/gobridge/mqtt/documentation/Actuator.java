@@ -48,8 +48,8 @@ record Actuator(int port, String credentials) {
 			request.header("Authorization",
 					"Basic " + Base64.getEncoder().encodeToString(this.credentials.getBytes(StandardCharsets.UTF_8)));
 		}
-		// Each request gets a new connection, since a server closes a connection whose
-		// request it has not read.
+		// Each request gets a new connection, since the server may close a connection
+		// after refusing a request without reading its body.
 		return HttpClient.newBuilder()
 			.version(HttpClient.Version.HTTP_1_1)
 			.build()

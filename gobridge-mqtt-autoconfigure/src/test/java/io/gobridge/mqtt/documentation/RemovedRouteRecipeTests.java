@@ -57,8 +57,8 @@ class RemovedRouteRecipeTests {
 		List.of("fire", "flood", "frost").forEach((alarm) -> this.device.publish("alarms/" + alarm, 1, "on"));
 		List<String> states = printed("\"removing\"").lines().toList();
 
-		// The removal of the subscription waits for unmatched-grace. One hour keeps it in
-		// progress while the test inspects it.
+		// Removing a subscription takes at least router.unmatched-grace. One hour keeps
+		// the removal in progress while the test inspects it.
 		try (RecipeService service = start(
 				RecipeService.resilient(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1h"))) {
 			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(0)));

@@ -135,8 +135,8 @@ class RunbookCommandsTests {
 	}
 
 	/**
-	 * Posts the baseline. That can succeed only once, so it is timed for the load
-	 * balancer to pick a standby.
+	 * Posts the broker session's topic filters (the baseline). That can succeed only
+	 * once, so it is sent when the load balancer's next server is a standby.
 	 */
 	private void giveABaseline() throws Exception {
 		assertThat(assertReadsTheLeader(take(".reconcile.migration"))).contains("waysOut");

@@ -94,9 +94,9 @@ class SessionErasingRecipeTests {
 		assumeTrue(new ProcessBuilder("bash", "-c", "command -v jq && command -v mosquitto_sub").start().waitFor() == 0,
 				"needs jq and mosquitto_sub");
 		this.sites = new Sites(preset, database, this.directory.resolve(".gobridge"));
-		// Shortens two waits: a purge of the session waits for unmatched-grace, and
-		// deduplication-retention sets how often the arrival rows that connect() awaits
-		// are written.
+		// Shortens two waits. A purge of the session waits for unmatched-grace. The
+		// deduplication-retention sets how often a replica records its backlog's arrival
+		// time, and connect() waits for that row.
 		this.sites.start(
 				new SpringApplicationBuilder(Application.class)
 					.properties(Recipe.properties("dead-letters.md", "exposure"))
