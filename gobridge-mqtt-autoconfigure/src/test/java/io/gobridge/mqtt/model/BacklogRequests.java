@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates an operator who discards and moves the backlogs of routes during an
- * {@link InboxRun}. A discard has two steps: count the messages, then confirm. Only the
- * counted messages may be lost by it.
+ * {@link InboxRun}. A discard has two steps: count the messages, then confirm. A discard
+ * must delete no message that was not counted.
  */
 final class BacklogRequests {
 
@@ -114,8 +114,8 @@ final class BacklogRequests {
 
 	/**
 	 * Moves a stranded backlog, which no route reads, to another route. The engine
-	 * assumes that the target is not an earlier route under a new id, so such targets are
-	 * avoided.
+	 * assumes that it knows all former ids of the target, so no target is picked that was
+	 * split off, merged, or renamed without {@code formerly}.
 	 */
 	void move() {
 		BacklogControl control = this.run.process().router.backlogs();

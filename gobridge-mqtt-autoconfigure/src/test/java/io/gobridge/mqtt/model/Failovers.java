@@ -17,8 +17,9 @@ import io.gobridge.mqtt.store.StoreException;
  * inbox and the handlers. It also performs the engine's recovery, which suspends and
  * reopens the inbox.
  * <p>
- * It stays within the limits of that recovery: only commits of the running leader are
- * lost, and the leader is not killed before it has recovered.
+ * The leader is the process that owns the inbox, and the standby is the lagging database
+ * server. The failovers stay within what the engine can recover from: only commits of the
+ * running leader are lost, and the leader is not killed before it has recovered.
  */
 final class Failovers {
 
@@ -124,8 +125,8 @@ final class Failovers {
 
 	private void failOver() {
 		if (!this.database.isAheadOf(this.standby)) {
-			// Postpones the failover: it would lose no write of the leader, who could
-			// therefore not notice it.
+			// Postpones the failover until it would lose a write of the leader, since the
+			// leader detects a failover only by its own lost writes.
 			this.statementsUntilFailover = 0;
 			return;
 		}

@@ -15,8 +15,9 @@ enum FleetEvent {
 	WAITED_FOR_TEST,
 
 	/**
-	 * A message became a dead letter in a state where the eight dead letters that an
-	 * outage test may make were not sure to reach a good message; see {@link WaitRules}.
+	 * A bad message became a dead letter while the route could not be expected to reach a
+	 * good one. To test a suspected outage, a route may give up only eight messages, its
+	 * budget; see {@link WaitRules}.
 	 */
 	BEYOND_THE_BUDGET,
 

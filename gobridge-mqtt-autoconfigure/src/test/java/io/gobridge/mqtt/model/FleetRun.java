@@ -240,6 +240,8 @@ final class FleetRun {
 	/**
 	 * Simulates an outage while the devices send good messages in turn. Each device sends
 	 * more messages than may become dead letters, so that the route stays busy.
+	 * @param lucky which message, counted from 1, succeeds despite the outage once the
+	 * route tests it, or 0 for none
 	 */
 	private void passOutage(Random random, int lucky) {
 		drain();
@@ -270,7 +272,8 @@ final class FleetRun {
 	private void drain() {
 		awaitGoodMessages();
 		// Repeats, since with asynchronous handlers a good message may overtake the bad
-		// ones, which then have no good message behind them.
+		// ones. Without a good message behind them, the route cannot tell them from an
+		// outage.
 		for (int round = 0; round < 100 && (round == 0 || this.open > 0) && this.violations.isEmpty(); round++) {
 			for (int key = 0; key < this.setup.keys(); key++) {
 				publish(key, Kind.GOOD);

@@ -7,7 +7,9 @@ import java.util.Random;
 import static io.gobridge.mqtt.model.Deployment.pick;
 
 /**
- * One step of a {@link FleetRun}.
+ * One step of a {@link FleetRun}, in which devices send messages to one route. The
+ * handler throws the same exception for bad messages and in outages. Once the route has
+ * found bad messages to be the cause, it assumes so for an hour.
  *
  * @param action what happens
  * @param seed the step's own random seed, so that the step stays the same when a failing

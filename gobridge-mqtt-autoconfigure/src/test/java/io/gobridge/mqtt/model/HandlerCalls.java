@@ -187,9 +187,10 @@ final class HandlerCalls {
 		boolean isKilled();
 
 		/**
-		 * Whether a call with this message may wait while other tasks run. It may not if
-		 * the message could be suspected of an earlier crash, since calls of other
-		 * suspected messages would wait for it in real time.
+		 * Whether a handler call with this message may wait on the simulated clock. It
+		 * must not if an earlier process received the message: after a crash, the engine
+		 * handles such messages one at a time, and the others would block the simulation
+		 * in real time.
 		 */
 		boolean mayWait(InboxMessage message);
 

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Checks the handler calls of an {@link InboxRun}: each handler gets the messages that it
- * is owed, in order for each topic, and twice only where a fault explains it.
+ * Checks the handler calls of an {@link InboxRun}: each handler gets the acknowledged
+ * messages that it had subscribed to (is "owed"), in order for each topic, and twice only
+ * where a fault explains it.
  * <p>
  * The inbox records handled messages first in its journal, and later in a checkpoint. A
  * crash may repeat a successful call that is in neither.

@@ -75,7 +75,7 @@ final class InboxRules {
 			history.storedAgain |= copy.qos == 1 || history.life != life;
 		}
 		// A route that is being removed still gets messages, as does a new route with the
-		// same id, so that id may see a message twice.
+		// same id. Calls are tracked by route id, so a second call must be allowed.
 		history.storedAgain |= life.routes.stream()
 			.anyMatch((route) -> !route.registered && !route.isGone() && route.matches(copy.topic));
 		history.life = life;

@@ -179,8 +179,9 @@ final class InboxRun implements HandlerCalls.Host {
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
 		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;
-		// Violations of isolation are ignored in runs with skips or failovers. Both end
-		// retries early, and let an old call run beside later calls.
+		// IsolationRules are not enforced in runs with operator requests or failovers. A
+		// skip or failover ends retries early, and lets an old handler call overlap later
+		// ones, which those rules forbid.
 		this.isolation = new IsolationRules((skips || failsOver) ? new Violations(false) : violations, this::count,
 				this.clock, this.setup.maxRetries(), () -> this.volume.faults.failedReads() > 0);
 		this.calls = new HandlerCalls(this, violations, this.rules, preset ? this.isolation : null, this.faults);
@@ -476,8 +477,9 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	/**
-	 * Lists the unhandled messages that no failure explains. Routes that redeliver are
-	 * left out, since their failed messages keep occupying the route's limited slots.
+	 * Lists the unhandled messages that no failure explains. Routes with
+	 * {@code OnFailure.REDELIVER} are left out: their failed messages count towards the
+	 * route's limit of messages in memory, and so may hold back healthy keys.
 	 */
 	private List<String> waitingOnHealthyKeys() {
 		return this.deployment.handlers.stream()
@@ -886,8 +888,9 @@ final class InboxRun implements HandlerCalls.Host {
 		router.closeIntake();
 		pass(10, router::isIntakeIdle);
 		noteIf(this.acknowledged > acknowledged, InboxEvent.RECEIVED_WHILE_STOPPING);
-		// Unacknowledged messages lose their order: later QoS 0 messages are still
-		// stored, since the broker would not redeliver those.
+		// The order of unacknowledged messages is no longer checked. A stopping process
+		// leaves them for the broker to redeliver, but still stores later QoS 0 messages,
+		// which overtake them.
 		this.inFlight.values().forEach((message) -> message.leftToBroker = true);
 	}
 
@@ -945,8 +948,9 @@ final class InboxRun implements HandlerCalls.Host {
 	}
 
 	/**
-	 * Whether the session still reports a problem. Repeated redeliveries are ignored if
-	 * any message expires, since that report then clears only after minutes.
+	 * Whether the session still reports a problem. {@code REDELIVERY_REPEATS} is ignored
+	 * in runs with expiring messages, since it takes minutes to clear if the redelivered
+	 * message has expired.
 	 */
 	private boolean hasProblems() {
 		boolean expiry = this.messages.stream().anyMatch(InboxMessage::expires);

@@ -27,8 +27,8 @@ record InboxSetup(boolean preset, int maxRetries, boolean tinyHeap) {
 
 	InboundMemory newMemory() {
 		InboundMemory whole = new InboundMemory();
-		// Simulates a tiny heap by claiming many sessions, since they divide the heap
-		// among them.
+		// Simulates a tiny heap by passing a large number of sessions, since each session
+		// gets only its share of the heap.
 		return this.tinyHeap ? new InboundMemory((int) (whole.bufferLimit() / TINY_BUFFER_BYTES)) : whole;
 	}
 

@@ -186,8 +186,8 @@ final class InboxVolume {
 	}
 
 	boolean hasRoomForSegment() {
-		// Leaves a margin, since the rewritten copy of an inbox file has longer route
-		// keys and occupies whole blocks.
+		// Leaves a margin, since a rewritten inbox file can be longer than the original,
+		// and occupies whole disk blocks.
 		long free = this.faults.free() - 8192;
 		return files().stream()
 			.filter((file) -> file.toString().endsWith(".inbox"))

@@ -87,8 +87,8 @@ final class IsolationRules {
 
 	void enters(DeployedHandler handler, List<InboxMessage> messages) {
 		RouteState route = this.routes.get(handler);
-		// A removed route no longer holds keys back, so retries of its failed futures may
-		// exceed its concurrency.
+		// A route that is being removed retries failed futures beside its regular calls,
+		// and so may exceed its concurrency.
 		boolean unbounded = route.removed && !handler.keepsOrder();
 		this.violations.unless(++route.running <= handler.concurrency || unbounded, "Concurrency: ", handler, " runs ",
 				route.running, " calls");
@@ -120,8 +120,8 @@ final class IsolationRules {
 		if (route.keys.values().stream().anyMatch((other) -> !other.failures.isEmpty())) {
 			this.events.accept(InboxEvent.HANDLED_BESIDE_FAILING_KEY);
 		}
-		// Only for handlers that keep the order: otherwise the engine may see a failed
-		// future after a later success.
+		// The flag stays set if the route does not wait for the handler's futures, since
+		// the engine may then see a failure only after a later success.
 		if (handler.keepsOrder()) {
 			key.hasGivenUp = false;
 		}
@@ -288,8 +288,8 @@ final class IsolationRules {
 
 		/**
 		 * Whether a message of this key has succeeded after an earlier one was given up.
-		 * It is never reset: the simulated messages share one arrival time, so the route
-		 * treats them as one backlog.
+		 * It is never reset: the route remembers a cure for messages that had already
+		 * arrived, and the simulated messages share one arrival time.
 		 */
 		private boolean cured;
 

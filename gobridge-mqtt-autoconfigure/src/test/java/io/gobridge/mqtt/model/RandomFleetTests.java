@@ -75,7 +75,7 @@ class RandomFleetTests {
 	}
 
 	@Test
-	void aQueueThatGrowsDuringATestMayTakeTheRestOfItsBudget() {
+	void anOutageTestMaySpendItsRemainingDeadLettersOnAQueueThatHasGrown() {
 		assertThat(Scenario.withOutage(8680).firstViolation()).isNull();
 	}
 

@@ -177,11 +177,10 @@ final class WaitRules {
 	}
 
 	/**
-	 * Whether a correct test could use up its budget before it reaches a good message.
-	 * The route sees only how many messages wait on each key. A test begins with the
-	 * longest queues and spares the last message of each, so it may waste its budget on
-	 * queues without a good message. Such a queue may also have grown since the test
-	 * began.
+	 * Whether even a correct test could use up its budget before it reaches a good
+	 * message. The route sees only how many messages wait on each key, and tests the
+	 * longest queues first, sparing the last message of each. So it may waste its budget
+	 * on queues without a good message, including those that have grown during the test.
 	 */
 	private boolean isBeyondTheBudget() {
 		int longest = longestCurable();
