@@ -46,7 +46,7 @@ class RouteSettingsTests {
 	}
 
 	@RepeatedTest(2)
-	void keysAreKnownUntilTheTestEnds() {
+	void deduplicationKeysAreKeptUntilTheTestMethodEnds() {
 		assertThat(this.tester.send("readings", "{\"id\":1}").outcome()).isEqualTo(Outcome.HANDLED);
 		assertThat(this.tester.send("readings", "{\"id\":1}").outcome()).isEqualTo(Outcome.DUPLICATE);
 		assertThat(this.tester.send("readings", "{\"id\": 1}").deadLetters())
@@ -88,7 +88,7 @@ class RouteSettingsTests {
 	}
 
 	@Test
-	void theOutageTimeoutIsShorterThanTheTestersPatience(@Autowired MqttProperties properties) {
+	void theOutageTimeoutIsShorterThanTheTestersSendTimeout(@Autowired MqttProperties properties) {
 		assertThat(properties.getRoute().getOutageTimeout()).hasSeconds(5);
 	}
 

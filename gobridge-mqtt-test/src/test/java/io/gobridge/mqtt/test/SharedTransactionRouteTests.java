@@ -18,7 +18,7 @@ class SharedTransactionRouteTests {
 	private MqttRouteTester tester;
 
 	@Test
-	void messagesAreHandledAndTheirKeysAreKnown() {
+	void messagesAreHandledAndDeduplicatedWithoutADatabase() {
 		assertThat(this.tester.send("plain", "1").outcome()).isEqualTo(Outcome.HANDLED);
 		assertThat(this.tester.send("plain", "bad").deadLetters()).hasSize(1);
 		assertThat(this.tester.send("keyed", "1").outcome()).isEqualTo(Outcome.HANDLED);
