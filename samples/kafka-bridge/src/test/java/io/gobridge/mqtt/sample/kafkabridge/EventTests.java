@@ -146,8 +146,9 @@ class EventTests {
 		this.pipelines.forEach(Pipeline::awaitRows);
 		this.kafka.kill();
 		publishFor(MOMENT);
-		// If the handler blocked in Kafka's send, this many kills would make its message
-		// a dead letter, as the suspected cause of the crashes.
+		// The starter makes a dead letter of a message that is in a handler during
+		// repeated crashes. Four kills would trigger that if the bridge's handler blocked
+		// while Kafka is down.
 		for (int kill = 0; kill < 4; kill++) {
 			killBridges();
 		}

@@ -124,9 +124,9 @@ class ConsoleOutageTests {
 	}
 
 	@Test
-	void aRouteShowsTheCauseThatItsTestHasBlamed() {
-		// By default, a route waits five minutes before it tests whether bad messages,
-		// and not an outage, cause its failures.
+	void showsTheExceptionThatARouteHasAttributedToBadMessages() {
+		// A route that assumes an outage later tests whether bad messages are the cause.
+		// This shortens its wait for that test, which is five minutes by default.
 		start("gobridge.mqtt.preset=resilient", "gobridge.mqtt.route.outage-test-interval=1s");
 		stall("totals", OnFailure.DEAD_LETTER);
 		open("reader");

@@ -256,7 +256,7 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
-	void aSecondLoadAsksForNoFile() {
+	void aReloadTakesAllStaticFilesFromTheBrowsersCache() {
 		open("reader");
 		this.page.awaitRow("#routes", "readings");
 		this.browser.navigate().refresh();

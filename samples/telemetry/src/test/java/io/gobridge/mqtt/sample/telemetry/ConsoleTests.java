@@ -283,7 +283,7 @@ class ConsoleTests {
 	}
 
 	@Test
-	void stopsARunAndMovesAStrandedBacklog() {
+	void stopsABulkRedriveAndMovesAStrandedBacklog() {
 		start();
 		IntStream.range(0, 300).forEach((id) -> publish("meters/north/reading", "{\"id\": " + id + ", \"kwh\": 0}"));
 		await().until(() -> deadLetters() == 300);

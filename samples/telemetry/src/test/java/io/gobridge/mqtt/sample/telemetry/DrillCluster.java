@@ -111,8 +111,9 @@ final class DrillCluster implements AutoCloseable {
 						// Shortens the time after which a handler counts as stuck, which
 						// is a minute by default.
 						"--gobridge.mqtt.route.stuck-after=3s",
-						// With isolated failures, a failed message would wait for another
-						// topic's success before it became a dead letter.
+						// Makes dead letters at once. With isolate-failures, a route may
+						// take the tests' failures for an outage, and keep the messages
+						// waiting.
 						"--gobridge.mqtt.route.isolate-failures=false");
 			}
 		}

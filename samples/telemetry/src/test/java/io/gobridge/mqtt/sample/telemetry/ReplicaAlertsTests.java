@@ -49,8 +49,8 @@ class ReplicaAlertsTests {
 				first.getBean(MqttSession.class).stop();
 				second.getBean(MqttSession.class).stop();
 				await().until(() -> !prometheus.query("ALERTS{alertname=\"MqttNoLeader\"}").isEmpty());
-				// No other alert may even have been pending, since most would take
-				// minutes to fire.
+				// ALERTS also includes pending alerts. They count as raised here, since
+				// most alerts would take longer to fire than this test runs.
 				assertThat(prometheus.query("last_over_time(ALERTS{alertname!=\"MqttNoLeader\"}[1h])")).isEmpty();
 			}
 		}

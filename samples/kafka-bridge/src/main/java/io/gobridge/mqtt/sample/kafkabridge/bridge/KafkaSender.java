@@ -21,9 +21,10 @@ import org.springframework.stereotype.Component;
  * Sends records to Kafka in order, on one thread of its own, once the topics exist.
  * <p>
  * {@link KafkaTemplate#send} blocks while Kafka is unavailable. If it blocked in the MQTT
- * handler and the process were killed three times in one outage, the starter would take
- * the message for the cause of the crashes and make it a dead letter. The thread's queue
- * is bounded, since the route takes only a limited number of messages from its inbox.
+ * handler and the process were killed three times in one outage, the starter would
+ * suspect the message of causing the crashes, and make it a dead letter. The thread's
+ * queue is bounded, since the route takes only a limited number of messages from its
+ * inbox.
  */
 @Component
 @Profile("bridge")
