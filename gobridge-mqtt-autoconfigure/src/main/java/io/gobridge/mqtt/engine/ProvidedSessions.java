@@ -56,6 +56,12 @@ public final class ProvidedSessions implements SessionTarget {
 	 */
 	private final Map<String, CompletableFuture<Void>> unstarted = new HashMap<>();
 
+	/**
+	 * The leadership of each changed session's stopped version, until the next version is
+	 * created and takes over its knowledge of the lease.
+	 */
+	private final Map<String, Leadership> predecessors = new HashMap<>();
+
 	private volatile Map<String, Version> wanted = Map.of();
 
 	/**
@@ -133,6 +139,7 @@ public final class ProvidedSessions implements SessionTarget {
 			}
 		});
 		this.wanted = viable;
+		this.predecessors.keySet().retainAll(viable.keySet());
 		stopped.stream()
 			.map((slot) -> slot.name)
 			.filter((name) -> !this.slots.containsKey(name))
@@ -152,9 +159,9 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 		this.routes.addSession(name);
 		SessionEngine engine = this.factory.create(version.settings());
-		SessionEngine previous = this.engines.set().find(name);
-		if (previous != null && previous.leadership() != null && engine.leadership() != null) {
-			engine.leadership().continueFrom(previous.leadership());
+		Leadership previous = this.predecessors.remove(name);
+		if (previous != null && engine.leadership() != null) {
+			engine.leadership().continueFrom(previous);
 		}
 		this.engines.directory().ifPresent((directory) -> directory.admit(engine));
 		if (this.running) {
@@ -169,6 +176,9 @@ public final class ProvidedSessions implements SessionTarget {
 
 	private void discard(Slot slot) {
 		this.slots.remove(slot.name);
+		if (slot.engine.leadership() != null) {
+			this.predecessors.put(slot.name, slot.engine.leadership());
+		}
 		slot.engine.close();
 		release(slot.engine.settings());
 	}

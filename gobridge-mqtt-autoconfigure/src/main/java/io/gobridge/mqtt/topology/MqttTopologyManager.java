@@ -35,7 +35,8 @@ public interface MqttTopologyManager {
 	 * Returns a session. A provided session is replaced when its keys change, so do not
 	 * keep the result.
 	 * @param name its exact name, which is {@code default} for the keys directly under
-	 * {@code gobridge.mqtt}
+	 * {@code gobridge.mqtt}. A session that only environment variables configure has a
+	 * name in lower case, without dashes
 	 * @return the session, in any state
 	 * @throws IllegalArgumentException if there is no such session
 	 */

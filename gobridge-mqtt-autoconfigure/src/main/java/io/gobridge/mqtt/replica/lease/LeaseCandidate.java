@@ -67,8 +67,11 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private long highestNumber;
 
-	/** The lease number of the last {@link #take}, until that is known to have worked. */
-	private long unconfirmedNumber;
+	/**
+	 * The first lease number that {@link #take} has tried since its last success. Such an
+	 * attempt may have committed without an answer.
+	 */
+	private long firstUnconfirmed = Long.MAX_VALUE;
 
 	/** The value of {@link LeaseGroup#recoveries} at the last poll. */
 	private long recoveries;
@@ -127,12 +130,15 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Takes over the {@link LeaseHistory} of the candidate that the session had before
-	 * its settings changed, so that lost commits are still detected. Called before the
-	 * first poll.
+	 * Takes over the knowledge of the lease from the candidate that the session had
+	 * before its settings changed, so that lost commits are still detected. Called before
+	 * the first poll.
 	 */
 	public void continueFrom(LeaseCandidate previous) {
 		this.history = previous.history;
+		this.highestNumber = previous.highestNumber;
+		this.firstUnconfirmed = previous.firstUnconfirmed;
+		this.lost = previous.lost;
 	}
 
 	/**
@@ -303,10 +309,10 @@ public final class LeaseCandidate implements AutoCloseable {
 		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, holder(), row.firstBeatOfNext(), 0, 0);
 		// Look for lost renewals, unless the row comes from an earlier take() that
 		// succeeded without an answer. The result of that attempt then still applies.
-		if (!holder().equals(row.holder()) || row.number() != this.unconfirmedNumber) {
+		if (!holder().equals(row.holder()) || row.number() < this.firstUnconfirmed) {
 			this.lost = this.history.lostBy(row);
 		}
-		this.unconfirmedNumber = fence.number();
+		this.firstUnconfirmed = Math.min(this.firstUnconfirmed, fence.number());
 		long askedAt = this.clock.nanoTime();
 		try {
 			if (!this.table.take(row, fence)) {
@@ -320,7 +326,7 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;
 		}
-		this.unconfirmedNumber = 0;
+		this.firstUnconfirmed = Long.MAX_VALUE;
 		remember(new LeaseRow(fence.number(), fence.beat(), holder(), null));
 		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, renewals);
 		Function<Lease, RequestWatch> watches = this.requestWatches;

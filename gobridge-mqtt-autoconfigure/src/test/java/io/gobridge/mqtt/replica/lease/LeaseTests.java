@@ -122,6 +122,38 @@ class LeaseTests {
 	}
 
 	@Test
+	void lostRenewalsAreStillReportedAfterAnUnansweredTakeAndAFailedOne() throws SQLException {
+		LeaseCandidate candidate = candidate(faulty());
+		ManualLeases.take(this.database, this.identity, 0, candidate.holder());
+		changeLease("BEAT = 20");
+		look(candidate);
+		changeLease("BEAT = 5");
+		for (Fault fault : List.of(Fault.ANSWER_LOST, Fault.NO_EFFECT)) {
+			look(candidate);
+			this.faults.failNext(fault);
+			assertThatExceptionOfType(SQLException.class).isThrownBy(() -> take(candidate));
+		}
+		assertThat(lead(candidate)).isNotNull();
+		assertThat(candidate.takeLostRenewals()).isNotNull();
+	}
+
+	@Test
+	void aChangedSessionReusesNoLeaseNumberThatTheDatabaseHasLost() throws SQLException {
+		LeaseCandidate previous = candidate(this.database);
+		ManualLeases.take(this.database, this.identity, 1, null);
+		look(previous);
+		changeLease("LEASE_NUMBER = 1, HOLDER = NULL");
+		LeaseCandidate next = candidate(this.database);
+		next.continueFrom(previous);
+		assertThat(lead(next).number()).isEqualTo(3);
+	}
+
+	private void changeLease(String assignments) {
+		new JdbcTemplate(this.database)
+			.update("UPDATE GOBRIDGE_SESSION_LEASE SET " + assignments + " WHERE INBOX_ID = ?", this.identity.inbox());
+	}
+
+	@Test
 	void aTakeThatFailsGivesTheLeaderAWholeLeaseTimeAgain() throws SQLException {
 		Semaphore awake = new Semaphore(0);
 		leadUntilSecondStatementHasTakenEffect(awake);
