@@ -80,7 +80,10 @@ public final class FrameFile implements Closeable {
 		return this.channel;
 	}
 
-	/** The random number in all checksums of this file, which also identifies it. */
+	/**
+	 * The random number in the checksums of each frame's header and list. It also
+	 * identifies the file.
+	 */
 	public long salt() {
 		return this.salt;
 	}

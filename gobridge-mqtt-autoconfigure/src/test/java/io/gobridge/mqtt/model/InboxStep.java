@@ -34,7 +34,7 @@ record InboxStep(Action action, int seed) {
 			.toList();
 	}
 
-	/** Adds steps to a script in which an operator skips a message. */
+	/** Extends a script with steps in which an operator skips a message. */
 	static List<InboxStep> withSkips(List<InboxStep> script) {
 		return script.stream()
 			.flatMap((step) -> (step.seed % 3 != 0) ? Stream.of(step)

@@ -20,10 +20,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 
 /**
- * Binds each of the {@link MapEntries} once, under its name, and skips the other
- * spellings.
+ * Binds each entry of a map such as {@code sessions} once, even if property sources spell
+ * its name differently, as in {@code plant-a} and {@code PLANTA}.
  *
- * @param cache has the entries
+ * @param cache finds the {@link MapEntries} in the property sources
  * @param keyCheck called with the property sources and their map entries before anything
  * is bound
  */

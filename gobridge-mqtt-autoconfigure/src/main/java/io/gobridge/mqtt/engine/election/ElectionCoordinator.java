@@ -32,7 +32,7 @@ public final class ElectionCoordinator implements AutoCloseable {
 
 	private final @Nullable SecondConnection second;
 
-	/** The settings of the durable session. */
+	/** The settings of the main session, not those of the second connection. */
 	private final SessionSettings session;
 
 	private final SessionPort port;

@@ -36,9 +36,9 @@ public interface FailureHandling extends Recovery {
 	void leave(RoutedDelivery delivery, Throwable failure);
 
 	/**
-	 * Gives a message back to the broker or inbox without calling the handler, if the
-	 * route is being stopped or removed during an outage. Otherwise each queued message
-	 * would delay the stop with an attempt that fails.
+	 * Ends a delivery as {@link #leave} does, without calling the handler, if the route
+	 * is being stopped or removed during an outage. Otherwise each queued message would
+	 * delay the stop with an attempt that fails.
 	 * @return whether the message was turned away
 	 */
 	boolean turnsAway(RoutedDelivery delivery);
