@@ -62,8 +62,9 @@ class ReplicaAdviceTests {
 	@ValueSource(strings = { "gobridge.mqtt.client-id=service-${random.uuid}", "gobridge.mqtt.client-id=${instance}",
 			"spring.application.name=service-${random.int}" })
 	void aRandomIdentifierOfReplicasIsWarnedOf(String key, CapturedOutput output) {
+		DataSource database = DatabaseKind.H2.create();
 		application("preset=replicated").withConfiguration(AutoConfigurations.of(MqttJdbcAutoConfiguration.class))
-			.withBean(DataSource.class, DatabaseKind.H2::create)
+			.withBean(DataSource.class, () -> database)
 			.withPropertyValues("instance=${random.uuid}", key)
 			.run((context) -> assertThat(context).hasNotFailed());
 		assertThat(output).containsOnlyOnce("is random").contains("each replica leads", "gobridge.mqtt.client-id");
