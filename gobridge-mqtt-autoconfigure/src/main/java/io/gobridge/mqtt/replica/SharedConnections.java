@@ -36,12 +36,6 @@ import org.springframework.jdbc.datasource.SmartDataSource;
  */
 public final class SharedConnections extends AbstractDataSource implements SmartDataSource, AutoCloseable {
 
-	/**
-	 * The default network timeout. It equals the duration of a lease, since a later
-	 * answer about a lease would already be outdated.
-	 */
-	public static final Duration TIMEOUT = Duration.ofSeconds(3);
-
 	private static final Logger logger = LoggerFactory.getLogger(SharedConnections.class);
 
 	/**
@@ -237,7 +231,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 			// Without a registered session, the source may be the application's pool,
 			// whose connections must keep their settings.
 			if (this.lock.get(() -> this.peak > 0)) {
-				own.setTimeout(TIMEOUT);
+				own.setTimeout(StatementRunner.TIMEOUT);
 				this.readCommitted = own.isolate();
 			}
 			usable = true;
@@ -305,7 +299,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		while (this.lock.get(this::lacksOne)) {
 			// Take a permit, since a borrower that finds no idle connection opens one
 			// too, and together they could exceed the limit.
-			acquire(this.lendable, TIMEOUT);
+			acquire(this.lendable, StatementRunner.TIMEOUT);
 			try {
 				if (this.lock.get(this::reserveLacking)) {
 					shelve(connect());
@@ -352,7 +346,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 			PhysicalConnection own = borrow(Use.STATEMENT, UPKEEP_INTERVAL);
 			boolean valid = false;
 			try {
-				valid = own.jdbc.isValid((int) TIMEOUT.toSeconds());
+				valid = own.jdbc.isValid((int) StatementRunner.TIMEOUT.toSeconds());
 			}
 			catch (RuntimeException ex) {
 				logger.debug("A connection could not be tested", ex);

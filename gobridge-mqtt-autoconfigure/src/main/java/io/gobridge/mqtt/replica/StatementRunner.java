@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatementRunner implements AutoCloseable {
 
+	/**
+	 * The default network timeout. It equals the duration of a lease, since a later
+	 * answer about a lease would already be outdated.
+	 */
+	public static final Duration TIMEOUT = Duration.ofSeconds(3);
+
 	private final SharedConnections connections;
 
 	private final Duration timeout;
@@ -54,7 +60,7 @@ public final class StatementRunner implements AutoCloseable {
 
 	/** Runs statements with a temporary runner, so any thread may call this method. */
 	public static <T> T once(DataSource source, Reader<StatementRunner, T> statements) throws SQLException {
-		try (StatementRunner runner = new StatementRunner(source, SharedConnections.TIMEOUT, Use.STATEMENT)) {
+		try (StatementRunner runner = new StatementRunner(source, TIMEOUT, Use.STATEMENT)) {
 			return statements.read(runner);
 		}
 	}

@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.replica.ReplicaIdentity;
-import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcStatements.Reader;
@@ -35,8 +34,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Lease {
 
-	/** How long the standbys wait for a renewal before they take the lease. */
-	public static final Duration DURATION = SharedConnections.TIMEOUT;
+	/**
+	 * How long the standbys wait for a renewal before they take the lease. Applications
+	 * without Spring JDBC read this too, so this class must initialize without it.
+	 */
+	public static final Duration DURATION = StatementRunner.TIMEOUT;
 
 	/** The pause between two renewals, and before a failed statement is repeated. */
 	public static final Duration RENEWAL_INTERVAL = Duration.ofMillis(250);

@@ -229,7 +229,7 @@ public final class LeaseGroup {
 	}
 
 	private void renew() {
-		StatementRunner connection = new StatementRunner(this.connections, SharedConnections.TIMEOUT, Use.RENEWAL);
+		StatementRunner connection = new StatementRunner(this.connections, StatementRunner.TIMEOUT, Use.RENEWAL);
 		try {
 			for (List<Lease> leases = due(connection); !leases.isEmpty(); leases = due(connection)) {
 				Renewal.run(connection, leases, this.connections.sessions() > 1);

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.replica.ReplicaIdentity;
-import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.SharedConnections.Use;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.store.JdbcStatements;
@@ -39,7 +38,7 @@ final class LeaseTable implements AutoCloseable {
 	private final ReplicaIdentity identity;
 
 	LeaseTable(DataSource source, ReplicaIdentity identity) {
-		this(new StatementRunner(source, SharedConnections.TIMEOUT, Use.LEASE), identity);
+		this(new StatementRunner(source, StatementRunner.TIMEOUT, Use.LEASE), identity);
 	}
 
 	LeaseTable(StatementRunner connection, ReplicaIdentity identity) {

@@ -144,7 +144,7 @@ class BlockedStatementTests {
 				StatementRunner runner = new StatementRunner(
 						new DriverManagerDataSource(
 								url.replace(":" + port, ":" + link.port()) + "&cancelSignalTimeout=0&connectTimeout=0"),
-						SharedConnections.TIMEOUT, SharedConnections.Use.RENEWAL)) {
+						StatementRunner.TIMEOUT, SharedConnections.Use.RENEWAL)) {
 			runner.update(WRITE);
 			link.stall();
 			assertThatExceptionOfType(SQLException.class).isThrownBy(() -> runner.update(WRITE))
