@@ -12,11 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Restarts a leader's session while its database fails over. The restart discards the
@@ -44,7 +42,7 @@ class RestartInFailoverTests extends SiteFixture {
 		Instance instance = subscribed(
 				start(with("replicated"), "jdbc.initialize-schema=always", "shutdown.drain-timeout=1s"), "a");
 		this.servers.lag();
-		awaitRenewals();
+		this.servers.awaitLeaseRenewals();
 		this.link.refuse();
 		this.link.cutAll();
 		if (newKeys) {
@@ -63,13 +61,6 @@ class RestartInFailoverTests extends SiteFixture {
 		subscribed(instance, "a");
 		assertThat(instance.bean(SessionEngines.class).get("a").parts().losses().count(Loss.LEASE_WENT_BACK))
 			.isEqualTo(commitsLost ? 1 : 0);
-	}
-
-	private void awaitRenewals() {
-		JdbcTemplate sql = new JdbcTemplate(this.servers.primary().dataSource());
-		String beat = "SELECT BEAT FROM GOBRIDGE_SESSION_LEASE";
-		long before = sql.queryForObject(beat, Long.class);
-		await().until(() -> sql.queryForObject(beat, Long.class) >= before + 8);
 	}
 
 }

@@ -45,22 +45,12 @@ class FailoverReportTests extends FailoverFixture {
 		await().until(() -> Set.copyOf(this.handled).size() == before + count);
 	}
 
-	/**
-	 * Waits for eight renewals of the lease. The standby replica polls more often than
-	 * the leader renews, so it sees some of them.
-	 */
-	private void awaitRenewals() {
-		String beat = "SELECT BEAT FROM GOBRIDGE_SESSION_LEASE";
-		long before = this.sql.queryForObject(beat, Long.class);
-		await().until(() -> this.sql.queryForObject(beat, Long.class) >= before + 8);
-	}
-
 	@Test
 	void theSuccessorOfALeaderThatVanishedWithThePrimaryReportsTheLostSeconds(CapturedOutput output) {
 		this.database.lag();
 		Instant lagging = Instant.now();
 		handle(10);
-		awaitRenewals();
+		this.database.awaitLeaseRenewals();
 		this.leader.link.cut(true);
 		failOver();
 		Instant promoted = Instant.now();
@@ -77,7 +67,7 @@ class FailoverReportTests extends FailoverFixture {
 	@Test
 	void nothingIsReportedAfterCompleteRecoveriesOrASynchronousFailover() {
 		this.database.lag();
-		awaitRenewals();
+		this.database.awaitLeaseRenewals();
 		this.database.disconnect();
 		this.database.promote();
 		// Lags again, so that the second failover loses everything that the leader has
@@ -85,7 +75,7 @@ class FailoverReportTests extends FailoverFixture {
 		this.database.lag();
 		this.database.reconnect();
 		handle(1);
-		awaitRenewals();
+		this.database.awaitLeaseRenewals();
 		failOver();
 		this.client.publish("readings/1", 1, "last");
 		await().until(() -> this.handled.contains("last"));

@@ -77,6 +77,17 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 		holdReplication();
 	}
 
+	/**
+	 * Waits until the primary has eight more renewals of its only lease. A standby
+	 * replica polls more often than the leader renews, so it sees some of them.
+	 */
+	public void awaitLeaseRenewals() {
+		JdbcTemplate jdbc = new JdbcTemplate(this.current);
+		String beat = "SELECT BEAT FROM GOBRIDGE_SESSION_LEASE";
+		long before = jdbc.queryForObject(beat, Long.class);
+		await("the lease's renewals").until(() -> jdbc.queryForObject(beat, Long.class) >= before + 8);
+	}
+
 	void holdReplication() {
 		this.relay.stall();
 	}
