@@ -53,7 +53,7 @@ import static org.awaitility.Awaitility.await;
  */
 public final class Sites implements AutoCloseable {
 
-	public final MosquittoBroker broker = MosquittoBroker.run();
+	public final MosquittoBroker broker;
 
 	public final JdbcTemplate sql;
 
@@ -74,6 +74,8 @@ public final class Sites implements AutoCloseable {
 		this.preset = preset;
 		this.store = store;
 		this.sql = new JdbcTemplate(database.create());
+		// The broker starts last: a test that skips its database never calls close().
+		this.broker = MosquittoBroker.run();
 	}
 
 	/**
