@@ -21,6 +21,12 @@ final class ApplicationProcess {
 
 	private final Process process;
 
+	/**
+	 * Completes when the JVM ends. It is requested at the launch: on an ended process,
+	 * {@link Process#onExit()} waits for any thread that has since got the same id.
+	 */
+	private final CompletableFuture<Process> exit;
+
 	private final Path log;
 
 	private final CompletableFuture<Long> starting = new CompletableFuture<>();
@@ -44,6 +50,7 @@ final class ApplicationProcess {
 		this.log = log;
 		this.process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
 			.start();
+		this.exit = this.process.onExit();
 		Thread reader = new Thread(() -> readReports(alarms), "application-reports");
 		reader.setDaemon(true);
 		reader.start();
@@ -79,7 +86,7 @@ final class ApplicationProcess {
 	}
 
 	private long await(CompletableFuture<Long> report) throws Exception {
-		CompletableFuture.anyOf(report, this.process.onExit()).get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+		CompletableFuture.anyOf(report, this.exit).get(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 		isAliveAnd(true);
 		return report.join();
 	}
@@ -108,14 +115,15 @@ final class ApplicationProcess {
 
 	/** Ends the process as {@code kill -9} does. */
 	void kill() {
-		this.process.destroyForcibly().onExit().join();
+		this.process.destroyForcibly();
+		this.exit.join();
 	}
 
 	/** Closes the application context, and kills the process if that takes a minute. */
 	void stop() throws IOException {
 		try {
 			this.process.outputWriter().close();
-			this.process.onExit().completeOnTimeout(this.process, 1, TimeUnit.MINUTES).join();
+			this.exit.copy().completeOnTimeout(this.process, 1, TimeUnit.MINUTES).join();
 		}
 		finally {
 			kill();
