@@ -114,6 +114,8 @@ class OutboxKillTests {
 			try (KilledPublisher killed = KilledPublisher.start(broker.url(), "one", one, url, Integer.MAX_VALUE);
 					KilledPublisher other = KilledPublisher.start(broker.url(), "two", two, url, SECOND)) {
 				await().atMost(Duration.ofSeconds(600)).until(() -> consumer.count() >= MESSAGES / 4);
+				// All messages so far may be from the other instance.
+				await().atMost(Duration.ofSeconds(600)).until(() -> !KilledPublisher.rolledBack(one).isEmpty());
 				killed.kill();
 				awaitAll(consumer, "one", one);
 				// It has them all.
