@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.store.PostgreSql;
+import org.awaitility.Awaitility;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -85,7 +86,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 		JdbcTemplate jdbc = new JdbcTemplate(this.current);
 		String beat = "SELECT BEAT FROM GOBRIDGE_SESSION_LEASE";
 		long before = jdbc.queryForObject(beat, Long.class);
-		await("the lease's renewals").until(() -> jdbc.queryForObject(beat, Long.class) >= before + 8);
+		Awaitility.await().until(() -> jdbc.queryForObject(beat, Long.class) >= before + 8);
 	}
 
 	void holdReplication() {
