@@ -53,6 +53,8 @@
 		<bench.requests>20</bench.requests>
 		<bench.routes>1000,3000,10000</bench.routes>
 		<bench.sessions>20,200</bench.sessions>
+		<bench.devices>5000</bench.devices>
+		<bench.busy-session.routes>1000</bench.busy-session.routes>
 		<bench.app.args />
 		<bench.keep>false</bench.keep>
 		<!-- Further options of the Kafka run. -->
@@ -227,7 +229,7 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.at-once.windows=${bench.at-once.windows} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} -Dbench.routes=${bench.routes} -Dbench.sessions=${bench.sessions} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.at-once.windows=${bench.at-once.windows} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} -Dbench.routes=${bench.routes} -Dbench.sessions=${bench.sessions} -Dbench.devices=${bench.devices} -Dbench.busy-session.routes=${bench.busy-session.routes} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.benchmarks;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,6 +108,16 @@ final class ApplicationProcess {
 
 	ProcessHandle handle() {
 		return this.process.toHandle();
+	}
+
+	/** Reads a number from Linux's status of the process. Sizes are in KiB. */
+	long status(String field) throws IOException {
+		return Files.readAllLines(Path.of("/proc/" + this.process.pid() + "/status"))
+			.stream()
+			.filter((line) -> line.startsWith(field + ":"))
+			.mapToLong((line) -> Long.parseLong(line.split("\\s+")[1]))
+			.findFirst()
+			.orElseThrow();
 	}
 
 	Duration cpuTime() {

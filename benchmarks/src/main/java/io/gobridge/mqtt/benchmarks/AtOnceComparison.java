@@ -12,7 +12,8 @@ import java.util.Locale;
  */
 final class AtOnceComparison {
 
-	private static final Fleet FLEET = new Fleet(Ingest.ROW, 1, 100, 0, Fleet.Defect.CONSTRAINT);
+	private static final Fleet FLEET = new Fleet(Ingest.ROW, 1, SimultaneousTraffic.CONNECTIONS, 0,
+			Fleet.Defect.CONSTRAINT);
 
 	private static final List<Integer> MESSAGES_PER_DEVICE = List.of(30, 300);
 
@@ -62,7 +63,7 @@ final class AtOnceComparison {
 				long readings = readings(size);
 				this.testbed.note("%,d messages at once to %s", readings, setup.name());
 				long complete = deployment.stored() + readings;
-				SimultaneousTraffic.publish(deployment.brokerPort(), FLEET, 1, readings);
+				SimultaneousTraffic.publish(deployment.brokerPort(), FLEET::topic, 1, readings);
 				awaitLastRow(deployment, complete);
 				deployment.awaitRows(FLEET, Await.TIMEOUT);
 				ReadingTable.Count count = deployment.table().count(1, readings);

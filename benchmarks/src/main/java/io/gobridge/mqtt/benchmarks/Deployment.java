@@ -198,6 +198,19 @@ final class Deployment implements AutoCloseable {
 		});
 	}
 
+	/**
+	 * Waits until each of the readings has a row. Meanwhile it publishes alarms, since a
+	 * session only notices that Mosquitto has skipped messages when a later one arrives.
+	 */
+	void awaitStored(long firstId, long readings) throws Exception {
+		Await.until(readings + " rows; see " + this.directory, Duration.ofMinutes(10), () -> {
+			alarm();
+			// The counter spares most scans of the table, which would slow the inserts.
+			return this.application.isAliveAnd(stored() >= readings)
+					&& this.table.count(firstId, readings).missing() == 0;
+		});
+	}
+
 	/** Waits until every alarm published so far is handled or lost. */
 	void awaitAlarms() throws Exception {
 		List<Long> markers = new ArrayList<>();

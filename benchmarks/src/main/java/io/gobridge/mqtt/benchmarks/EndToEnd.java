@@ -62,6 +62,12 @@ final class EndToEnd {
 			if (options.parts().contains(Part.SESSIONS)) {
 				new SessionCountComparison(testbed).run();
 			}
+			if (options.parts().contains(Part.BUSY_ROUTES)) {
+				new BusyRoutesComparison(testbed).run();
+			}
+			if (options.parts().contains(Part.BUSY_SESSION)) {
+				new BusySessionComparison(testbed).run();
+			}
 			if (options.parts().contains(Part.BACKLOG)) {
 				new BacklogRun(testbed, Setup.INBOX).run();
 				new BacklogRun(testbed, Setup.PRESET).run();

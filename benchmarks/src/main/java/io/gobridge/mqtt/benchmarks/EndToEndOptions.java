@@ -44,6 +44,8 @@ import org.springframework.util.StringUtils;
  * @param requests how often each request through a standby is timed
  * @param routes the numbers of provided routes to measure
  * @param sessions the numbers of provided sessions to measure
+ * @param devices how many devices have a route each, or share a wildcard route
+ * @param busyRoutes the number of routes of the busy session
  * @param applicationArguments further arguments of the applications' JVMs
  * @param keep whether logs and stores are kept after a successful run
  * @param baseline the jar of another build to compare rows with, or empty
@@ -51,8 +53,8 @@ import org.springframework.util.StringUtils;
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
 		int deployments, Duration patience, List<Integer> peerWindows, OptionalInt routeWindow, Duration delay,
 		Duration intakeDelay, int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog,
-		Duration growth, int requests, List<Integer> routes, List<Integer> sessions, List<String> applicationArguments,
-		boolean keep, String baseline) {
+		Duration growth, int requests, List<Integer> routes, List<Integer> sessions, int devices, int busyRoutes,
+		List<String> applicationArguments, boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -72,7 +74,8 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
 				reader.number("requests", 20), Options.Reader.numbers(reader.text("routes", "1000,3000,10000")),
-				Options.Reader.numbers(reader.text("sessions", "20,200")),
+				Options.Reader.numbers(reader.text("sessions", "20,200")), reader.number("devices", 5000),
+				reader.number("busy-session.routes", 1000),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
 				Boolean.parseBoolean(reader.text("keep", "false")), reader.text("baseline", ""));
 	}
@@ -102,6 +105,11 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				? classPath + File.pathSeparator + web.getContentAsString(StandardCharsets.UTF_8) : classPath;
 	}
 
+	/** Returns the setup, and its twin on the baseline if there is one. */
+	List<Setup> withBaseline(Setup setup) {
+		return this.baseline.isEmpty() ? List.of(setup) : List.of(setup, setup.baseline());
+	}
+
 	boolean includes(String contender) {
 		return this.contenders.contains(contender);
 	}
@@ -126,7 +134,8 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 		DEPLOYMENT("events"), METERS("events"), LEADER("events"), TAKEOVER("replicas"), GROWTH("replicas"),
 		CONSOLES("replicas"), GAP("gaps"), SHARED_GAP("gaps"), FLEET_CONSTRAINT("fleet"), FLEET_EXCEPTION("fleet"),
 		ROW("rates"), BATCH("rates"), INTAKE("rates"), DISTANT_ROW("distant"), DISTANT_BATCH("distant"),
-		DISTANT_INTAKE("distant"), KEYS("keys"), ROUTES("routes"), SESSIONS("sessions"), BACKLOG("backlog");
+		DISTANT_INTAKE("distant"), KEYS("keys"), ROUTES("routes"), SESSIONS("sessions"), BUSY_ROUTES("busy"),
+		BUSY_SESSION("busy"), BACKLOG("backlog");
 
 		private final String group;
 
@@ -144,7 +153,7 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				.toList();
 			if (parts.isEmpty()) {
 				throw new IllegalArgumentException(
-						"There is no part '%s'. Set bench.parts to all, events, gaps, fleet, rates, distant, replicas or some of %s"
+						"There is no part '%s'. Set bench.parts to all, events, gaps, fleet, rates, distant, busy, replicas or some of %s"
 							.formatted(name, Stream.of(values()).map(Part::id).toList()));
 			}
 			return parts;

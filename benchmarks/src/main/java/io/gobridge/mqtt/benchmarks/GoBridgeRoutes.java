@@ -1,17 +1,14 @@
 package io.gobridge.mqtt.benchmarks;
 
-import java.util.List;
-
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.route.TopicVariable;
 
 import org.springframework.context.annotation.Profile;
 
 /**
  * The routes of {@link ReadingsApplication} on GoBridge, besides the
- * {@link AnnotatedRowRoute}.
+ * {@link AnnotatedReadingRoutes}.
  */
 @Profile("gobridge")
 final class GoBridgeRoutes implements ReadingsApplication.Routes {
@@ -26,12 +23,6 @@ final class GoBridgeRoutes implements ReadingsApplication.Routes {
 		this.readings = readings;
 		this.registry = registry;
 		this.deadLetters = deadLetters;
-	}
-
-	@MqttRoute(id = "batch", topic = "bulk/{site}/temperature", batchSize = "" + Ingest.BATCH_SIZE,
-			batchTimeout = Ingest.BATCH_TIMEOUT_MILLIS + "ms")
-	void batch(@TopicVariable List<String> site, List<Readings.Reading> readings) {
-		this.readings.store(site, readings);
 	}
 
 	@MqttRoute(id = "alarms", topic = "alarms/+")

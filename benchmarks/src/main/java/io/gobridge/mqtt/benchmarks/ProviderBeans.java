@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.benchmarks;
 
+import java.time.Duration;
+
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -13,17 +15,25 @@ import org.springframework.context.annotation.Import;
  * API.
  */
 @Configuration(proxyBeanMethods = false)
-@Import({ DeviceRoutes.class, SiteSessions.class })
+@Import({ DeviceRoutes.class, SiteSessions.class, CustomerSessions.class })
 final class ProviderBeans {
 
-	/** Takes the place of the {@link AnnotatedRowRoute}. */
+	/** Takes the place of the {@link AnnotatedReadingRoutes}. */
 	@Bean
-	@ConditionalOnBooleanProperty("provided-row")
-	MqttTopologyProvider providedRowRoute(Readings readings) {
-		return (topology) -> topology.route(Ingest.ROW.id(),
-				(route) -> route.topic(Ingest.ROW.topic("{site}"))
-					.handler(Readings.Reading.class,
-							(reading, context) -> readings.store(context.topicVariable("site"), reading)));
+	@ConditionalOnBooleanProperty("provided-readings")
+	MqttTopologyProvider providedReadingRoutes(Readings readings) {
+		return (topology) -> {
+			topology.route(Ingest.ROW.id(),
+					(route) -> route.topic(Ingest.ROW.topic("{site}"))
+						.handler(Readings.Reading.class,
+								(reading, context) -> readings.store(context.topicVariable("site"), reading)));
+			topology.route(Ingest.BATCH.id(),
+					(route) -> route.topic(Ingest.BATCH.topic("{site}"))
+						.batchSize(Ingest.BATCH_SIZE)
+						.batchTimeout(Duration.ofMillis(Ingest.BATCH_TIMEOUT_MILLIS))
+						.batchHandler(Readings.Reading.class, (batch, contexts) -> readings
+							.store(contexts.stream().map((context) -> context.topicVariable("site")).toList(), batch)));
+		};
 	}
 
 }

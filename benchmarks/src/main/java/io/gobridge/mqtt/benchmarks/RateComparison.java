@@ -20,14 +20,14 @@ import org.springframework.util.function.ThrowingFunction;
 final class RateComparison {
 
 	private static final List<Setup> SETUPS = List.of(Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE,
-			Setup.INBOX, Setup.PRESET, Setup.RECORDING, Setup.INBOX_DEDUP);
+			Setup.INBOX, Setup.PRESET, Setup.RECORDING, Setup.PROVIDED, Setup.INBOX_DEDUP);
 
 	/**
 	 * The setups that are measured with single rows only, since their batch results would
 	 * repeat those of other setups.
 	 */
 	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.RECORDING_TX,
-			Setup.PRESET_TX_DEDUP, Setup.PROVIDED, Setup.PROVIDED_TX, Setup.REPLICATED, Setup.REPLICATED_TX);
+			Setup.PRESET_TX_DEDUP, Setup.PROVIDED_TX, Setup.REPLICATED, Setup.REPLICATED_TX);
 
 	private static final String FASTEST_PEER = "fastest peer";
 
@@ -69,6 +69,7 @@ final class RateComparison {
 			new Target(BATCH, Setup.RECORDING.name(), Setup.PRESET.name(), Target.NONE),
 			new Target(ROW, Setup.PROVIDED.name(), Setup.PRESET.name(), 100),
 			new Target(ROW, Setup.PROVIDED_TX.name(), Setup.PRESET_TX.name(), 100),
+			new Target(BATCH, Setup.PROVIDED.name(), Setup.PRESET.name(), Target.NONE),
 			new Target(ROW, Setup.REPLICATED.name(), Setup.PRESET.name(), 70),
 			new Target(ROW, Setup.REPLICATED_TX.name(), Setup.PRESET_TX.name(), 70));
 

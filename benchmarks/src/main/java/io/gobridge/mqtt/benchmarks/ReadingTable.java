@@ -35,6 +35,21 @@ final class ReadingTable {
 	}
 
 	/**
+	 * Makes inserts take longer in the database, so that they hold their connection.
+	 * @param sites the sites that are affected, as a pattern of SQL's {@code like}
+	 */
+	void slowDownInserts(String sites, int millis) {
+		this.sql.execute("create function slow() returns trigger language plpgsql as 'begin perform pg_sleep("
+				+ millis / 1e3 + "); return new; end'");
+		this.sql.execute("create trigger slow before insert on reading for each row when (new.site like '" + sites
+				+ "') execute function slow()");
+	}
+
+	void restoreInserts() {
+		this.sql.execute("drop function slow cascade");
+	}
+
+	/**
 	 * Counts the sites that have, within this range of ids, a reading with at least
 	 * {@code copies} rows.
 	 */

@@ -39,7 +39,8 @@ import org.springframework.util.ClassUtils;
  */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
-@Import({ GoBridgeRoutes.class, AnnotatedRowRoute.class, SpringIntegrationPeer.class, HiveMqPeer.class })
+@Import({ GoBridgeRoutes.class, AnnotatedReadingRoutes.class, SpringIntegrationPeer.class, HiveMqPeer.class,
+		DevicePage.class })
 final class ReadingsApplication {
 
 	private static final PrintStream REPORTS = System.out;
@@ -103,6 +104,11 @@ final class ReadingsApplication {
 			case "resume" -> context.getBean(Routes.class).resume();
 			case "delay" -> context.getBean(Readings.class).delay(Long.parseLong(command[1]));
 			case "refresh" -> context.getBean(MqttTopologyManager.class).refresh().join();
+			case "hang" -> context.getBean(CustomerSessions.class).hang();
+			case "release" -> context.getBean(CustomerSessions.class).release();
+			case "most-calls" -> {
+				return context.getBean(CustomerSessions.class).takeMostCalls();
+			}
 			case "await-call" -> {
 				return context.getBean(DeviceRoutes.class).awaitCall();
 			}

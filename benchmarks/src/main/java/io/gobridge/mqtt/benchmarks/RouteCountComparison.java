@@ -133,11 +133,7 @@ final class RouteCountComparison {
 	}
 
 	private void print(String title, List<String> columns, List<String> rows) {
-		if (!rows.isEmpty()) {
-			this.testbed.print("%n**%s**%n%n| Client | Routes | %s |%n|%s", title, String.join(" | ", columns),
-					"---|".repeat(2 + columns.size()));
-			rows.forEach((row) -> this.testbed.print("%s", row));
-		}
+		this.testbed.printTable(title, "Client | Routes | " + String.join(" | ", columns), rows);
 	}
 
 	/**

@@ -117,11 +117,7 @@ final class SessionCountComparison {
 	}
 
 	private void print(String title, String columns, List<String> rows) {
-		if (!rows.isEmpty()) {
-			String header = "| Client | Sessions | " + columns + " |";
-			this.testbed.print("%n**%s**%n%n%s%n%s", title, header, header.replaceAll("[^|]+", "---"));
-			rows.forEach((row) -> this.testbed.print("%s", row));
-		}
+		this.testbed.printTable(title, "Client | Sessions | " + columns, rows);
 	}
 
 	/**

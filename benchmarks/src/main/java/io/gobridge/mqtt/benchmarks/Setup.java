@@ -54,7 +54,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup RECORDING_TX = RECORDING.variant("tx", TRANSACTION_SIZE);
 
-	static final Setup PROVIDED = GOBRIDGE.variant("provided", "gobridge.mqtt.preset=resilient", "provided-row=true");
+	static final Setup PROVIDED = GOBRIDGE.variant("provided", "gobridge.mqtt.preset=resilient",
+			"provided-readings=true");
 
 	static final Setup PROVIDED_TX = PROVIDED.variant("tx", TRANSACTION_SIZE);
 

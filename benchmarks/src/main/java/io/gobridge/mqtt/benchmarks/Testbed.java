@@ -56,6 +56,15 @@ record Testbed(EndToEndOptions options, PostgreSql database, Path directory, Pri
 		this.out.flush();
 	}
 
+	/** Prints a table, unless it has no rows. */
+	void printTable(String title, String columns, List<String> rows) {
+		if (!rows.isEmpty()) {
+			String header = "| " + columns + " |";
+			print("%n**%s**%n%n%s%n%s", title, header, header.replaceAll("[^|]+", "---"));
+			rows.forEach((row) -> print("%s", row));
+		}
+	}
+
 	void note(String format, Object... arguments) {
 		this.progress.printf(Locale.ROOT, "%tT %s%n", LocalTime.now(), String.format(Locale.ROOT, format, arguments));
 	}
