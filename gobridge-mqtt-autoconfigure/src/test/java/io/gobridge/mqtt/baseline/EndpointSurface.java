@@ -64,6 +64,7 @@ final class EndpointSurface {
 		endpoints.deadLetters();
 		endpoints.inbox();
 		endpoints.replica();
+		endpoints.provider();
 		endpoints.outage();
 		endpoints.drain();
 		endpoints.purge();
@@ -195,6 +196,17 @@ final class EndpointSurface {
 		call("POST mqtt/replica/drain", "", "{}");
 		describeFields("GET mqtt?view=leader", "answeredBy", "sessions");
 		describeFields("GET mqtt/replica?view=leader", "answeredBy", "leaderName", "replicaName");
+	}
+
+	private void provider() throws Exception {
+		awaitValue(SESSION, "provided", "/state", "ACTIVE");
+		call(SESSION, "provided", null);
+		call(HEALTH, "provided", null);
+		awaitValue("GET mqtt", "", "/application/degraded/0/reason", "TOPOLOGY_ENTRY");
+		call("GET health/mqtt/@application", "", null);
+		for (String operation : List.of("GET mqtt", "GET mqtt?view=leader")) {
+			describe(operation + " 200 .application", send(operation, "", null).json().path("application"), "");
+		}
 	}
 
 	/**

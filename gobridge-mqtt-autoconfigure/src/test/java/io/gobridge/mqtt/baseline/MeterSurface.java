@@ -4,6 +4,7 @@ import java.util.Set;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 
 /**
  * Describes meters with their types, tags and names in Prometheus.
@@ -26,10 +27,15 @@ final class MeterSurface {
 				surface.add(id.getName(), id.getType().name(), PROMETHEUS + prometheusName(id));
 				id.getTags()
 					.forEach((tag) -> surface.add(id.getName(),
-							"tag " + tag.getKey() + (OPEN_TAGS.contains(tag.getKey()) ? "" : "=" + tag.getValue())));
+							"tag " + tag.getKey() + (isOpen(tag) ? "" : "=" + tag.getValue())));
 			}
 		}
 		return surface;
+	}
+
+	/** The session {@code @application} is the starter's name, on which alerts rely. */
+	private static boolean isOpen(Tag tag) {
+		return OPEN_TAGS.contains(tag.getKey()) && !tag.getValue().equals("@application");
 	}
 
 	private static String prometheusName(Meter.Id id) {

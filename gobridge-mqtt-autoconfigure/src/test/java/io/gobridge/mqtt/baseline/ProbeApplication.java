@@ -24,6 +24,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.route.UserProperty;
 import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -33,6 +34,7 @@ import org.springframework.boot.web.server.servlet.context.AnnotationConfigServl
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
@@ -49,7 +51,7 @@ import static org.awaitility.Awaitility.await;
  * <p>
  * Of its sessions, one resumes a broker session with unknown subscriptions, one is
  * exclusive and has its subscription refused, one has an inbox, one is replicated, and
- * one has a Receive Maximum of 1.
+ * one has a Receive Maximum of 1. A provider declares two more, one of which is refused.
  */
 record ProbeApplication(ApplicationContext context, ScriptedBroker broker, ScriptedBroker inboxBroker,
 		ScriptedBroker replicaBroker, ScriptedBroker narrowBroker) {
@@ -61,7 +63,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 				ScriptedBroker refusing = ScriptedBroker.run().respondWith(ProbeApplication::refuseSubscriptions);
 				ScriptedBroker inbox = ScriptedBroker.run().autoRespond();
 				ScriptedBroker replica = ScriptedBroker.run().autoRespond();
-				ScriptedBroker narrow = ScriptedBroker.run().autoRespond()) {
+				ScriptedBroker narrow = ScriptedBroker.run().autoRespond();
+				ScriptedBroker provided = ScriptedBroker.run().autoRespond()) {
 			new WebApplicationContextRunner(AnnotationConfigServletWebServerApplicationContext::new)
 				.withUserConfiguration(Beans.class)
 				.withInitializer(new ServerPortInfoApplicationContextInitializer())
@@ -84,7 +87,8 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 						"gobridge.mqtt.sessions.replica.preset=replicated",
 						"gobridge.mqtt.sessions.replica.dead-letter.store=none",
 						"gobridge.mqtt.sessions.narrow.url=" + narrow.url(),
-						"gobridge.mqtt.sessions.narrow.session.receive-maximum=1")
+						"gobridge.mqtt.sessions.narrow.session.receive-maximum=1",
+						"probe.provided-url=" + provided.url())
 				.run((context) -> action
 					.acceptWithException(new ProbeApplication(context, broker, inbox, replica, narrow)));
 		}
@@ -246,6 +250,18 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 		@Bean
 		JdbcLockRegistry lockRegistry(DefaultLockRepository lockRepository) {
 			return new JdbcLockRegistry(lockRepository);
+		}
+
+		@Bean
+		MqttTopologyProvider provider(Environment environment) {
+			return (topology) -> {
+				topology.session("provided", (keys) -> keys.put("url", environment.getProperty("probe.provided-url")));
+				topology.route("provided",
+						(route) -> route.session("provided").topic("provided/#").handler(MqttDelivery::topic));
+				topology.session("invalid", (keys) -> keys.put("unknown", "value"));
+				topology.route("invalid",
+						(route) -> route.session("invalid").topic("invalid/#").handler(MqttDelivery::topic));
+			};
 		}
 
 		@MqttRoute(id = "slow", topic = "slow/#", session = "inbox")
