@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
-@EnabledIfSystemProperty(named = "test.release", matches = "5448114b")
+@EnabledIfSystemProperty(named = "test.release", matches = "1113f8de")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
 class RollingUpdateTests {
