@@ -23,7 +23,7 @@ class ReleasedEscapesTests {
 
 	@ParameterizedTest
 	@CsvSource({ "2658347e, H2", "2658347e, POSTGRESQL", "2658347e, MARIADB", "5448114b, H2", "5448114b, POSTGRESQL",
-			"5448114b, MARIADB" })
+			"5448114b, MARIADB", "1113f8de, H2", "1113f8de, POSTGRESQL", "1113f8de, MARIADB" })
 	void aDeadLetterIsFoundByItsRouteAndHasItsExactTexts(String release, DatabaseKind kind) {
 		DataSource database = kind.createAsOf(release);
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/escaped")).execute(database);

@@ -37,7 +37,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 @Tag("promise")
 @ParameterizedClass
-@ValueSource(strings = { "2658347e", "5448114b" })
+@ValueSource(strings = { "2658347e", "5448114b", "1113f8de" })
 class ReleasedRequestsTests extends ResourceFixture {
 
 	private final String release;

@@ -211,7 +211,7 @@ class SchemaMigrationTests {
 	@ParameterizedTest
 	@EnumSource
 	void tablesFromTheThirdReleaseOnBecomeCurrent(DatabaseKind kind) {
-		for (String release : List.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b")) {
+		for (String release : List.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de")) {
 			DataSource database = kind.createAsOf(release);
 			initialize(database);
 			assertCurrent(kind, database);

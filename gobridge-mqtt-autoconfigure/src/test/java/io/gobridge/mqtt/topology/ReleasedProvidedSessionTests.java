@@ -1,0 +1,114 @@
+package io.gobridge.mqtt.topology;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.broker.KeptSession;
+import io.gobridge.mqtt.broker.PacketType;
+import io.gobridge.mqtt.broker.Packets;
+import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.replica.lease.ArrivalTable;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteSnapshot;
+import io.gobridge.mqtt.route.RouteState;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests that a provided session continues with what a killed process of an earlier
+ * release has left of it.
+ */
+@Tag("slow")
+@Tag("promise")
+class ReleasedProvidedSessionTests {
+
+	private static final String RELEASE = "1113f8de";
+
+	/**
+	 * The broker resumes the session, which becomes active only if it finds its ledger.
+	 */
+	private final KeptSession session = new KeptSession();
+
+	@AutoClose
+	private final ScriptedBroker broker = ScriptedBroker.run()
+		.respondWith((packet) -> (packet.type() == PacketType.PUBLISH)
+				? Optional.of(Packets.puback(packet.publish().packetId())) : this.session.answer(packet));
+
+	private final SiteApplication application = new SiteApplication(this.broker);
+
+	@Test
+	void aProvidedSessionContinuesFromItsDirectory(@TempDir Path store) throws IOException {
+		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", RELEASE, "provided"), store);
+		this.application.resilient(store)
+			.run((context) -> assertContinues(context, 1, "first at QoS 0", "copy at QoS 1", "second at QoS 1"));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aProvidedSessionContinuesFromItsDatabase(DatabaseKind kind) {
+		// The message "copy" reuses a stored key with another payload, so it becomes a
+		// second dead letter.
+		this.application.replicated(restore(kind))
+			.run((context) -> assertContinues(context, 2, "first at QoS 0", "second at QoS 1"));
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "H2, 1798844037726, 1798844037436", "POSTGRESQL, 1798844048381, 1798844047160",
+			"MARIADB, 1798844060020, 1798844059692" })
+	void theOldestArrivalOfAProvidedSessionIsRead(DatabaseKind kind, long readAt, long oldest) throws SQLException {
+		assertThat(new ArrivalTable(restore(kind)).read()).singleElement().satisfies((entry) -> {
+			assertThat(entry.identity().providedSession()).isEqualTo(SiteApplication.SESSION);
+			assertThat(entry.arrival()).isEqualTo(new ArrivalTable.Arrival(entry.lease().number(),
+					Instant.ofEpochMilli(readAt), Instant.ofEpochMilli(oldest)));
+		});
+	}
+
+	private static DataSource restore(DatabaseKind kind) {
+		DataSource database = kind.createAsOf(RELEASE);
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(RELEASE + "/provided")).execute(database);
+		return database;
+	}
+
+	private void assertContinues(ApplicationContext context, int deadLetters, String... backlog) {
+		context.getBean(MqttTopologyManager.class).refresh().join();
+		SessionEngine engine = context.getBean(SessionEngines.class).get(SiteApplication.SESSION);
+		await().atMost(Duration.ofMinutes(1)).until(engine.session()::state, SessionState.ACTIVE::equals);
+		assertThat(context.getBean(MqttRouteRegistry.class).routes()).extracting(MqttRouteSnapshot::state)
+			.containsExactly(RouteState.PAUSED);
+		engine.parts().pauses().resume("meters").join();
+		await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+			assertThat(this.application.handled).containsExactly(backlog);
+			assertThat(this.broker.connections()).flatMap((connection) -> connection.packets(PacketType.PUBLISH))
+				.map((packet) -> packet.publish().topic())
+				.contains("commands/1");
+			assertThat(context.getBean(MqttDeadLetters.class).count()).isEqualTo(deadLetters);
+		});
+		assertThat(engine.degradations().current()).extracting(Degradation::reason)
+			.doesNotContain(Degradation.Reason.INBOX_DAMAGED, Degradation.Reason.INBOX_STRANDED);
+	}
+
+}
