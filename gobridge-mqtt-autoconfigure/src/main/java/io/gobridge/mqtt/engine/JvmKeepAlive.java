@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
 import io.gobridge.mqtt.runtime.Threads;
@@ -27,9 +28,15 @@ public final class JvmKeepAlive implements DisposableBean {
 	 */
 	public void applicationReady(boolean consuming) {
 		if (this.choice == KeepJvmAlive.ALWAYS || (this.choice == KeepJvmAlive.AUTO && consuming)) {
-			Thread thread = Threads.daemon("gobridge-mqtt-keep-alive", null, this::awaitClose);
+			CompletableFuture<Void> running = new CompletableFuture<>();
+			Thread thread = Threads.daemon("gobridge-mqtt-keep-alive", null, () -> {
+				running.complete(null);
+				awaitClose();
+			});
 			thread.setDaemon(false);
-			thread.start();
+			Threads.start(thread);
+			// The start may be delayed, and the caller must not end before it.
+			running.join();
 		}
 	}
 

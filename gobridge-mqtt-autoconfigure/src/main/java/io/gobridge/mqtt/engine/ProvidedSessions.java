@@ -371,7 +371,7 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 
 		private void runAlone(Runnable task) {
-			Threads.daemon("gobridge-mqtt-" + this.name + "-lifecycle", ProvidedSessions.this.loader, task).start();
+			Threads.start("gobridge-mqtt-" + this.name + "-lifecycle", ProvidedSessions.this.loader, task);
 		}
 
 	}

@@ -342,7 +342,7 @@ public final class SessionEngines implements AutoCloseable {
 	 */
 	private CompletableFuture<Void> handOver(List<SessionEngine> engines, Runnable release) {
 		// Both steps may block, which the threads of the sessions must not.
-		Executor thread = (task) -> Threads.daemon("gobridge-mqtt-handover", null, task).start();
+		Executor thread = (task) -> Threads.start("gobridge-mqtt-handover", null, task);
 		return inParallel(engines, SessionEngines::windDown)
 			.thenComposeAsync((none) -> inParallel(engines, SessionEngine::stop), thread)
 			.thenRunAsync(() -> {

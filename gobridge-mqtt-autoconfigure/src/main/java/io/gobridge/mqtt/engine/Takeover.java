@@ -185,7 +185,7 @@ public final class Takeover {
 
 	private void beginToWatch() {
 		if (!this.watching) {
-			Threads.daemon(this.threadName, null, this::watch).start();
+			Threads.start(this.threadName, null, this::watch);
 			this.watching = true;
 		}
 	}
@@ -294,7 +294,7 @@ public final class Takeover {
 	}
 
 	private void follow(SessionEngine engine, Grant grant) {
-		grant.interrupted().thenRun(Threads.daemon(this.threadName, null, () -> {
+		Thread follower = Threads.daemon(this.threadName, null, () -> {
 			if (grant.isOver()) {
 				returnToStandby(engine, grant);
 			}
@@ -302,7 +302,8 @@ public final class Takeover {
 				engine.recover(grant);
 				follow(engine, grant);
 			}
-		})::start);
+		});
+		grant.interrupted().thenRun(() -> Threads.start(follower));
 	}
 
 	private void returnToStandby(SessionEngine engine, Grant ended) {

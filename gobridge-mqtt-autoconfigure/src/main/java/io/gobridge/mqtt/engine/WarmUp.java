@@ -82,7 +82,7 @@ final class WarmUp {
 
 	private static CompletableFuture<Void> once(String name, Step step) {
 		return steps.computeIfAbsent(name, (absent) -> CompletableFuture.runAsync(() -> attempt(step),
-				(task) -> Threads.daemon("gobridge-mqtt-warm-up", null, task).start()));
+				(task) -> Threads.start("gobridge-mqtt-warm-up", null, task)));
 	}
 
 	private static void loadClasses() throws IOException {

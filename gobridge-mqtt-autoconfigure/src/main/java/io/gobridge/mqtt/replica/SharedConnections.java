@@ -159,7 +159,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		this.lock.run(() -> {
 			if (!this.held && !this.closed) {
 				this.held = true;
-				Threads.daemon("gobridge-mqtt-connections", null, this::keepUsable).start();
+				Threads.start("gobridge-mqtt-connections", null, this::keepUsable);
 			}
 		});
 	}

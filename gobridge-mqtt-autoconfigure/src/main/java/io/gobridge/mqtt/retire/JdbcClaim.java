@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Tenure;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,8 @@ public final class JdbcClaim implements Claim {
 		this.lease = lease;
 		this.clock = clock;
 		Duration interval = clock.realTime(Tenure.renewalInterval(JdbcLease.DURATION));
-		this.later = CompletableFuture.delayedExecutor(interval.toMillis(), TimeUnit.MILLISECONDS);
+		this.later = CompletableFuture.delayedExecutor(interval.toMillis(), TimeUnit.MILLISECONDS,
+				(task) -> Threads.start("gobridge-mqtt-retired", null, task));
 		Futures.join(hold());
 		renewLater();
 	}

@@ -184,11 +184,10 @@ public final class Retirements implements SmartLifecycle {
 
 	private void open() {
 		if (this.threads == null) {
-			ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(AT_A_TIME,
+			ScheduledThreadPoolExecutor threads = Threads.scheduler(AT_A_TIME,
 					(task) -> Threads.daemon("gobridge-mqtt-retired", null, task));
 			threads.setKeepAliveTime(10, TimeUnit.SECONDS);
 			threads.allowCoreThreadTimeOut(true);
-			threads.setRemoveOnCancelPolicy(true);
 			this.threads = threads;
 		}
 	}

@@ -16,8 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the callback of another of these futures.
  * <p>
  * There is one thread, so that futures complete in the order in which the session
- * completed them, and one more whenever all of them are waiting for something. An idle
- * thread ends after a while.
+ * completed them, and one more whenever all of them are waiting for something. A thread
+ * that waits for a socket, as in JDBC, looks like one that computes. So a thread is also
+ * added after a second without a completion, up to a bound. An idle thread ends after a
+ * while.
  */
 public final class CallerThreads implements Executor, AutoCloseable {
 
@@ -26,6 +28,24 @@ public final class CallerThreads implements Executor, AutoCloseable {
 
 	/** How many checks extra threads are kept for: code that waits once waits again. */
 	private static final int CALM = 50;
+
+	/**
+	 * After this many checks without a completion, a thread is added whatever the others
+	 * do. Checks are counted instead of time, so that a pause of the process changes no
+	 * order.
+	 */
+	static final int STALLED_CHECKS = 50;
+
+	/** A stall adds no thread while this many compute or wait for a socket. */
+	static final int MAX_RUNNING = 16;
+
+	/**
+	 * Completes futures that have no session's threads, as after a shutdown. The JDK's
+	 * common pool would throw if it could not start a thread.
+	 */
+	public static final Executor SHARED = new CallerThreads("shared");
+
+	private final Executor checks;
 
 	private final ThreadPoolExecutor pool;
 
@@ -38,11 +58,15 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	 * @param session the name of the session
 	 */
 	public CallerThreads(String session) {
+		this(session, CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+	}
+
+	CallerThreads(String session, Executor checks) {
+		this.checks = checks;
 		// A thread inherits the class loader of whoever starts it, which may be anyone.
 		ClassLoader classLoader = CallerThreads.class.getClassLoader();
 		this.pool = Threads.pool(1, Duration.ofSeconds(1),
 				(work) -> Threads.daemon("gobridge-mqtt-" + session + "-callers", classLoader, () -> run(work)));
-		this.pool.setMaximumPoolSize(Integer.MAX_VALUE);
 	}
 
 	private void run(Runnable work) {
@@ -63,28 +87,36 @@ public final class CallerThreads implements Executor, AutoCloseable {
 
 	private void watchWhereTasksWait() {
 		if (!this.pool.getQueue().isEmpty() && this.watched.compareAndSet(false, true)) {
-			watch(this.pool.getCompletedTaskCount(), 0);
+			watch(this.pool.getCompletedTaskCount(), 0, 0);
 		}
 	}
 
-	private void watch(long completed, int calm) {
-		CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-			.execute(() -> look(completed, calm));
+	private void watch(long completed, int calm, int stalls) {
+		this.checks.execute(() -> look(completed, calm, stalls));
 	}
 
-	private void look(long before, int calm) {
+	private void look(long before, int calm, int stalls) {
 		long completed = this.pool.getCompletedTaskCount();
-		int threads = this.pool.getCorePoolSize();
+		int size = this.pool.getCorePoolSize();
+		int active = this.pool.getActiveCount();
 		boolean waiting = !this.pool.getQueue().isEmpty();
-		if (waiting && completed == before && isEachWaiting()) {
-			this.pool.setCorePoolSize(threads + 1);
-			watch(completed, 0);
+		// While a thread has yet to start, asking for more would only change the order.
+		boolean stalled = waiting && completed == before && Math.min(active, this.threads.size()) >= size;
+		if (stalled && needsThread(stalls + 1)) {
+			this.pool.setMaximumPoolSize(size + 1);
+			this.pool.setCorePoolSize(size + 1);
+			watch(completed, 0, 0);
 		}
-		else if (waiting || (threads > 1 && calm < CALM)) {
-			watch(completed, calm + 1);
+		else if (waiting || (size > 1 && !this.pool.isShutdown())) {
+			if (!waiting && calm >= CALM && active + 1 < size) {
+				// Under steady traffic, spare threads would never be idle for long enough
+				// to end.
+				this.pool.setCorePoolSize(active + 1);
+				this.pool.setMaximumPoolSize(active + 1);
+			}
+			watch(completed, Math.min(calm + 1, CALM), stalled ? stalls + 1 : 0);
 		}
 		else {
-			this.pool.setCorePoolSize(1);
 			this.watched.set(false);
 			// Tasks that came in the meantime relied on this watch.
 			watchWhereTasksWait();
@@ -92,12 +124,12 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	}
 
 	/**
-	 * Not if the machine is so busy that a thread makes no progress: another one would
-	 * only change the order.
+	 * A running thread gets more time than a waiting one. The machine may just be busy,
+	 * and another thread would then only change the order.
 	 */
-	private boolean isEachWaiting() {
-		return this.pool.getActiveCount() == this.pool.getPoolSize()
-				&& this.threads.stream().noneMatch((thread) -> thread.getState() == Thread.State.RUNNABLE);
+	private boolean needsThread(int stalls) {
+		long running = this.threads.stream().filter((thread) -> thread.getState() == Thread.State.RUNNABLE).count();
+		return running == 0 || (stalls >= STALLED_CHECKS && running < MAX_RUNNING);
 	}
 
 	/**

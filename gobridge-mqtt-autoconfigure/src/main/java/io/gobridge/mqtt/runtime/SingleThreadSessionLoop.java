@@ -37,6 +37,9 @@ final class SingleThreadSessionLoop implements SessionLoop {
 
 	private volatile @Nullable Thread thread;
 
+	/** The thread whose end {@link #thread} waits for. */
+	private volatile @Nullable Thread predecessor;
+
 	private volatile @Nullable Error failure;
 
 	SingleThreadSessionLoop(String threadName) {
@@ -52,7 +55,10 @@ final class SingleThreadSessionLoop implements SessionLoop {
 	}
 
 	private Thread newThread(Runnable work) {
-		Thread previous = this.thread;
+		Thread last = this.thread;
+		// A thread that could not be started has not waited for its predecessor.
+		Thread previous = (last != null && last.getState() == Thread.State.NEW) ? this.predecessor : last;
+		this.predecessor = previous;
 		Thread next = Threads.daemon(this.threadName, null, () -> {
 			// After close() and open() the last task of the old thread, the one that
 			// closed, may not have returned yet: two threads of one session must not

@@ -1,15 +1,21 @@
 package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.util.Assert;
 
-/** Creates the engine's platform threads, and the common kinds of pool. */
+/**
+ * Creates and starts the engine's threads, and the common kinds of pool. Nothing here
+ * throws or blocks for lack of a native thread: the work stays queued in order, and runs
+ * once when the {@link ThreadStarter} gets a thread.
+ */
 public final class Threads {
 
 	private Threads() {
@@ -29,18 +35,64 @@ public final class Threads {
 		return thread;
 	}
 
+	/** Starts a {@link #daemon} thread, now or as soon as possible. */
+	public static void start(String name, @Nullable ClassLoader loader, Runnable task) {
+		start(daemon(name, loader, task));
+	}
+
+	/**
+	 * Starts a thread, now or as soon as possible. Until then it is not alive, so
+	 * {@link Thread#join()} does not wait for it.
+	 */
+	public static void start(Thread thread) {
+		Assert.state(thread.getState() == Thread.State.NEW, "The thread has already been started");
+		ThreadStarter.SHARED.run(() -> startNow(thread));
+	}
+
+	static void startNow(Thread thread) {
+		ThreadStarter.admission.run();
+		thread.start();
+	}
+
+	/** Returns an executor that starts a virtual thread for each task. Needs Java 21. */
+	public static Executor virtual(String prefix) {
+		return retrying(new VirtualThreadTaskExecutor(prefix));
+	}
+
+	/**
+	 * A virtual thread's start throws if a carrier thread cannot be started, and the
+	 * virtual thread may run nevertheless. So only the first thread runs the task.
+	 */
+	static Executor retrying(Executor virtual) {
+		return (task) -> {
+			AtomicBoolean taken = new AtomicBoolean();
+			Runnable start = () -> virtual.execute(() -> {
+				if (taken.compareAndSet(false, true)) {
+					task.run();
+				}
+			});
+			// Most virtual threads need no new carrier, so they do not queue first.
+			if (!ThreadStarter.SHARED.attempt(start)) {
+				ThreadStarter.SHARED.postpone(start);
+			}
+		};
+	}
+
 	/** Creates a pool whose threads end when idle, so that it need not be closed. */
 	public static ThreadPoolExecutor pool(int size, Duration idle, ThreadFactory factory) {
-		ThreadPoolExecutor pool = new ThreadPoolExecutor(size, size, idle.toNanos(), TimeUnit.NANOSECONDS,
-				new LinkedBlockingQueue<>(), factory);
+		ThreadPoolExecutor pool = new PoolWorkers.Pool(size, idle, factory);
 		pool.allowCoreThreadTimeOut(true);
 		return pool;
 	}
 
 	/** Creates a scheduler with one thread, which is replaced if an error ends it. */
 	public static ScheduledThreadPoolExecutor scheduler(ThreadFactory factory) {
-		ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1);
-		scheduler.setThreadFactory((work) -> factory.newThread(new SelfReplacingWorker(work, scheduler)));
+		return scheduler(1, factory);
+	}
+
+	/** Creates a scheduler with up to this many threads. */
+	public static ScheduledThreadPoolExecutor scheduler(int size, ThreadFactory factory) {
+		ScheduledThreadPoolExecutor scheduler = new PoolWorkers.Scheduler(size, factory);
 		scheduler.setRemoveOnCancelPolicy(true);
 		return scheduler;
 	}

@@ -26,7 +26,11 @@ public final class ConnectTimeout {
 	 */
 	public static Connection open(Callable<Connection> connector) throws SQLException {
 		CompletableFuture<Connection> attempt = new CompletableFuture<>();
-		Threads.daemon("gobridge-mqtt-jdbc-connect", null, () -> {
+		Threads.start("gobridge-mqtt-jdbc-connect", null, () -> {
+			if (attempt.isDone()) {
+				// The thread could not be started before the timeout.
+				return;
+			}
 			try {
 				Connection connection = connector.call();
 				if (!attempt.complete(connection)) {
@@ -36,7 +40,7 @@ public final class ConnectTimeout {
 			catch (Exception | Error ex) {
 				attempt.completeExceptionally(ex);
 			}
-		}).start();
+		});
 		try {
 			return attempt.orTimeout(SECONDS, TimeUnit.SECONDS).join();
 		}

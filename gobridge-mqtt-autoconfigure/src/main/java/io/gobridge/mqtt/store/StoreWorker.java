@@ -44,6 +44,9 @@ final class StoreWorker {
 
 	private volatile @Nullable Thread thread;
 
+	/** Completes when the thread runs, since only then can it be joined. */
+	private final CompletableFuture<Void> started = new CompletableFuture<>();
+
 	private boolean closed;
 
 	/**
@@ -116,7 +119,7 @@ final class StoreWorker {
 			}
 			if (this.thread == null) {
 				Thread worker = Threads.daemon("gobridge-mqtt-store", null, this::run);
-				worker.start();
+				Threads.start(worker);
 				this.thread = worker;
 			}
 			this.requests.add(request);
@@ -142,6 +145,7 @@ final class StoreWorker {
 			this.lock.unlock();
 		}
 		if (running != null && running != Thread.currentThread()) {
+			this.started.join();
 			joinUninterruptibly(running);
 		}
 	}
@@ -163,6 +167,7 @@ final class StoreWorker {
 	}
 
 	private void run() {
+		this.started.complete(null);
 		// Allocate the full capacity now, so that adding a request cannot fail for lack
 		// of memory.
 		List<Request<?>> group = new ArrayList<>(MAX_GROUP);

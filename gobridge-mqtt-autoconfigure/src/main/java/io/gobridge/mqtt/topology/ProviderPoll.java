@@ -169,7 +169,7 @@ public final class ProviderPoll implements AutoCloseable {
 		this.lock.run(() -> {
 			if (isEnabled() && this.run == null) {
 				Run started = new Run(providers, loader);
-				started.thread.start();
+				Threads.start(started.thread);
 				this.run = started;
 				this.starter = null;
 			}

@@ -104,10 +104,10 @@ final class AbandonedStatements {
 		Map<DataSource, Map<Long, Long>> found = new ConcurrentHashMap<>();
 		CountDownLatch answers = new CountDownLatch(pools.size());
 		for (DataSource pool : pools) {
-			Threads.daemon("gobridge-mqtt-jdbc-activity", null, () -> {
+			Threads.start("gobridge-mqtt-jdbc-activity", null, () -> {
 				found.put(pool, find(pool, true));
 				answers.countDown();
-			}).start();
+			});
 		}
 		CLOCK.await(answers, FIRST_ANSWER);
 		return found;

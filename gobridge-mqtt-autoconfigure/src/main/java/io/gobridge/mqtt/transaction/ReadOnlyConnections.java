@@ -76,7 +76,7 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 	@Override
 	public void accept(Throwable failure) {
 		if (HIKARI && DatabaseFailures.isReadOnly(failure) && this.due.compareAndSet(false, true)) {
-			Threads.daemon("gobridge-mqtt-evict", null, this::evictLater).start();
+			Threads.start("gobridge-mqtt-evict", null, this::evictLater);
 		}
 	}
 

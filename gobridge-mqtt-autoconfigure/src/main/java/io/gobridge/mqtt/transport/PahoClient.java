@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.runtime.Backoff;
@@ -83,9 +84,16 @@ final class PahoClient extends MqttAsyncClient implements MqttActionListener {
 
 	/**
 	 * The calling thread is the one on which Paho opens the socket.
+	 * @param failed told of an error that ends the thread. Paho catches none, not even
+	 * when it cannot start its other threads
 	 */
-	void onConnectThread() {
+	void onConnectThread(Consumer<Throwable> failed) {
 		this.connector = named("connect");
+		Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+			failed.accept(error);
+			// The reader, if there is one, waits for a CONNECT that will not come.
+			this.started.countDown();
+		});
 	}
 
 	/**

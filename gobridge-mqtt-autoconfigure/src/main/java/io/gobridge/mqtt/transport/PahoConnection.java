@@ -150,7 +150,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 				connect(session, options, address, breaches);
 			}
 		}
-		catch (MqttException | RuntimeException ex) {
+		catch (MqttException | RuntimeException | OutOfMemoryError ex) {
 			attemptFailed(ex, false);
 		}
 	}
@@ -242,7 +242,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	void opened(Transport transport) {
 		Thread thread = Threads.daemon(this.threadPrefix + "-writer", null,
 				new WireWriter(this.queue, transport, this, LAST_WORDS));
-		thread.start();
+		Threads.start(thread);
 		this.threadCheck = this.timer.every(THREAD_CHECK.toNanos(), () -> checkThreads(thread));
 		paho().wakeUntilStarted(this.timer, 0);
 	}

@@ -65,7 +65,7 @@ final class WireModule extends TCPNetworkModule {
 	 */
 	@Override
 	public void start() throws IOException, MqttException {
-		this.connection.paho().onConnectThread();
+		this.connection.paho().onConnectThread((error) -> this.connection.attemptFailed(error, false));
 		boolean tlsBegun = false;
 		try {
 			this.socket = new SocketOpener(this.session, this.connection, this.address, this.options).open();

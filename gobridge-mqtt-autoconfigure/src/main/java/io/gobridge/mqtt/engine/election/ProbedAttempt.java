@@ -75,7 +75,7 @@ final class ProbedAttempt implements BrokerConnection {
 	 */
 	void begin(Supplier<@Nullable TrackedConnection> session, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		Threads.daemon("gobridge-mqtt-" + this.coordinator.sessionName() + "-probe", null, () -> {
+		Threads.start("gobridge-mqtt-" + this.coordinator.sessionName() + "-probe", null, () -> {
 			CompletableFuture<Disconnection> end = CompletableFuture.completedFuture(GIVEN_UP);
 			try {
 				end = run(this.coordinator.decide().dialMode(), session.get(), identifiers, listener);
@@ -90,7 +90,7 @@ final class ProbedAttempt implements BrokerConnection {
 				this.probed.complete(null);
 				end.thenAccept(listener::closed);
 			}
-		}).start();
+		});
 	}
 
 	private CompletableFuture<Disconnection> run(DialMode dialMode, @Nullable TrackedConnection session,

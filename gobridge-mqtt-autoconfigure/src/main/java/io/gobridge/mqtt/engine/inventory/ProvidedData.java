@@ -107,7 +107,7 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	 */
 	public void start() {
 		if (!this.checks.isEmpty() && this.started.compareAndSet(false, true)) {
-			this.thread.start();
+			Threads.start(this.thread);
 		}
 	}
 

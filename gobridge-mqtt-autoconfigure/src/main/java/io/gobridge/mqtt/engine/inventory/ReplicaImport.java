@@ -254,7 +254,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		if (!this.movingLetters.compareAndSet(false, true)) {
 			return false;
 		}
-		Threads.daemon("gobridge-mqtt-import", null, () -> {
+		Threads.start("gobridge-mqtt-import", null, () -> {
 			try (open) {
 				moveLetters(sources);
 			}
@@ -267,7 +267,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 			finally {
 				this.movingLetters.set(false);
 			}
-		}).start();
+		});
 		return true;
 	}
 

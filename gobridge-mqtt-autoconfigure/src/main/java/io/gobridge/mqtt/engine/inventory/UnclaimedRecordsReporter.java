@@ -86,7 +86,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	public void start() {
 		if (this.started.compareAndSet(false, true)) {
-			this.threads.forEach(Thread::start);
+			this.threads.forEach(Threads::start);
 		}
 	}
 

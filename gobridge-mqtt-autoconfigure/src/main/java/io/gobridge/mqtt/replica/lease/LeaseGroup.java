@@ -209,10 +209,10 @@ public final class LeaseGroup {
 		this.held.add(lease);
 		lease.ended().thenRun(() -> {
 			this.held.remove(lease);
-			Threads.daemon("gobridge-mqtt-lease", null, () -> free(lease)).start();
+			Threads.start("gobridge-mqtt-lease", null, () -> free(lease));
 		});
 		if (!this.renewing) {
-			Threads.daemon("gobridge-mqtt-lease", null, this::renew).start();
+			Threads.start("gobridge-mqtt-lease", null, this::renew);
 			this.renewing = true;
 		}
 	}

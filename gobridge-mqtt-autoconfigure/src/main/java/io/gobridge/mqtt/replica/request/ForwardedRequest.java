@@ -159,7 +159,7 @@ final class ForwardedRequest extends InputStream {
 	@Override
 	public void close() {
 		if (this.closed.compareAndSet(false, true)) {
-			Threads.daemon(RequestResponder.THREAD_NAME, null, this::delete).start();
+			Threads.start(RequestResponder.THREAD_NAME, null, this::delete);
 		}
 	}
 

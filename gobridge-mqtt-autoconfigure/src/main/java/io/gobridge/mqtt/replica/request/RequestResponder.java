@@ -92,7 +92,7 @@ final class RequestResponder implements RequestWatch {
 	@Override
 	public void wakeIfUnsure() {
 		if (this.schema.isKnown() && !this.schema.isMissing() && this.state.compareAndSet(State.UNSURE, State.AWAKE)) {
-			this.lease.followUp(Threads.daemon(THREAD_NAME, null, this::serve)::start);
+			this.lease.followUp(() -> Threads.start(THREAD_NAME, null, this::serve));
 		}
 	}
 
@@ -229,7 +229,7 @@ final class RequestResponder implements RequestWatch {
 			if (this.reply == null && this.part == null) {
 				Thread responder = Thread.currentThread();
 				this.part = CompletableFuture.supplyAsync(this::nextPart,
-						(task) -> Threads.daemon(THREAD_NAME, null, task).start());
+						(task) -> Threads.start(THREAD_NAME, null, task));
 				this.part.whenComplete((bytes, failure) -> {
 					if (failure != null) {
 						this.failed = true;

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.store.JdbcText;
 
 /**
@@ -58,7 +59,8 @@ public final class InboxCatalog {
 	 */
 	public <T> T read(ReplicaIdentity identity, Function<Path, T> reader) throws IOException {
 		Lease readOnly = Lease.readOnly(this.unpooled, identity);
-		CompletableFuture.delayedExecutor(READ_SECONDS, TimeUnit.SECONDS).execute(readOnly::release);
+		CompletableFuture.delayedExecutor(READ_SECONDS, TimeUnit.SECONDS, CallerThreads.SHARED)
+			.execute(readOnly::release);
 		try {
 			return reader.apply(InboxVolume.open(readOnly).directory());
 		}

@@ -114,10 +114,10 @@ public final class InboxVolume {
 	 */
 	public static InboxVolume open(Lease lease) throws IOException {
 		FrameTable table = new FrameTable(lease);
-		lease.ended().thenRunAsync(table::abort, (task) -> Threads.daemon("gobridge-mqtt-lease", null, task).start());
+		lease.ended().thenRunAsync(table::abort, (task) -> Threads.start("gobridge-mqtt-lease", null, task));
 		try {
 			InboxVolume volume = new InboxVolume(lease, table);
-			Threads.daemon("gobridge-mqtt-inbox-write-back", null, volume::writeBack).start();
+			Threads.start("gobridge-mqtt-inbox-write-back", null, volume::writeBack);
 			return volume;
 		}
 		catch (IOException | RuntimeException ex) {

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -26,6 +25,7 @@ import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.transaction.UnreadableFailure;
 import org.jspecify.annotations.Nullable;
 
@@ -291,7 +291,7 @@ public final class ReturnValues {
 		}
 		else {
 			long delay = Backoff.delay(FIRST_POLL, 2, polls, LAST_POLL).toMillis();
-			CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, ForkJoinPool.commonPool()::execute)
+			CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, CallerThreads.SHARED)
 				.execute(() -> poll(done, result, polls + 1));
 		}
 		return result;

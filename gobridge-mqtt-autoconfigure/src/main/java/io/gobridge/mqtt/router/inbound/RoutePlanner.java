@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -23,6 +22,7 @@ import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.RouteExchange;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteRegistryListener;
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -391,7 +391,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {
-		Futures.completeOn(this.callers, ForkJoinPool.commonPool(), () -> Futures.complete(future, null, failure));
+		Futures.completeOn(this.callers, CallerThreads.SHARED, () -> Futures.complete(future, null, failure));
 	}
 
 	private SubscriptionPlan plan(Wanted wanted) {

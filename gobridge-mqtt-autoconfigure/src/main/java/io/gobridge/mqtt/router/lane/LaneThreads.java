@@ -1,14 +1,10 @@
 package io.gobridge.mqtt.router.lane;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
+import io.gobridge.mqtt.runtime.ElasticPool;
 import io.gobridge.mqtt.runtime.Threads;
-
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
  * The threads that the lanes of one session run on, named
@@ -17,22 +13,21 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  */
 public final class LaneThreads {
 
-	private static final long KEEP_ALIVE_SECONDS = 10;
+	/** Shared, or each session would keep idle threads for its own busiest moment. */
+	private static final ElasticPool POOL = new ElasticPool("gobridge-mqtt-lane-", Duration.ofSeconds(10));
 
 	private LaneThreads() {
 	}
 
 	/**
 	 * Returns an executor of platform threads. They are daemons and end when they have
-	 * been idle for a while, so that the executor need not be closed.
+	 * been idle for a while, so that the executor need not be closed. Its tasks run with
+	 * the context class loader of this method's caller.
 	 * @param session the name of the session
 	 * @return the executor
 	 */
 	public static Executor platform(String session) {
-		AtomicInteger count = new AtomicInteger();
-		return new ThreadPoolExecutor(0, Integer.MAX_VALUE, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS,
-				new SynchronousQueue<>(),
-				(task) -> Threads.daemon(prefix(session) + count.getAndIncrement(), null, task));
+		return POOL.executor(prefix(session), Thread.currentThread().getContextClassLoader());
 	}
 
 	/**
@@ -42,7 +37,7 @@ public final class LaneThreads {
 	 * @throws UnsupportedOperationException before Java 21
 	 */
 	public static Executor virtual(String session) {
-		return new VirtualThreadTaskExecutor(prefix(session));
+		return Threads.virtual(prefix(session));
 	}
 
 	private static String prefix(String session) {

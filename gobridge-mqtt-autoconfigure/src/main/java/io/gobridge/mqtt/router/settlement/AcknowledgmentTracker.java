@@ -3,7 +3,6 @@ package io.gobridge.mqtt.router.settlement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -24,6 +23,8 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
+import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.PoisonMessage;
@@ -366,13 +367,7 @@ public final class AcknowledgmentTracker {
 	 * another acknowledgement, which the calling thread may be about to write.
 	 */
 	void complete(CompletableFuture<SettlementResult> future, SettlementResult result) {
-		try {
-			this.ports.callers().execute(() -> future.complete(result));
-		}
-		catch (RejectedExecutionException ex) {
-			// The session's executor has shut down, so the default executor is used.
-			future.completeAsync(() -> result);
-		}
+		Futures.completeOn(this.ports.callers(), CallerThreads.SHARED, () -> future.complete(result));
 	}
 
 	/**

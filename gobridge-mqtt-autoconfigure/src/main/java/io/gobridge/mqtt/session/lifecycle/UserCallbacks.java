@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.Threads;
@@ -106,7 +106,7 @@ final class UserCallbacks {
 	 * @param completion completes it
 	 */
 	void complete(Runnable completion) {
-		Futures.completeOn(this.callers, ForkJoinPool.commonPool(), completion);
+		Futures.completeOn(this.callers, CallerThreads.SHARED, completion);
 	}
 
 	/**

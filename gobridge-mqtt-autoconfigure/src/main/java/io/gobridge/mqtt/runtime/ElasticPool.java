@@ -1,0 +1,173 @@
+package io.gobridge.mqtt.runtime;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each task an idle thread, or else a new one, so its users must bound their tasks.
+ * While no thread can be started, tasks wait in order for one that becomes free.
+ */
+public final class ElasticPool {
+
+	private final String initialPrefix;
+
+	private final long idleNanos;
+
+	private final Queue<Task> waiting = new ArrayDeque<>();
+
+	/** The latest is reused first, so that surplus threads stay idle and end. */
+	private final Deque<PooledThread> idle = new ArrayDeque<>();
+
+	private final AtomicLong numbers = new AtomicLong();
+
+	private final Runnable start = this::startMissing;
+
+	/** How many new threads have yet to look for their first task. */
+	private int starting;
+
+	/**
+	 * Creates a pool without threads. It need not be closed.
+	 * @param initialPrefix names a thread until it runs its first task
+	 * @param idle how long an idle thread is kept
+	 */
+	public ElasticPool(String initialPrefix, Duration idle) {
+		this.initialPrefix = initialPrefix;
+		this.idleNanos = idle.toNanos();
+	}
+
+	/**
+	 * Returns an executor on this pool's threads.
+	 * @param prefix the name of a thread that runs its tasks, before the thread's number
+	 * @param loader the context class loader of that thread
+	 */
+	public Executor executor(String prefix, @Nullable ClassLoader loader) {
+		return (work) -> execute(new Task(prefix, loader, work));
+	}
+
+	private void execute(Task task) {
+		PooledThread taker = assign(task);
+		if (taker != null) {
+			LockSupport.unpark(taker.thread);
+		}
+		else {
+			ThreadStarter.SHARED.run(this.start);
+		}
+	}
+
+	private synchronized @Nullable PooledThread assign(Task task) {
+		PooledThread taker = this.idle.poll();
+		if (taker != null) {
+			taker.next = task;
+		}
+		else {
+			this.waiting.add(task);
+		}
+		return taker;
+	}
+
+	private void startMissing() {
+		while (reserveStart()) {
+			try {
+				Threads.startNow(new PooledThread().thread);
+			}
+			catch (OutOfMemoryError ex) {
+				synchronized (this) {
+					this.starting--;
+				}
+				throw ex;
+			}
+		}
+	}
+
+	private synchronized boolean reserveStart() {
+		boolean missing = this.waiting.size() > this.starting;
+		if (missing) {
+			this.starting++;
+		}
+		return missing;
+	}
+
+	private synchronized void begin(PooledThread started) {
+		this.starting--;
+		takeOrIdle(started);
+	}
+
+	private synchronized void takeOrIdle(PooledThread free) {
+		free.next = this.waiting.poll();
+		if (free.next == null) {
+			this.idle.push(free);
+		}
+	}
+
+	/** Returns {@code false} if the thread has just been given a task. */
+	private synchronized boolean retire(PooledThread unused) {
+		return this.idle.removeLastOccurrence(unused);
+	}
+
+	private record Task(String prefix, @Nullable ClassLoader loader, Runnable work) {
+	}
+
+	private final class PooledThread {
+
+		private final long number = ElasticPool.this.numbers.getAndIncrement();
+
+		private String prefix = ElasticPool.this.initialPrefix;
+
+		private final Thread thread = Threads.daemon(this.prefix + this.number, null, this::work);
+
+		private volatile @Nullable Task next;
+
+		private void work() {
+			begin(this);
+			while (runNext()) {
+				takeOrIdle(this);
+			}
+		}
+
+		private boolean runNext() {
+			Task task = awaitTask();
+			if (task == null) {
+				return false;
+			}
+			adopt(task);
+			task.work().run();
+			return true;
+		}
+
+		private void adopt(Task task) {
+			this.thread.setContextClassLoader(task.loader());
+			try {
+				if (!task.prefix().equals(this.prefix)) {
+					this.thread.setName(task.prefix() + this.number);
+					this.prefix = task.prefix();
+				}
+			}
+			catch (OutOfMemoryError ex) {
+				// A task under the wrong name is better than a lost task.
+			}
+		}
+
+		private @Nullable Task awaitTask() {
+			long end = SessionClock.SYSTEM.nanoTime() + ElasticPool.this.idleNanos;
+			while (true) {
+				// An interrupt was meant for the previous task.
+				Thread.interrupted();
+				Task task = this.next;
+				long left = end - SessionClock.SYSTEM.nanoTime();
+				if (task != null || (left <= 0 && retire(this))) {
+					return task;
+				}
+				LockSupport.parkNanos(this, left);
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,80 @@
+package io.gobridge.mqtt.runtime;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests for {@link ElasticPool}. */
+@Timeout(60)
+class ElasticPoolTests {
+
+	@AutoClose
+	private final ThreadShortage shortage = new ThreadShortage();
+
+	private final ElasticPool pool = new ElasticPool("new-", Duration.ofMinutes(1));
+
+	private final Executor executor = this.pool.executor("a-", null);
+
+	@Test
+	void anIdleThreadServesAnotherExecutorWithItsNameAndClassLoaderAndNoInterrupt() throws Exception {
+		Thread thread = CompletableFuture.supplyAsync(() -> {
+			Thread.currentThread().interrupt();
+			return Thread.currentThread();
+		}, this.executor).get();
+		assertThat(thread.getName()).isEqualTo("a-0");
+		await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+		ClassLoader loader = new ClassLoader() {
+		};
+		CompletableFuture.runAsync(() -> {
+			assertThat(Thread.currentThread()).isSameAs(thread);
+			assertThat(thread.getName()).isEqualTo("b-0");
+			assertThat(thread.getContextClassLoader()).isSameAs(loader);
+			assertThat(thread.isInterrupted()).isFalse();
+		}, this.pool.executor("b-", loader)).get();
+	}
+
+	@Test
+	void inAShortageAThreadThatBecomesFreeTakesTheWaitingTasksInOrder() {
+		List<Integer> ran = new CopyOnWriteArrayList<>();
+		this.executor.execute(() -> {
+			this.shortage.begin();
+			List.of(1, 2, 3).forEach((number) -> this.executor.execute(() -> ran.add(number)));
+		});
+		await().until(() -> ran, List.of(1, 2, 3)::equals);
+	}
+
+	@Test
+	void afterAShortageEachWaitingTaskGetsAThread() {
+		CompletableFuture<Void> gate = new CompletableFuture<>();
+		AtomicInteger running = new AtomicInteger();
+		this.shortage.begin();
+		for (int i = 0; i < 5; i++) {
+			this.executor.execute(() -> {
+				running.incrementAndGet();
+				gate.join();
+			});
+		}
+		assertThat(running).hasValue(0);
+		this.shortage.close();
+		await().until(() -> running.get() == 5);
+		gate.complete(null);
+	}
+
+	@Test
+	void anIdleThreadEnds() throws Exception {
+		Executor brief = new ElasticPool("new-", Duration.ofMillis(1)).executor("a-", null);
+		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, brief).get();
+		await().until(() -> !thread.isAlive());
+	}
+
+}
