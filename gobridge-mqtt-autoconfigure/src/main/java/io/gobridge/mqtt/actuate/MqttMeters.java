@@ -32,6 +32,8 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 
 	private final List<BoundRegistry> registries = new CopyOnWriteArrayList<>();
 
+	private final ManyRoutesWarning manyRoutes = new ManyRoutesWarning();
+
 	/** Creates the meters of sessions that never change. */
 	public MqttMeters(Collection<MqttSessionParts> sessions, SessionClock clock) {
 		this(SessionSet.of(sessions, MqttSessionParts::name), new LateTimerFilter(), clock);
@@ -52,6 +54,7 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 
 	@Override
 	public void bindTo(MeterRegistry registry) {
+		this.manyRoutes.watch(registry);
 		BoundRegistry bound = new BoundRegistry(new MetersByRoute(registry));
 		this.registries.add(bound);
 		this.sessions.watch(bound::entered, bound::left);
@@ -68,6 +71,7 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 
 	@Override
 	public void close() {
+		this.manyRoutes.close();
 		this.registries.forEach(BoundRegistry::close);
 		this.registries.clear();
 	}
