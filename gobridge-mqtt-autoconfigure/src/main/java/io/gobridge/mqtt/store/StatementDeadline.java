@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.transaction.BlockedStatementException;
 import io.gobridge.mqtt.transaction.CancelledCommits;
 import io.gobridge.mqtt.transaction.Database;
@@ -30,7 +29,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * <p>
  * The cancel precedes the timeout because PgBouncer ignores the cancel of a disconnected
  * client. It is sent from a separate thread, whereas JDBC's query timeout would make the
- * caller wait for a silent server a second time.
+ * caller wait for a silent server a second time. Even if {@link CancelRequests} drops the
+ * cancel, the commit is distrusted and the connection aborted.
  * <p>
  * For one thread, while it has the connection. Internal.
  */
@@ -48,6 +48,8 @@ public final class StatementDeadline implements AutoCloseable {
 
 	private final @Nullable StatementCancel cancel;
 
+	private final CancelRequests requests;
+
 	private final DataSource source;
 
 	private final @Nullable String semiSyncWaits;
@@ -64,6 +66,11 @@ public final class StatementDeadline implements AutoCloseable {
 	 * @param source supplies further connections to the same database
 	 */
 	public StatementDeadline(Connection connection, DataSource source) throws SQLException {
+		this(connection, source, CancelRequests.SHARED);
+	}
+
+	StatementDeadline(Connection connection, DataSource source, CancelRequests requests) throws SQLException {
+		this.requests = requests;
 		this.source = source;
 		this.semiSyncWaits = Database.of(connection).sql().semiSyncWaits();
 		this.connection = connection;
@@ -114,7 +121,7 @@ public final class StatementDeadline implements AutoCloseable {
 	}
 
 	private void cancelInBackground(@Nullable Statement statement, boolean commits) {
-		Threads.daemon("gobridge-mqtt-jdbc-cancel", null, () -> {
+		this.requests.offer(() -> {
 			try {
 				if (commits && mayBeOldestSemiSyncWait()) {
 					return;
@@ -129,7 +136,7 @@ public final class StatementDeadline implements AutoCloseable {
 			catch (SQLException | RuntimeException ex) {
 				logger.debug("A statement could not be cancelled", ex);
 			}
-		}).start();
+		});
 	}
 
 	/**

@@ -160,6 +160,27 @@ public final class PostgreSql implements AutoCloseable {
 		runAsOwner("pg_ctl", "-D", data(), "-m", "fast", "-w", "stop");
 	}
 
+	/** Pauses all processes of the server while an action runs. */
+	public void freezeDuring(Runnable action) throws IOException {
+		requirePrivateServer();
+		String server = Files.readAllLines(this.directory.resolve("data/postmaster.pid")).get(0);
+		run(List.of("kill", "-STOP", server));
+		// The paused server neither starts nor reaps a child, so these ids stay valid.
+		List<String> children = ProcessHandle.of(Long.parseLong(server))
+			.orElseThrow()
+			.children()
+			.map((child) -> Long.toString(child.pid()))
+			.toList();
+		try {
+			children.forEach((child) -> run(List.of("kill", "-STOP", child)));
+			action.run();
+		}
+		finally {
+			children.forEach((child) -> run(List.of("kill", "-CONT", child)));
+			run(List.of("kill", "-CONT", server));
+		}
+	}
+
 	private void requirePrivateServer() {
 		Assert.state(hasPrivateServer(), "Other tests use this server. Call PostgreSql.start() for a private one");
 	}

@@ -79,7 +79,7 @@ public final class StoreDatabase implements AutoCloseable {
 	private static DataSource pool(String url, JdbcProperties keys, String prefix) {
 		try {
 			DataSource pool = DataSourceBuilder.create()
-				.url(url)
+				.url(CancelTimeout.addTo(url, Map.of()))
 				.username(keys.getUsername())
 				.password(keys.getPassword())
 				.build();

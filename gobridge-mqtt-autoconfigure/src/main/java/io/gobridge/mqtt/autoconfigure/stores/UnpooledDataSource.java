@@ -3,7 +3,9 @@ package io.gobridge.mqtt.autoconfigure.stores;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -97,7 +99,12 @@ public final class UnpooledDataSource extends AbstractDataSource {
 			SimpleDriverDataSource copy = DataSourceBuilder.derivedFrom(source)
 				.type(SimpleDriverDataSource.class)
 				.build();
-			return (copy.getUrl() != null && copy.getDriver() != null) ? copy::getConnection : null;
+			String url = copy.getUrl();
+			if (url == null || copy.getDriver() == null) {
+				return null;
+			}
+			copy.setUrl(CancelTimeout.addTo(url, Map.of()));
+			return copy::getConnection;
 		}
 		catch (RuntimeException ex) {
 			// The data source does not expose its URL or its credentials.
@@ -145,9 +152,10 @@ public final class UnpooledDataSource extends AbstractDataSource {
 
 		@Override
 		public Connection connect() throws SQLException {
+			Properties properties = this.pool.getDataSourceProperties();
 			DataSource driver = (this.pool.getDataSource() != null) ? this.pool.getDataSource()
-					: new DriverDataSource(this.pool.getJdbcUrl(), this.pool.getDriverClassName(),
-							this.pool.getDataSourceProperties(), null, null);
+					: new DriverDataSource(CancelTimeout.addTo(this.pool.getJdbcUrl(), properties),
+							this.pool.getDriverClassName(), properties, null, null);
 			Credentials credentials = (this.pool.getCredentialsProvider() != null)
 					? this.pool.getCredentialsProvider().getCredentials() : this.pool.getCredentials();
 			Connection connection = (credentials.getUsername() != null)

@@ -52,6 +52,10 @@ final class PgBouncer implements AutoCloseable {
 		return Files.isExecutable(PROGRAM);
 	}
 
+	boolean isAlive() {
+		return this.process.isAlive();
+	}
+
 	@Override
 	public void close() {
 		this.process.destroyForcibly().onExit().join();

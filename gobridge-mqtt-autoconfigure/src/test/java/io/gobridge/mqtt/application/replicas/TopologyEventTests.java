@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.application.replicas;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -41,6 +42,31 @@ class TopologyEventTests {
 				event.assertNothingLostOrDoubled();
 			}
 		}
+	}
+
+	/**
+	 * The pause outlasts the ten seconds that the driver waits for a cancel by default.
+	 */
+	@Test
+	void pgBouncerSurvivesAPauseOfPostgreSql() throws IOException {
+		assumeTrue(PgBouncer.isInstalled(), "pgbouncer is not installed");
+		try (Service service = new Service("pgbouncer-pause", MosquittoBroker.run());
+				PgBouncer pooler = new PgBouncer(Service.port(service.database), service.logs)) {
+			service.connectThrough(pooler.port, "?prepareThreshold=0");
+			service.scaleTo(2, ONLY);
+			try (Event event = Event.begin("PgBouncer, database paused", service)) {
+				service.database.freezeDuring(() -> assertStaysAlive(pooler, Duration.ofSeconds(25)));
+				assertStaysAlive(pooler, Duration.ofSeconds(2));
+				event.assertNothingLost();
+			}
+		}
+	}
+
+	private static void assertStaysAlive(PgBouncer pooler, Duration time) {
+		EventSize.await("PgBouncer")
+			.failFast("PgBouncer has exited", () -> !pooler.isAlive())
+			.during(time)
+			.until(pooler::isAlive);
 	}
 
 	@Test
