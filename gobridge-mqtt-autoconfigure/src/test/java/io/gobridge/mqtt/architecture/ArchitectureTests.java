@@ -5,11 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -147,6 +150,28 @@ class ArchitectureTests {
 			.orShould()
 			.callMethodWhere(target(owner(type(JdbcClient.class))))
 			.check(engine);
+	}
+
+	@Test
+	void everyThreadIsStartedWhereARefusedStartIsRetried() {
+		assertThat(engine.stream()
+			.filter((type) -> !type.getName().matches(".*\\.runtime\\.(Threads|PoolWorkers\\$.*)"))
+			.flatMap((type) -> type.getCodeUnitAccessesFromSelf().stream())
+			.filter(ArchitectureTests::startsThread)
+			.map(JavaCodeUnitAccess::getDescription)).isEmpty();
+	}
+
+	private static boolean startsThread(JavaCodeUnitAccess<?> call) {
+		JavaClass owner = call.getTargetOwner();
+		String name = call.getName();
+		if (owner.isAssignableTo(CompletionStage.class) && name.matches(".*Async|delayedExecutor")) {
+			// An override only passes on the application's own call.
+			return !call.getOrigin().getName().equals(name)
+					&& call.getTarget().getRawParameterTypes().stream().noneMatch(type(Executor.class));
+		}
+		return (owner.isAssignableTo(Thread.class) && name.equals("start")) || name.matches("parallel(Stream)?")
+				|| owner.getName().matches("java\\.util\\.(Timer|concurrent\\.(Executors|ForkJoinPool))")
+				|| (name.equals("<init>") && owner.getName().matches(".*(PoolExecutor|TaskExecutor|TaskScheduler)"));
 	}
 
 	@Test
