@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ElasticPool {
 
+	private static final ThreadLocal<@Nullable PooledThread> CURRENT = new ThreadLocal<>();
+
 	private final String initialPrefix;
 
 	private final long idleNanos;
@@ -49,6 +51,21 @@ public final class ElasticPool {
 	 */
 	public Executor executor(String prefix, @Nullable ClassLoader loader) {
 		return (work) -> execute(new Task(prefix, loader, work));
+	}
+
+	/**
+	 * Runs the last action of a task, which must not block. On a pool's thread, the
+	 * thread first becomes free, so that a task that the action submits needs no further
+	 * thread.
+	 */
+	public static void endWith(Runnable action) {
+		PooledThread current = CURRENT.get();
+		if (current != null) {
+			current.lastAction = action;
+		}
+		else {
+			action.run();
+		}
 	}
 
 	private void execute(Task task) {
@@ -124,10 +141,37 @@ public final class ElasticPool {
 
 		private volatile @Nullable Task next;
 
+		private @Nullable Runnable lastAction;
+
 		private void work() {
 			begin(this);
 			while (runNext()) {
 				takeOrIdle(this);
+				Runnable action = this.lastAction;
+				this.lastAction = null;
+				if (action != null) {
+					survive(action);
+				}
+			}
+		}
+
+		/** The thread must not end, since it may have a last action or its next task. */
+		private void survive(Runnable work) {
+			try {
+				CURRENT.set(this);
+				work.run();
+			}
+			catch (Throwable ex) {
+				report(ex);
+			}
+		}
+
+		private void report(Throwable failure) {
+			try {
+				this.thread.getUncaughtExceptionHandler().uncaughtException(this.thread, failure);
+			}
+			catch (Throwable ex) {
+				// The JVM ignores a failure of that handler too.
 			}
 		}
 
@@ -137,7 +181,7 @@ public final class ElasticPool {
 				return false;
 			}
 			adopt(task);
-			task.work().run();
+			survive(task.work());
 			return true;
 		}
 

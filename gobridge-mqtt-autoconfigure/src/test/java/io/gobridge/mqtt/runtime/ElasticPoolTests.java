@@ -54,6 +54,18 @@ class ElasticPoolTests {
 	}
 
 	@Test
+	void aTaskThatALastActionSubmitsRunsOnTheSameThreadEvenIfTheActionFails() throws Exception {
+		CompletableFuture<String> next = new CompletableFuture<>();
+		this.executor.execute(() -> ElasticPool.endWith(() -> {
+			this.executor.execute(() -> next.complete(Thread.currentThread().getName()));
+			Thread.currentThread().setUncaughtExceptionHandler((thread, expected) -> {
+			});
+			throw new IllegalStateException();
+		}));
+		assertThat(next.get()).isEqualTo("a-0");
+	}
+
+	@Test
 	void afterAShortageEachWaitingTaskGetsAThread() {
 		CompletableFuture<Void> gate = new CompletableFuture<>();
 		AtomicInteger running = new AtomicInteger();
