@@ -45,6 +45,7 @@ import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.MemoryBudget;
@@ -100,6 +101,8 @@ final class PropertiesMapper {
 
 	private InboundMemory memory = new InboundMemory(1);
 
+	private @Nullable LaneTurns turns;
+
 	PropertiesMapper(String session, ConnectionProperties properties, @Nullable String applicationName) {
 		this.session = session;
 		this.properties = properties;
@@ -129,6 +132,11 @@ final class PropertiesMapper {
 		return this;
 	}
 
+	PropertiesMapper limitedBy(@Nullable LaneTurns turns) {
+		this.turns = turns;
+		return this;
+	}
+
 	/** @see io.gobridge.mqtt.engine.InboxBypass */
 	PropertiesMapper bypassingInbox(boolean bypassesInbox) {
 		this.bypassesInbox = bypassesInbox;
@@ -152,7 +160,7 @@ final class PropertiesMapper {
 			new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol()).checkProxy(network.proxy());
 			return new EngineSettings(settings, network, router(settings, durable, inbox), reconcile(durable),
 					publish(), replyTopic(settings), this.properties.getRoute().isErrorReplies(),
-					lanes(settings, handlers), declared(), this.properties.getSession().isNoLocal(),
+					lanes(settings, handlers, inbox.enabled()), declared(), this.properties.getSession().isNoLocal(),
 					stores(settings, builder.clusterId()), outbox(), retries(), needOfMqtt5(settings),
 					exclusive(settings), ownConnection(), narrowWindow, this.provided);
 		}
@@ -275,9 +283,12 @@ final class PropertiesMapper {
 		return value.toSeconds();
 	}
 
-	private LaneSettings lanes(SessionSettings settings, Executor handlers) {
+	private LaneSettings lanes(SessionSettings settings, Executor handlers, boolean hasInbox) {
 		RouteProperties route = this.properties.getRoute();
-		return new LaneSettings(handlers, settings.receiveMaximum(), route.getQueueCapacity(), route.getConcurrency());
+		// Without an inbox, a lane that waits would use up the broker's window.
+		LaneTurns.Share share = (hasInbox && this.turns != null) ? this.turns.newShare() : null;
+		return new LaneSettings(handlers, settings.receiveMaximum(), route.getQueueCapacity(), route.getConcurrency(),
+				share);
 	}
 
 	private RouterSettings router(SessionSettings settings, boolean durable, RouterSettings.Inbox inbox) {

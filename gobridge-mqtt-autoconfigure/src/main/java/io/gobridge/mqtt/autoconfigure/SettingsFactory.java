@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.autoconfigure.diagnostics.MissingDefaultSession;
@@ -21,7 +23,9 @@ import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.InboxBypass;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.router.lane.LaneThreads;
+import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.router.support.InboundMemory;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
@@ -54,6 +58,8 @@ final class SettingsFactory {
 
 	private final InboundMemory memory;
 
+	private final @Nullable LaneTurns turns;
+
 	SettingsFactory(MqttSessionNames names, MqttProperties properties, Environment environment,
 			ConfigurableListableBeanFactory beanFactory, List<MqttSessionCustomizer> customizers) {
 		this.names = names;
@@ -63,6 +69,18 @@ final class SettingsFactory {
 		this.customizers = customizers;
 		this.memory = new InboundMemory(names.names().size(),
 				names.hasProvider() ? properties.getTopology().getMaxSessions() : 0);
+		this.turns = turns(properties.getMaxBusyLanes(), Threading.VIRTUAL.isActive(environment));
+	}
+
+	/** Returns {@code null} if any number of lanes may run at once. */
+	static @Nullable LaneTurns turns(@Nullable Integer limit, boolean virtualThreads) {
+		if (limit != null && limit < 0) {
+			throw new MqttConfigurationException("gobridge.mqtt.max-busy-lanes", "is " + limit,
+					"Set it to 1 or more, or to 0 for no limit.");
+		}
+		boolean unlimited = (limit != null) ? limit == 0 : virtualThreads;
+		return unlimited ? null : new LaneTurns(limit, SessionClock.SYSTEM,
+				CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run));
 	}
 
 	List<EngineSettings> configured() {
@@ -138,6 +156,7 @@ final class SettingsFactory {
 		checkIdleTimeout(name, keys);
 		return new PropertiesMapper(name, keys, this.environment.getProperty("spring.application.name"))
 			.sharing(this.memory)
+			.limitedBy(this.turns)
 			.bypassingInbox(this.beanFactory.getBeanNamesForType(InboxBypass.class, false, false).length > 0);
 	}
 

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.topic.RetainHandling;
@@ -153,7 +154,7 @@ final class ClientRoutes {
 
 	private MqttRouteDefinition definition(ClientRoute route) {
 		Options options = route.options;
-		return MqttRouteDefinition.builder(route.id)
+		return RouteRegistration.ofAdapter(route.id)
 			.description("(a subscription of '" + this.name + "' through the client manager)")
 			.session(this.session)
 			.topic(route.filters.toArray(String[]::new))

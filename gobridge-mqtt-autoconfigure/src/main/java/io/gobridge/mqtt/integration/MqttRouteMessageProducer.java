@@ -213,7 +213,7 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 	protected void onInit() {
 		super.onInit();
 		String id = id();
-		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder(id).topic(this.topics);
+		MqttRouteDefinitionBuilder route = RouteRegistration.ofAdapter(id).topic(this.topics);
 		this.settings.forEach((setting) -> setting.accept(route));
 		route.description("(inbound channel adapter " + this + ")").ackMode(this.ackMode).autoStartup(false);
 		MqttRouteDefinition definition = handledBy(route, id).build();

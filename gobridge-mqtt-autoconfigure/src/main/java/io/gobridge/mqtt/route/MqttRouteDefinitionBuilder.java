@@ -98,6 +98,9 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	/** Whether the handler exists only once the registry has given it converters. */
 	private boolean converts;
 
+	/** Whether an adapter of Spring Integration registers the route. */
+	boolean ofAdapter;
+
 	/** The lambda, or the object whose method is the handler. */
 	@Nullable Object function;
 

@@ -364,6 +364,26 @@ public final class RouteRegistration {
 		return this.origin == RouteOrigin.PROVIDED;
 	}
 
+	/**
+	 * Whether the application has provided or registered the route, and so may have
+	 * thousands like it.
+	 * @return {@code false} for an annotated route, and for that of an adapter
+	 */
+	public boolean isDynamic() {
+		return !isDeclared() && !this.definition.values().ofAdapter;
+	}
+
+	/**
+	 * Starts the definition of a route that an adapter of Spring Integration registers.
+	 * @param id the id of the route
+	 * @return a builder whose route is not {@link #isDynamic() dynamic}
+	 */
+	public static MqttRouteDefinitionBuilder ofAdapter(String id) {
+		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder(id);
+		route.ofAdapter = true;
+		return route;
+	}
+
 	RouteOrigin origin() {
 		return this.origin;
 	}

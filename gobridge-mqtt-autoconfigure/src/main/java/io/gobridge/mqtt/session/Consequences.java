@@ -39,7 +39,8 @@ public final class Consequences {
 
 	private static boolean isPartOfAnother(Degradation problem, List<Degradation> problems) {
 		return switch (problem.reason()) {
-			case HOLD_LIMIT -> has(problems, Reason.OUTAGE, problem.subject());
+			// The outage without a subject stands for many routes.
+			case HOLD_LIMIT -> has(problems, Reason.OUTAGE, problem.subject()) || has(problems, Reason.OUTAGE, "");
 			case INBOX_FILLING -> has(problems, Reason.INBOX_BLOCKED, "full");
 			// A failing disk causes one problem for each kind of disk operation. Of the
 			// problems with the same remedy, show only the first.

@@ -33,7 +33,7 @@ class PropertiesPageTests {
 			mvn -B -q -pl gobridge-mqtt-autoconfigure test -Dtest=PropertiesPageTests -Ddocs.write=true -->
 
 			These keys configure the connection directly under `gobridge.mqtt`. A further connection has the same ones under
-			`gobridge.mqtt.sessions.<name>`, except `enabled`, `json-mapper`, `keep-jvm-alive`, `lifecycle`, `retired`, `routes` and `topology`. An unknown key or
+			`gobridge.mqtt.sessions.<name>`, except `enabled`, `json-mapper`, `keep-jvm-alive`, `lifecycle`, `max-busy-lanes`, `retired`, `routes` and `topology`. An unknown key or
 			an unusable value fails the start. So does a bare number for a time under `reconnect` and `route.retry`, as `500` could
 			mean milliseconds there; elsewhere it counts seconds.
 

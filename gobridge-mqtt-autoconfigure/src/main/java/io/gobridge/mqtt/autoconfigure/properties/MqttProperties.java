@@ -34,6 +34,13 @@ public final class MqttProperties extends ConnectionProperties {
 	private KeepJvmAlive keepJvmAlive = KeepJvmAlive.AUTO;
 
 	/**
+	 * How many lanes of provided and registered routes may run at once, in all sessions
+	 * that have an inbox. 0 means no limit. By default it is 200, or the concurrency of
+	 * one route if that is higher. With virtual threads, there is no limit by default.
+	 */
+	private @Nullable Integer maxBusyLanes;
+
+	/**
 	 * Name of the JsonMapper bean that converts JSON payloads, if there are several and
 	 * none is primary.
 	 */
@@ -78,6 +85,14 @@ public final class MqttProperties extends ConnectionProperties {
 
 	public void setKeepJvmAlive(KeepJvmAlive keepJvmAlive) {
 		this.keepJvmAlive = keepJvmAlive;
+	}
+
+	public @Nullable Integer getMaxBusyLanes() {
+		return this.maxBusyLanes;
+	}
+
+	public void setMaxBusyLanes(@Nullable Integer maxBusyLanes) {
+		this.maxBusyLanes = maxBusyLanes;
 	}
 
 	public @Nullable String getJsonMapper() {

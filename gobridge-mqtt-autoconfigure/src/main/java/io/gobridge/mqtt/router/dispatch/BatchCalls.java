@@ -102,15 +102,23 @@ final class BatchCalls {
 		return elements.stream().map(Element::delivery).toList();
 	}
 
-	/** Makes the next call, unless the rest has to wait for an outage to end. */
+	/**
+	 * Makes the next call, unless the rest has to wait for a turn or for an outage to
+	 * end.
+	 */
 	private void callNext(Deque<Element> left, int together) {
 		Runnable again = () -> then(left, () -> callNext(left, together));
-		if (left.isEmpty() || this.failures.waits().postpones(left.element().delivery.lane(), again)) {
+		if (left.isEmpty() || this.failures.waits().postpones(left.element().delivery.lane(), again)
+				|| Worker.postponesForTurn(again)) {
 			flushProgress();
 			return;
 		}
 		List<Element> taken = take(left, together);
 		if (taken.isEmpty() || taken.get(0).isUnreadable()) {
+			// No call follows, and a flood of such messages must not keep the turn.
+			if (!taken.isEmpty()) {
+				Worker.current().markServed();
+			}
 			again.run();
 			taken.forEach((alone) -> this.failures.failed(alone.delivery, Objects.requireNonNull(alone.failure)));
 			return;

@@ -24,6 +24,11 @@ public interface CallRecorder {
 		return false;
 	}
 
+	/** Whether {@link #called} may have to wait for other suspects with this message. */
+	default boolean waitsForSuspects(RoutedDelivery delivery) {
+		return false;
+	}
+
 	/** Whether a message has crashed the process so often that it is given up. */
 	default boolean crashesProcess(RoutedDelivery delivery) {
 		return false;

@@ -26,10 +26,10 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.transaction.ReadOnlyWatch;
 import io.gobridge.mqtt.transaction.RollbackWatch;
-import io.gobridge.mqtt.transaction.UnreadableFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A method that takes an {@link Outcome} must be the last thing that a step of a
  * {@link Worker} does. The outcome is reported exactly once: on the same thread, or on
- * the thread that replaces it if an operator abandons the call. Nothing that the
+ * the thread that replaces it after a wait or an abandoned call. Nothing that the
  * application throws leaves this class, not even an {@link Error}.
  */
 public final class CallRunner {
@@ -85,6 +85,10 @@ public final class CallRunner {
 		return this.life;
 	}
 
+	SessionClock clock() {
+		return this.context.clock();
+	}
+
 	SessionLoop loop() {
 		return this.context.loop();
 	}
@@ -113,10 +117,11 @@ public final class CallRunner {
 	 */
 	void callSingle(RoutedDelivery delivery, CallScope scope, boolean awaits, Outcome outcome) {
 		List<RoutedDelivery> deliveries = List.of(delivery);
-		run(deliveries, this.recorder, scope, awaits, outcome, (running) -> {
+		CallRun run = new CallRun(this, deliveries, this.recorder, scope, outcome);
+		run.callHandler(awaits, (running) -> {
 			join(running, deliveries);
-			return delivery.skips() ? null
-					: attempt(new HandlerCall(deliveries, delivery.attempts(), (call) -> handle(delivery)), running);
+			return delivery.skips() ? null : attempt(
+					new HandlerCall(deliveries, delivery.attempts(), (call) -> handle(delivery)), run, running);
 		});
 	}
 
@@ -196,9 +201,10 @@ public final class CallRunner {
 	 */
 	void callBatch(HandlerCall batch, CallScope scope, Outcome outcome) {
 		List<RoutedDelivery> deliveries = batch.received();
-		run(deliveries, this.recorder, scope, true, outcome, (running) -> {
+		CallRun run = new CallRun(this, deliveries, this.recorder, scope, outcome);
+		run.callHandler(true, (running) -> {
 			join(running, deliveries);
-			return attempt(batch, running);
+			return attempt(batch, run, running);
 		});
 	}
 
@@ -234,18 +240,19 @@ public final class CallRunner {
 	 */
 	void share(List<RoutedDelivery> deliveries, Work transaction, CallScope scope, Outcome outcome) {
 		AtomicReference<@Nullable CompletionStage<?>> published = new AtomicReference<>();
-		run(deliveries, this.recorder, scope, false, (none, failure) -> outcome.ended(published.get(), failure),
-				(running) -> {
-					join(running, deliveries.subList(0, 1));
-					IgnoredPublishes ignored = IgnoredPublishes.start();
-					try {
-						return intercepted(deliveries, () -> transaction.run(running));
-					}
-					finally {
-						List<DurablePublishFuture> publishes = ignored.stop();
-						published.set((publishes != null) ? IgnoredPublishes.stored(publishes) : null);
-					}
-				});
+		CallRun run = new CallRun(this, deliveries, this.recorder, scope,
+				(none, failure) -> outcome.ended(published.get(), failure));
+		run.callHandler(false, (running) -> {
+			join(running, deliveries.subList(0, 1));
+			IgnoredPublishes ignored = IgnoredPublishes.start();
+			try {
+				return intercepted(deliveries, () -> transaction.run(running));
+			}
+			finally {
+				List<DurablePublishFuture> publishes = ignored.stop();
+				published.set((publishes != null) ? IgnoredPublishes.stored(publishes) : null);
+			}
+		});
 	}
 
 	/**
@@ -275,9 +282,11 @@ public final class CallRunner {
 	 */
 	void reply(RoutedDelivery delivery, CompletionStage<?> returned, Outcome outcome) {
 		List<RoutedDelivery> deliveries = List.of(delivery);
-		run(deliveries, CallRecorder.NONE, CallScope.NONE, false, outcome, (running) -> {
+		CallRun run = new CallRun(this, deliveries, CallRecorder.NONE, CallScope.NONE, outcome);
+		run.call(false, (running) -> {
 			join(running, deliveries);
-			return complete(new HandlerCall(deliveries, delivery.attempts(), (call) -> returned), returned, running);
+			return complete(new HandlerCall(deliveries, delivery.attempts(), (call) -> returned), returned, run,
+					running);
 		});
 	}
 
@@ -286,7 +295,7 @@ public final class CallRunner {
 	 * can hang or crash the process like a handler.
 	 */
 	void prepare(List<RoutedDelivery> deliveries, Runnable work, CallScope scope, Outcome outcome) {
-		run(deliveries, this.recorder, scope, false, outcome, (running) -> {
+		new CallRun(this, deliveries, this.recorder, scope, outcome).call(false, (running) -> {
 			if (running != null) {
 				running.endsAs(AbandonableCall.Ending.CUT_SHORT);
 			}
@@ -296,52 +305,7 @@ public final class CallRunner {
 		});
 	}
 
-	private void run(List<RoutedDelivery> deliveries, CallRecorder journal, CallScope scope, boolean awaits,
-			Outcome outcome, Work work) {
-		Worker worker = Worker.current();
-		CompletionStage<?> stage = null;
-		Throwable failure = null;
-		deliveries.forEach(RoutedDelivery::enterCall);
-		try (scope) {
-			// A call can be abandoned only if the inbox or the dead-letter store has its
-			// message.
-			boolean abandonable = this.recorder != CallRecorder.NONE
-					|| (!deliveries.isEmpty() && deliveries.get(0).isRedriven());
-			stage = abandonable ? runAbandonable(deliveries, journal, worker, outcome, work) : work.run(null);
-			if (awaits && stage != null) {
-				this.life.await(stage);
-				stage = null;
-			}
-		}
-		catch (Throwable ex) {
-			stage = null;
-			failure = UnreadableFailure.replace(ex);
-		}
-		deliveries.forEach(RoutedDelivery::leaveCall);
-		if (!worker.isRelieved()) {
-			report(deliveries, outcome, stage, failure);
-		}
-	}
-
-	private @Nullable CompletionStage<?> runAbandonable(List<RoutedDelivery> deliveries, CallRecorder journal,
-			Worker worker, Outcome outcome, Work work) throws Exception {
-		journal.called(deliveries);
-		AbandonableCall running = new AbandonableCall(this.context.clock().now(), journal::admit,
-				() -> journal.returned(deliveries), () -> worker
-					.relieve(() -> report(deliveries, outcome, null, new AbandonableCall.AbandonedException())));
-		CompletionStage<?> stage;
-		try {
-			stage = work.run(running);
-		}
-		catch (Throwable ex) {
-			running.threw(ex);
-			journal.threw();
-			throw ex;
-		}
-		return running.returned(stage);
-	}
-
-	private void report(List<RoutedDelivery> deliveries, Outcome outcome, @Nullable CompletionStage<?> stage,
+	void report(List<RoutedDelivery> deliveries, Outcome outcome, @Nullable CompletionStage<?> stage,
 			@Nullable Throwable failure) {
 		RoutedDelivery.abortOnError(deliveries, () -> {
 			outcome.ended(stage, failure);
@@ -393,7 +357,8 @@ public final class CallRunner {
 				: interception.around(this.route.id(), messages, work);
 	}
 
-	private @Nullable CompletionStage<?> attempt(HandlerCall call, @Nullable AbandonableCall running) throws Exception {
+	private @Nullable CompletionStage<?> attempt(HandlerCall call, CallRun run, @Nullable AbandonableCall running)
+			throws Exception {
 		CompletionStage<?> returned;
 		List<DurablePublishFuture> publishes;
 		IgnoredPublishes ignored = IgnoredPublishes.start();
@@ -410,7 +375,7 @@ public final class CallRunner {
 			publishes = ignored.stop();
 		}
 		CompletableFuture<Void> lastAttempt = ignored.lastAttempt();
-		CompletionStage<?> work = (returned != null) ? complete(call, returned, running) : null;
+		CompletionStage<?> work = (returned != null) ? complete(call, returned, run, running) : null;
 		CompletionStage<?> stage = (publishes != null) ? afterStoring(work, publishes) : work;
 		if (lastAttempt != null && stage != null) {
 			stage.thenRun(() -> lastAttempt.complete(null));
@@ -433,7 +398,7 @@ public final class CallRunner {
 				: IgnoredPublishes.stored(publishes);
 	}
 
-	private @Nullable CompletionStage<?> complete(HandlerCall call, CompletionStage<?> returned,
+	private @Nullable CompletionStage<?> complete(HandlerCall call, CompletionStage<?> returned, CallRun run,
 			@Nullable AbandonableCall running) throws Exception {
 		CompletableFuture<?> stage = ReturnValues.resolve(returned).thenCompose((result) -> {
 			CompletableFuture<Void> sent = call.first().hasReportedFailure() ? null
@@ -446,10 +411,12 @@ public final class CallRunner {
 			}
 			return sent;
 		});
-		this.replies.awaitBacklog(stage);
 		if (this.awaitCompletion) {
-			this.life.await(stage);
-			return null;
+			return run.await(stage) ? null : stage;
+		}
+		CompletableFuture<?> backlog = this.replies.backlogEnd(stage);
+		if (!backlog.isDone()) {
+			run.await(backlog);
 		}
 		return stage;
 	}

@@ -8,6 +8,10 @@ public interface CallScope extends AutoCloseable {
 	CallScope NONE = () -> {
 	};
 
+	/** The call continues without its thread, and another thread closes the scope. */
+	default void leaveThread() {
+	}
+
 	@Override
 	void close();
 

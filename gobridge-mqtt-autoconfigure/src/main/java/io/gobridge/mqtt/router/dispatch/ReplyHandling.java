@@ -18,10 +18,11 @@ public interface ReplyHandling {
 	@Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call, @Nullable AbandonableCall running);
 
 	/**
-	 * Blocks the handler's thread while earlier replies wait for memory, so that it
-	 * produces no further replies. Returns as soon as {@code call} completes, so that the
-	 * acknowledgement is not delayed.
+	 * Tells a lane how long to wait, so that it produces no further replies while earlier
+	 * ones wait for memory.
+	 * @return completes when no reply waits for memory, or as soon as {@code call}
+	 * completes, so that the acknowledgement is not delayed. It never fails
 	 */
-	void awaitBacklog(CompletableFuture<?> call) throws Exception;
+	CompletableFuture<?> backlogEnd(CompletableFuture<?> call);
 
 }

@@ -111,6 +111,7 @@ public final class RouteDispatch {
 	/** Set before the route gets its first message from a source that records calls. */
 	public void recordCalls(CallRecorder recorder) {
 		this.runner.recordCalls(recorder);
+		this.route.allLanes().forEach((lane) -> lane.flushProgressWith(recorder::flush));
 	}
 
 	/** Has each batch check whether it can still grow. */
@@ -124,7 +125,12 @@ public final class RouteDispatch {
 	 * No more messages come: hands over what waits for more.
 	 */
 	public void finish() {
+		boolean empty = this.route.takesTurns() && queued() + active() == 0 && !this.route.hasBacklog();
 		this.batches.forEach(LaneBatch::finish);
+		// A removed route still handles a window of messages, and takes turns for that.
+		if (this.life.isStopping() || this.route.isReplaced() || empty) {
+			this.route.allLanes().forEach(Lane::finish);
+		}
 	}
 
 	/**
@@ -327,6 +333,11 @@ public final class RouteDispatch {
 				this.failures.failed(delivery, failure);
 			}
 			else if (!delivery.isWithdrawn()) {
+				if (delivery.interception() == Interception.SKIPPED) {
+					// No call follows, and a flood of such messages must not keep the
+					// turn.
+					Worker.current().markServed();
+				}
 				then.accept(delivery);
 			}
 		});

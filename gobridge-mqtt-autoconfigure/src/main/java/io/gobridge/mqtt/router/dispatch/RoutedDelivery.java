@@ -16,9 +16,11 @@ import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.AttemptContext;
+import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.router.settlement.DeferredAcknowledgment;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 import io.gobridge.mqtt.router.settlement.DeliveryState;
@@ -29,6 +31,7 @@ import io.gobridge.mqtt.router.traffic.Arrival;
 import io.gobridge.mqtt.router.traffic.ArrivalOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.micrometer.observation.Observation;
 import org.jspecify.annotations.Nullable;
 
@@ -537,23 +540,57 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	public void callAgain(CallScope scope, CallRunner.Outcome outcome) {
 		boolean awaitsAnswer = runningProbe() > 0 && this.progress.failsLate() && this.runner.isManual();
 		this.runner.callSingle(this, scope, true, (none, thrown) -> {
-			if (thrown == null && awaitsAnswer) {
-				awaitAnswer();
+			if (thrown != null) {
+				outcome.ended(null, thrown);
 			}
-			Throwable late = (thrown == null) ? unthrownFailure() : null;
-			if (late != null) {
-				this.runner.failedLate(this, late);
+			else if (awaitsAnswer) {
+				awaitAnswer(outcome);
 			}
-			outcome.ended(null, (late != null) ? late : thrown);
+			else {
+				reportAnswer(outcome);
+			}
 		});
 	}
 
-	private void awaitAnswer() {
+	private void awaitAnswer(CallRunner.Outcome outcome) {
 		CompletableFuture<Void> answer = new CompletableFuture<>();
 		this.answer = answer;
 		if (!isSettled() && unthrownFailure() == null) {
-			this.runner.life().waitBeforeRetry(ANSWER_WAIT, answer);
+			waitInLane(ANSWER_WAIT, answer, (elapsed) -> reportAnswer(outcome));
 		}
+		else {
+			reportAnswer(outcome);
+		}
+	}
+
+	private void reportAnswer(CallRunner.Outcome outcome) {
+		Throwable late = unthrownFailure();
+		if (late != null) {
+			this.runner.failedLate(this, late);
+		}
+		outcome.ended(null, late);
+	}
+
+	/**
+	 * Makes the calling worker wait, as the last action of its step. A lane that takes
+	 * turns has neither a turn nor a thread meanwhile.
+	 * @param then is told {@code false} if the wait was cancelled, or the session stops
+	 */
+	public void waitInLane(Duration delay, CompletionStage<?> cancelled, Consumer<Boolean> then) {
+		HandlerLife life = this.runner.life();
+		if (!route().takesTurns()) {
+			then.accept(life.waitBeforeRetry(delay, cancelled));
+			return;
+		}
+		CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+		cancelled.thenRun(() -> elapsed.complete(false));
+		Runnable withdraw = life.whenStopping(() -> elapsed.complete(false));
+		SessionLoop.Cancellable timer = this.runner.loop().schedule(() -> elapsed.complete(true), delay);
+		Worker.current().suspend(elapsed, () -> abortOnError(List.of(this), () -> {
+			withdraw.run();
+			timer.cancel();
+			then.accept(elapsed.getNow(false));
+		}));
 	}
 
 	private void answered() {

@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
  * <ul>
  * <li>At a {@link KeyGate}, if failures are isolated. This object ends there, and only
  * its history reaches the next delivery of the message.
- * <li>Otherwise on its thread, for a retry.
+ * <li>Otherwise in its lane, for a retry.
  * <li>At a {@link LaneGate}, for its turn to <i>probe</i>, which is to call the handler
  * to see whether an outage is over. The gate resumes it on another thread.
  * </ul>
@@ -155,22 +155,19 @@ final class FailedDelivery {
 	/** Calls the handler again, unless the message has to wait or to end. */
 	private void follow(MqttFailureDecision decision, boolean hasTurn) {
 		this.delivery.waits();
-		boolean probes = decision == MqttFailureDecision.DEFAULT;
-		Outcome instead = probes ? insteadOfProbe(hasTurn) : insteadOfRetry(decision);
-		if (instead != null) {
-			this.outcome = instead;
+		if (decision != MqttFailureDecision.DEFAULT) {
+			retryOrEnd(decision);
 			return;
 		}
-		this.delivery.callAgain(probes ? beginProbe() : CallScope.NONE, (none, failure) -> called(probes, failure));
-	}
-
-	private CallScope beginProbe() {
-		this.delivery.beginProbe();
-		ProbeInterrupt interrupt = new ProbeInterrupt(this.policy.life);
-		return () -> {
-			interrupt.close();
-			this.delivery.endProbe();
-		};
+		Outcome instead = insteadOfProbe(hasTurn);
+		if (instead != null) {
+			this.outcome = instead;
+		}
+		else if (!Worker.postponesForTurn(() -> step(() -> follow(decision, hasTurn)))) {
+			this.delivery.beginProbe();
+			this.delivery.callAgain(new ProbeInterrupt(this.policy.life, this.delivery::endProbe),
+					(none, failure) -> called(true, failure));
+		}
 	}
 
 	private void called(boolean probed, @Nullable Throwable thrown) {
@@ -261,13 +258,12 @@ final class FailedDelivery {
 	/**
 	 * Ends the message, holds its key, or waits out the retry delay, as the decision
 	 * requires.
-	 * @return {@code null} if the handler is to be called now
 	 */
-	private @Nullable Outcome insteadOfRetry(MqttFailureDecision decision) {
+	private void retryOrEnd(MqttFailureDecision decision) {
 		this.scheduler.endWait(outage());
 		if (decision != MqttFailureDecision.RETRY) {
 			this.policy.end(this.delivery, this.failure, decision);
-			return Outcome.ENDED;
+			return;
 		}
 		RouterSettings.Retry retry = this.policy.decisions.retry();
 		int counted = counted();
@@ -277,24 +273,24 @@ final class FailedDelivery {
 					"is retried in " + delay.toMillis() + " ms", "were retried");
 		}
 		this.held = this.scheduler.holdForRetry(this.delivery, this.history, this.failure, delay);
-		return (!this.held && awaitRetry(delay)) ? null : Outcome.ENDED;
+		if (!this.held) {
+			// The wait ends at once if the session is stopping.
+			this.delivery.waitInLane(isForNextVersion() ? Duration.ZERO : delay, this.delivery.withdrawal(),
+					this::retry);
+		}
 	}
 
-	/**
-	 * Waits out the retry delay, and returns whether the handler is to be called again.
-	 */
-	private boolean awaitRetry(Duration delay) {
-		// The wait ends at once if the session is stopping.
-		if (!isForNextVersion() && !this.policy.life.waitBeforeRetry(delay, this.delivery.withdrawal())) {
-			this.policy.leave(this.delivery, this.failure);
-			return false;
-		}
+	private void retry(boolean delayElapsed) {
 		if (isForNextVersion()) {
 			this.policy.leave(this.delivery, this.failure, "its route was edited");
-			return false;
+		}
+		else if (!delayElapsed || this.policy.life.isStopping() || !this.policy.life.mayBegin()) {
+			this.policy.leave(this.delivery, this.failure);
 		}
 		// No retry if the handler has settled the message manually during the wait.
-		return !this.delivery.isSettled();
+		else if (!this.delivery.isSettled() && !Worker.postponesForTurn(() -> step(() -> retry(true)))) {
+			this.delivery.callAgain(CallScope.NONE, (none, failure) -> called(false, failure));
+		}
 	}
 
 	/** Whether the route was edited, and its next version reads the message again. */
@@ -343,8 +339,7 @@ final class FailedDelivery {
 		boolean first = this.history.outageFailures == 1;
 		this.held = this.scheduler.holdForOutage(this.delivery, this.history, this.failure, outage());
 		if (this.held ? first : this.scheduler.reportWait(outage(), this.failure)) {
-			this.policy.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
-					"waits for the outage to end", "waited for an outage to end");
+			this.policy.log.waitsForOutage(this.delivery, HandlingFailure.of(this.failure));
 		}
 		return this.held ? Outcome.ENDED : Outcome.WAITS;
 	}
@@ -367,11 +362,14 @@ final class FailedDelivery {
 		return (this.wait != null) ? this.wait.nextDelay() : Outages.FIRST_DELAY;
 	}
 
-	/**
-	 * Describes the last failure, in a way that is equal for failures of one dependency.
-	 */
-	String cause() {
-		return OutageFailures.describe(this.failure);
+	/** See {@link CauseTree#pathOf}. */
+	int[] cause() {
+		return CauseTree.pathOf(this.delivery, this.failure);
+	}
+
+	/** Whether a probe may come before its delay is over. See {@link #nextDelay()}. */
+	boolean mayProbeEarly() {
+		return this.wait != null && mayProbe();
 	}
 
 	/** The position in the queue of the {@link LaneGate}, lower for older messages. */

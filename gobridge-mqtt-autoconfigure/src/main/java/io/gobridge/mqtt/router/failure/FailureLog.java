@@ -54,20 +54,30 @@ public final class FailureLog {
 	 * @param ends the same for several messages in general
 	 */
 	void log(Level level, RoutedDelivery delivery, HandlingFailure failure, String end, String ends) {
-		log(level, delivery.route(), delivery.delivery(), failure, end, ends, delivery.context()::run);
+		log(level, delivery.route(), delivery.delivery(), failure, end, ends, delivery.context()::run, false);
+	}
+
+	/**
+	 * Writes that a message waits for an outage to end. Provided and registered routes
+	 * share one limit, since thousands of them may meet the same outage.
+	 */
+	void waitsForOutage(RoutedDelivery delivery, HandlingFailure failure) {
+		log(Level.WARN, delivery.route(), delivery.delivery(), failure, "waits for the outage to end",
+				"waited for an outage to end", delivery.context()::run, delivery.route().registration().isDynamic());
 	}
 
 	/** The same for a message that was handled from a store. */
 	void log(Level level, Route route, MqttDelivery delivery, HandlingFailure failure, String end, String ends) {
-		log(level, route, delivery, failure, end, ends, route.context().on(delivery.topic())::run);
+		log(level, route, delivery, failure, end, ends, route.context().on(delivery.topic())::run, false);
 	}
 
 	private void log(Level level, Route route, MqttDelivery delivery, HandlingFailure failure, String end, String ends,
-			Executor context) {
+			Executor context, boolean sharesLimit) {
+		String counted = sharesLimit ? "" : ", route '" + route.id() + "'";
 		Throwable cause = failure.cause();
 		String causeName = (cause != null) ? cause.getClass().getName() : "";
 		String what = failure.what();
-		this.limit.log(List.of(route.id(), ends, failure.code(), causeName),
+		this.limit.log(List.of(counted, ends, failure.code(), causeName),
 				(first) -> context.execute(() -> logger.atLevel(level)
 					.setCause(first ? cause : null)
 					.log("Session '{}', route '{}': {}{}. The message on {} (QoS {}) {}", this.session, route.id(),
@@ -76,8 +86,8 @@ public final class FailureLog {
 									: " (" + LogText.escaped(cause.toString()) + ")",
 							TopicNames.printable(delivery.topic()), delivery.qos(), end)),
 				(rest) -> logger.atLevel(level)
-					.log("Session '{}', route '{}': {} more messages {} in the last {} s{}", this.session, route.id(),
-							rest, ends, LogLimit.WINDOW.toSeconds(), causeName.isEmpty() ? "" : ": " + causeName));
+					.log("Session '{}'{}: {} more messages {} in the last {} s{}", this.session, counted, rest, ends,
+							LogLimit.WINDOW.toSeconds(), causeName.isEmpty() ? "" : ": " + causeName));
 	}
 
 	/**

@@ -151,9 +151,7 @@ public final class FailurePolicy implements FailureHandling {
 		if (!this.scheduler.callBegins(delivery)) {
 			return CallScope.NONE;
 		}
-		ProbeInterrupt interrupt = new ProbeInterrupt(this.life);
-		return () -> {
-			interrupt.close();
+		return new ProbeInterrupt(this.life, () -> {
 			if (this.life.isStopping()) {
 				this.stoppedInProbe = true;
 			}
@@ -161,7 +159,7 @@ public final class FailurePolicy implements FailureHandling {
 			if (this.route.definition().ackMode() == AckMode.MANUAL) {
 				this.scheduler.passTurn(delivery);
 			}
-		};
+		});
 	}
 
 	@Override
@@ -204,7 +202,7 @@ public final class FailurePolicy implements FailureHandling {
 			return;
 		}
 		try {
-			this.retryLater.execute(() -> delivery.lane().runBeside(() -> failed.begin(false)));
+			delivery.lane().runBeside(this.retryLater, () -> failed.begin(false));
 		}
 		catch (RejectedExecutionException ex) {
 			// Stopping: left unacknowledged.

@@ -90,6 +90,11 @@ final class KeyProbeOrder {
 	/** Whether the last probe was that of an untried key. */
 	private boolean untriedProbes;
 
+	/**
+	 * Keeps the frequent recoveries of an unrelated route from cancelling the back-off.
+	 */
+	private boolean probedEarly;
+
 	KeyProbeOrder(LongSupplier nanoTime) {
 		this.nanoTime = nanoTime;
 	}
@@ -109,6 +114,7 @@ final class KeyProbeOrder {
 		this.probeEnded = now - SPACING.toNanos();
 		this.probeLength = 0;
 		this.lastSuccess = null;
+		this.probedEarly = false;
 		this.turns.clear();
 	}
 
@@ -222,14 +228,15 @@ final class KeyProbeOrder {
 	 * Chooses and removes the key that probes now, or returns {@code null} if no key is
 	 * due.
 	 */
-	@Nullable KeyGate takeProbe() {
-		List<KeyGate> due = due().toList();
+	@Nullable KeyGate takeProbe(boolean early) {
+		List<KeyGate> due = due(early).toList();
 		if (due.isEmpty()) {
 			return null;
 		}
 		KeyGate next = choose(due);
 		remove(next);
 		this.probe = next;
+		this.probedEarly = early;
 		this.spread.clear();
 		probeBegins();
 		return next;
@@ -260,15 +267,22 @@ final class KeyProbeOrder {
 		return gates.stream().reduce((older, newer) -> (order.compare(older, newer) < 0) ? older : newer).orElseThrow();
 	}
 
-	/** The keys that may probe now. */
-	Stream<KeyGate> due() {
+	/**
+	 * The keys that may probe now.
+	 * @param afterRecovery whether another route has recovered, so that keys in a
+	 * recognized outage need not wait for their back-off
+	 */
+	Stream<KeyGate> due(boolean afterRecovery) {
+		boolean early = afterRecovery && !this.probedEarly;
 		long now = this.nanoTime.getAsLong();
 		boolean serving = this.lastSuccess != null && now - this.lastSuccess < MEMORY.toNanos();
-		long pause = serving ? pauseWhileServing() : SPACING.toNanos();
+		long pause = serving ? pauseWhileServing() : early ? 0 : SPACING.toNanos();
 		if ((this.probe != null) ? now - this.probeBegun < MEMORY.toNanos() : now - this.probeEnded < pause) {
 			return Stream.empty();
 		}
-		return this.waiting.stream().filter((gate) -> isDue(gate, now, serving) && !gate.postponed.getAsBoolean());
+		return this.waiting.stream()
+			.filter((gate) -> ((early && gate.cause == Cause.OUTAGE) || isDue(gate, now, serving))
+					&& !gate.postponed.getAsBoolean());
 	}
 
 	/**

@@ -52,6 +52,11 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	/** The turn of the running probe, which is ended when the probe has an outcome. */
 	private ProbeScheduler.@Nullable Turn turn;
 
+	/**
+	 * Keeps the frequent recoveries of an unrelated route from cancelling the back-off.
+	 */
+	private volatile boolean probedEarly;
+
 	LaneGate(RouteScheduler scheduler, Mutex lock, Lane lane) {
 		this.scheduler = scheduler;
 		this.lock = lock;
@@ -99,8 +104,9 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	}
 
 	@Override
-	public boolean mayProbe() {
-		return oldest().filter(FailedDelivery::mayProbe).isPresent();
+	public boolean mayProbe(boolean early) {
+		return !(early && this.probedEarly)
+				&& oldest().filter(early ? FailedDelivery::mayProbeEarly : FailedDelivery::mayProbe).isPresent();
 	}
 
 	void awaitTurn(FailedDelivery entry) {
@@ -108,12 +114,14 @@ final class LaneGate implements ProbeScheduler.Waiter {
 		this.scheduler.probes.schedule(this, entry.cause(), entry.nextDelay());
 	}
 
-	/** Probes on the calling thread. */
+	/** Probes on the calling thread, unless the lane takes turns. */
 	@Override
 	public void resume(ProbeScheduler.Turn turn) {
 		this.turn = turn;
+		this.probedEarly = turn.early;
 		this.scheduler.route.endWait();
-		this.lane.runBeside(() -> resume(oldest().orElseThrow()));
+		this.lane.expectProbe();
+		this.lane.runBeside(Runnable::run, () -> resume(oldest().orElseThrow()));
 	}
 
 	private void resume(FailedDelivery entry) {
@@ -121,7 +129,10 @@ final class LaneGate implements ProbeScheduler.Waiter {
 			ProbeScheduler.Turn ended = this.turn;
 			this.turn = null;
 			if (ended != null) {
-				ended.end(outcome == Outcome.HANDLED);
+				ended.end();
+				if (outcome == Outcome.HANDLED) {
+					this.scheduler.probes.recovered(ended.cause);
+				}
 			}
 			if (outcome == Outcome.WAITS) {
 				awaitTurn(entry);

@@ -26,8 +26,6 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Degradation;
-import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.ReadOnlyConnections;
 import io.gobridge.mqtt.transaction.TransactionRefusals;
@@ -73,7 +71,7 @@ public final class Outages {
 
 	private final SessionClock clock;
 
-	private final Degradations degradations;
+	private final OutageReports reports;
 
 	private final FailureLog log;
 
@@ -95,7 +93,8 @@ public final class Outages {
 	 * Reads the outage settings of one route.
 	 * @param end the decision that follows the route's last retry
 	 */
-	public Outages(RouterContext context, Route route, MqttFailureDecision end, HandlerLife life, FailureLog log) {
+	public Outages(RouterContext context, Route route, MqttFailureDecision end, HandlerLife life, FailureLog log,
+			OutageReports reports) {
 		this.route = route;
 		this.settings = context.settings();
 		OnOutage declared = route.definition().onOutage();
@@ -106,7 +105,7 @@ public final class Outages {
 		this.failures = new OutageFailures(this.settings.outages().exceptions(), this.settings.outages().http());
 		this.life = life;
 		this.clock = context.clock();
-		this.degradations = context.ports().degradations();
+		this.reports = reports;
 		this.log = log;
 		this.ages = new ClockSteps(this.clock);
 	}
@@ -204,15 +203,17 @@ public final class Outages {
 		String exception = OutageFailures.describeWithoutText(failure);
 		String line = (inferred != null && inferred.line() != null) ? " at " + inferred.line() : "";
 		String reason = "route '" + this.route.id() + "' waits" + ((inferred != null)
-				? ", since most of its keys fail" + line : " for a dependency that is unavailable") + ": " + exception;
+				? ", since most of its keys fail" + line : " for a dependency that is unavailable");
 		String remedy = ((inferred != null) ? "Fix it, roll back, or give these messages up. They wait "
 				: "Restore the dependency; the route resumes by itself. Its messages wait ")
 				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ")
 				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "")
 				+ ((deduplicates() && TransactionRefusals.contains(failure)) ? TransactionRefusals.REMEDY + " " : "");
 		String text = OutageFailures.text(failure);
-		return () -> this.degradations.begin(Degradation.Reason.OUTAGE, this.route.id(), reason,
-				remedy + this.delayRemedy + Runbook.OUTAGE, text);
+		// An inferred outage needs its own report, from which an operator can give it up.
+		boolean mayShare = inferred == null && this.route.registration().isDynamic();
+		return () -> this.reports.begin(this.route.id(), mayShare,
+				new OutageReports.Report(reason, exception, remedy + this.delayRemedy + Runbook.OUTAGE, text));
 	}
 
 	/**
@@ -226,7 +227,7 @@ public final class Outages {
 
 	void reportEnd() {
 		this.delayRemedy = "";
-		this.degradations.end(Degradation.Reason.OUTAGE, this.route.id());
+		this.reports.end(this.route.id());
 	}
 
 	/**

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.failure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import io.gobridge.mqtt.router.dispatch.CallScope;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.runtime.Mutex;
 
@@ -11,7 +12,7 @@ import io.gobridge.mqtt.runtime.Mutex;
  * to stop. Such a call mostly waits for a connection, often for longer than
  * {@code shutdown.drain-timeout}.
  */
-final class ProbeInterrupt implements AutoCloseable {
+final class ProbeInterrupt implements CallScope {
 
 	/**
 	 * The delay before the interrupt, so that a probe can finish if its dependency is
@@ -27,10 +28,13 @@ final class ProbeInterrupt implements AutoCloseable {
 
 	private final Runnable withdraw;
 
+	private final Runnable afterCall;
+
 	private boolean closed;
 
-	/** Makes the calling thread the target of the interrupt, until {@link #close}. */
-	ProbeInterrupt(HandlerLife life) {
+	/** Makes the calling thread the target of the interrupt, until the call leaves it. */
+	ProbeInterrupt(HandlerLife life, Runnable afterCall) {
+		this.afterCall = afterCall;
 		this.life = life;
 		this.withdraw = life
 			.whenStopping(() -> CompletableFuture.delayedExecutor(GRACE_SECONDS, TimeUnit.SECONDS, Runnable::run)
@@ -47,6 +51,12 @@ final class ProbeInterrupt implements AutoCloseable {
 
 	@Override
 	public void close() {
+		leaveThread();
+		this.afterCall.run();
+	}
+
+	@Override
+	public void leaveThread() {
 		this.lock.run(() -> this.closed = true);
 		this.withdraw.run();
 		this.life.clearInterrupt();

@@ -3,20 +3,21 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
@@ -26,8 +27,12 @@ import io.gobridge.mqtt.runtime.Mutex;
  * number. One thread watches all waiters, and only while there are any.
  * <p>
  * Causes take turns, so a small outage does not queue behind a large one. Each success
- * starts two more probes of its cause beyond the limits, so the end of an outage spreads
- * quickly.
+ * starts two more probes at once, of the {@link CauseTree nearest causes}, so the end of
+ * an outage spreads quickly.
+ * <p>
+ * Probes go ahead of other lanes that wait for {@link LaneTurns}, and may hang. So
+ * scheduled probes take at most a quarter of the session's busy lanes, and a spreading
+ * recovery widens to another quarter. It can continue in up to half of them.
  */
 public final class ProbeScheduler {
 
@@ -44,22 +49,26 @@ public final class ProbeScheduler {
 	/** While all running probes hang, another begins after this many ticks. */
 	static final int MAX_STALLED_TICKS = 10;
 
+	private static final int[] ANY_CAUSE = {};
+
 	private static final Logger logger = LoggerFactory.getLogger(ProbeScheduler.class);
 
 	private final Executor executor;
 
 	private final HandlerLife life;
 
+	private final IntSupplier busyLanes;
+
 	private final Mutex lock = new Mutex();
 
-	/**
-	 * The waiting turns by cause, starting with the cause that is served next. Guarded by
-	 * the lock, like the next three fields.
-	 */
-	private final Map<String, Set<Turn>> waiting = new LinkedHashMap<>();
+	/** The waiting turns. Guarded by the lock, like the next four fields. */
+	private final CauseTree<Turn> waiting = new CauseTree<>();
 
 	/** The probes that count against the limit, oldest first. */
 	private final Set<Turn> running = new LinkedHashSet<>();
+
+	/** The probes that count against the session's busy lanes. */
+	private final Set<Turn> limited = new LinkedHashSet<>();
 
 	private int stalledTicks;
 
@@ -68,40 +77,43 @@ public final class ProbeScheduler {
 	/** Waits that end without a probe, and so need no turn. */
 	private final Queue<Turn> ending = new ConcurrentLinkedQueue<>();
 
-	public ProbeScheduler(Executor executor, HandlerLife life) {
+	/**
+	 * Creates the scheduler of a session.
+	 * @param busyLanes how many of the session's limited lanes may run at once
+	 */
+	public ProbeScheduler(Executor executor, HandlerLife life, IntSupplier busyLanes) {
+		this.busyLanes = busyLanes;
 		this.executor = executor;
 		this.life = life;
 	}
 
 	/**
 	 * Resumes a waiter once, after a delay or later. Never blocks.
-	 * @param cause equal for waiters that may depend on the same thing
+	 * @param cause see {@link CauseTree#pathOf}
 	 */
-	void schedule(Waiter waiter, String cause, Duration delay) {
+	void schedule(Waiter waiter, int[] cause, Duration delay) {
 		this.lock.run(() -> {
 			// Adds a tick if the watching thread runs, since its current tick is partly
 			// over.
 			long ticks = delay.dividedBy(TICK) + (this.watching ? 1 : 0);
-			enqueue(new Turn(waiter, cause, ticks));
+			this.waiting.add(cause, new Turn(waiter, cause, ticks));
 		});
 		watchIfNeeded();
 	}
 
-	private void enqueue(Turn turn) {
-		this.waiting.computeIfAbsent(turn.cause, (cause) -> new LinkedHashSet<>()).add(turn);
+	/** Starts further probes, since an outage with this cause has ended for a waiter. */
+	void recovered(int[] cause) {
+		// The first probe continues the recovery, and the second widens it.
+		for (int room : new int[] { lanesDividedBy(2), lanesDividedBy(4) }) {
+			Turn next = this.lock.<@Nullable Turn>get(() -> take(cause, true, room));
+			if (next != null) {
+				start(next);
+			}
+		}
 	}
 
-	private boolean dequeue(Turn turn) {
-		Set<Turn> turns = this.waiting.get(turn.cause);
-		if (turns == null || !turns.remove(turn)) {
-			return false;
-		}
-		// Moves the cause to the end of the map, so that other causes go first.
-		this.waiting.remove(turn.cause);
-		if (!turns.isEmpty()) {
-			this.waiting.put(turn.cause, turns);
-		}
-		return true;
+	private int lanesDividedBy(int divisor) {
+		return Math.max(1, this.busyLanes.getAsInt() / divisor);
 	}
 
 	private boolean hasWaiters() {
@@ -149,12 +161,13 @@ public final class ProbeScheduler {
 	 * they take other locks.
 	 */
 	private void checkWaiters() {
-		for (Turn turn : this.lock.get(() -> this.waiting.values().stream().flatMap(Set::stream).toList())) {
+		for (Turn turn : this.lock.get(this.waiting::all)) {
 			if (!turn.waiter.mustEnd()) {
-				boolean due = --turn.ticks <= 0 && turn.waiter.mayProbe();
-				this.lock.run(() -> turn.due = due);
+				boolean due = --turn.ticks <= 0 && turn.waiter.mayProbe(false);
+				turn.due = due;
+				turn.ready = due || turn.waiter.mayProbe(true);
 			}
-			else if (this.lock.get(() -> dequeue(turn))) {
+			else if (this.lock.get(() -> this.waiting.remove(turn.cause, turn))) {
 				this.ending.add(turn);
 			}
 		}
@@ -186,9 +199,11 @@ public final class ProbeScheduler {
 				oldest.remove();
 			}
 		}
+		this.limited.removeIf((turn) -> --turn.ticksInLane <= 0);
+
 		List<Turn> turns = new ArrayList<>();
 		while (turns.size() < MAX_PER_TICK && this.running.size() < MAX_RUNNING) {
-			Turn turn = takeDue(this.waiting.values());
+			Turn turn = take(ANY_CAUSE, false, lanesDividedBy(4));
 			if (turn == null) {
 				break;
 			}
@@ -198,26 +213,30 @@ public final class ProbeScheduler {
 		return turns;
 	}
 
-	private @Nullable Turn takeDue(Iterable<Set<Turn>> causes) {
-		for (Set<Turn> turns : causes) {
-			for (Turn turn : turns) {
-				if (turn.due) {
-					dequeue(turn);
-					this.running.add(turn);
-					return turn;
-				}
+	/**
+	 * Takes the turn that is nearest to a cause.
+	 * @param early whether the probe follows a recovery, and so need not be due
+	 * @param room how many such probes of limited lanes may run
+	 */
+	private @Nullable Turn take(int[] cause, boolean early, int room) {
+		boolean full = this.limited.stream().filter((other) -> other.early == early).count() >= room;
+		Predicate<Turn> suitable = (other) -> early ? other.ready : other.due;
+		Turn turn = full ? this.waiting.nearestUnlimited(cause, suitable) : this.waiting.nearest(cause, suitable);
+		if (turn != null) {
+			turn.early = early;
+			this.waiting.remove(turn.cause, turn);
+			this.running.add(turn);
+			if (CauseTree.isLimited(turn.cause)) {
+				this.limited.add(turn);
 			}
 		}
-		return null;
+		return turn;
 	}
 
 	private void start(Turn turn) {
 		if (!execute(() -> turn.waiter.resume(turn))) {
-			this.lock.run(() -> {
-				this.running.remove(turn);
-				enqueue(turn);
-			});
-			watchIfNeeded();
+			turn.end();
+			schedule(turn.waiter, turn.cause, Duration.ZERO);
 		}
 	}
 
@@ -243,8 +262,12 @@ public final class ProbeScheduler {
 		/** Whether the wait is over without a probe. Must not block. */
 		boolean mustEnd();
 
-		/** Whether a probe that is due makes sense now. Must not block. */
-		boolean mayProbe();
+		/**
+		 * Whether a probe makes sense now. Must not block.
+		 * @param early whether the reason is another waiter's recovery, and not the end
+		 * of a delay
+		 */
+		boolean mayProbe(boolean early);
 
 		/**
 		 * Probes or ends the wait, on a thread that may block. The waiter must end the
@@ -259,29 +282,34 @@ public final class ProbeScheduler {
 
 		private final Waiter waiter;
 
-		private final String cause;
+		final int[] cause;
 
 		/** The ticks until the probe is due, counted down by the watching thread. */
 		private long ticks;
 
-		private boolean due;
+		/** The ticks until a probe that hangs stops counting as a busy lane. */
+		private long ticksInLane = LaneTurns.LONGEST_CALL.dividedBy(TICK);
 
-		private Turn(Waiter waiter, String cause, long ticks) {
+		private volatile boolean due;
+
+		/** Whether another waiter's recovery may start the probe. */
+		private volatile boolean ready;
+
+		/** Whether such a recovery has started it. */
+		boolean early;
+
+		private Turn(Waiter waiter, int[] cause, long ticks) {
 			this.waiter = waiter;
 			this.cause = cause;
 			this.ticks = ticks;
 		}
 
 		/** Makes room for another probe. */
-		void end(boolean succeeded) {
-			ProbeScheduler.this.lock.run(() -> ProbeScheduler.this.running.remove(this));
-			for (int i = 0; succeeded && i < 2; i++) {
-				Turn next = ProbeScheduler.this.lock
-					.get(() -> takeDue(List.of(ProbeScheduler.this.waiting.getOrDefault(this.cause, Set.of()))));
-				if (next != null) {
-					start(next);
-				}
-			}
+		void end() {
+			ProbeScheduler.this.lock.run(() -> {
+				ProbeScheduler.this.running.remove(this);
+				ProbeScheduler.this.limited.remove(this);
+			});
 		}
 
 	}

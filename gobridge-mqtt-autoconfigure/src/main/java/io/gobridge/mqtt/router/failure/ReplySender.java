@@ -192,9 +192,18 @@ public final class ReplySender implements ReplyHandling {
 	}
 
 	@Override
-	public void awaitBacklog(CompletableFuture<?> call) throws Exception {
-		while (!backlog().isDone() && !call.isDone()) {
-			this.life.await(CompletableFuture.anyOf(backlog(), call).exceptionally((failure) -> null));
+	public CompletableFuture<?> backlogEnd(CompletableFuture<?> call) {
+		CompletableFuture<Void> end = new CompletableFuture<>();
+		completeAfterBacklog(end, call);
+		return end;
+	}
+
+	private void completeAfterBacklog(CompletableFuture<Void> end, CompletableFuture<?> call) {
+		if (backlog().isDone() || call.isDone()) {
+			end.complete(null);
+		}
+		else {
+			CompletableFuture.anyOf(backlog(), call).whenComplete((result, failure) -> completeAfterBacklog(end, call));
 		}
 	}
 

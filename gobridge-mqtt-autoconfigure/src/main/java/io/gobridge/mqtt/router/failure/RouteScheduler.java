@@ -111,10 +111,16 @@ public final class RouteScheduler implements KeyWaits {
 
 	private int keysInOutage;
 
+	/**
+	 * The last failure for which a key waits out an outage, as a {@link CauseTree} path.
+	 */
+	private volatile int[] lastCause;
+
 	public RouteScheduler(RouterContext context, Route route, FailureDecisions decisions, Outages outages,
 			ProbeScheduler probes, HandlerLife life, FailureLog log) {
 		RouterSettings.Inbox inbox = context.settings().inbox();
 		this.route = route;
+		this.lastCause = CauseTree.pathOf(route);
 		this.isolates = inbox.enabled() && inbox.isolateFailures();
 		this.decisions = decisions;
 		this.outages = outages;
@@ -259,7 +265,7 @@ public final class RouteScheduler implements KeyWaits {
 
 	/**
 	 * Holds the key of a message until its retry.
-	 * @return {@code false} if the message has to wait on its thread
+	 * @return {@code false} if the message has to wait in its lane
 	 */
 	boolean holdForRetry(RoutedDelivery delivery, FailureHistory history, Throwable failure, Duration delay) {
 		history.outageFailures = 0;
@@ -286,6 +292,7 @@ public final class RouteScheduler implements KeyWaits {
 		String exception = OutageFailures.describeWithoutText(failure);
 		BooleanSupplier postponed = wait.postponement(failure);
 		Runnable report = this.outages.prepareReport(failure, true, inferred);
+		this.lastCause = CauseTree.pathOf(delivery, failure);
 		return change(() -> {
 			KeyGate gate = close(delivery, cause, history, exception);
 			if (gate == null) {
@@ -357,8 +364,9 @@ public final class RouteScheduler implements KeyWaits {
 		}
 		String key = key(delivery);
 		FailureHistory history = FailureHistory.of(delivery);
-		update(() -> {
+		boolean recovered = change(() -> {
 			boolean inOutage = this.keysInOutage > 0;
+			boolean probed = inOutage && isProbe(key);
 			boolean delayed = this.evidence.delays();
 			List<FailureCause> blamed = this.blame.succeeded(key, history, delivery.delivery().receivedAt());
 			blamed.forEach((cause) -> this.log.causeBlamed(this.route, cause));
@@ -377,7 +385,11 @@ public final class RouteScheduler implements KeyWaits {
 				this.order.succeeded(inSlowBranch || (gate != null && gate.cause == Cause.OUTAGE)).forEach(this::open);
 			}
 			endInferredOutage(!blamed.isEmpty() || history.outageFailures > 0);
+			return gate != null && gate.cause == Cause.OUTAGE && (probed || this.keysInOutage == 0);
 		});
+		if (recovered) {
+			this.probes.recovered(this.lastCause);
+		}
 	}
 
 	/**
@@ -540,7 +552,7 @@ public final class RouteScheduler implements KeyWaits {
 		}
 		opened.forEach((gate) -> gate.messages.resume());
 		if (needsTurn) {
-			this.probes.schedule(this.keyTurns, this.route.id(), Duration.ZERO);
+			this.probes.schedule(this.keyTurns, this.lastCause, Duration.ZERO);
 		}
 		return result;
 	}
@@ -577,6 +589,7 @@ public final class RouteScheduler implements KeyWaits {
 		KeyGate gate = new KeyGate(messages, delivery.group(), cause, history, exception);
 		gate.since = (last != null) ? last.since : this.clock.now();
 		gate.begun = this.clock.nanoTime();
+		gate.lane = delivery.lane();
 		// A key that is known to fail slowly ranks lower, so that keys without any
 		// outcome are tried first.
 		gate.outageFailures += (cause == Cause.UNTRIED && this.rests.isSlow(gate.owner())) ? 1 : 0;
@@ -678,9 +691,9 @@ public final class RouteScheduler implements KeyWaits {
 		}
 
 		@Override
-		public boolean mayProbe() {
+		public boolean mayProbe(boolean early) {
 			return !RouteScheduler.this.route.isPaused()
-					&& RouteScheduler.this.lock.get(() -> RouteScheduler.this.order.due().findAny().isPresent());
+					&& RouteScheduler.this.lock.get(() -> RouteScheduler.this.order.due(early).findAny().isPresent());
 		}
 
 		@Override
@@ -692,12 +705,13 @@ public final class RouteScheduler implements KeyWaits {
 					// in the inbox.
 					List.copyOf(RouteScheduler.this.keyGates.values()).forEach(RouteScheduler.this::remove);
 				}
-				KeyGate probe = mayProbe() ? RouteScheduler.this.order.takeProbe() : null;
+				KeyGate probe = mayProbe(next.early) ? RouteScheduler.this.order.takeProbe(next.early) : null;
 				if (probe == null) {
-					next.end(false);
+					next.end();
 				}
 				else {
 					replaceTurn(next);
+					Objects.requireNonNull(probe.lane).expectProbe();
 					open(probe);
 				}
 			});
@@ -713,7 +727,7 @@ public final class RouteScheduler implements KeyWaits {
 
 		private void replaceTurn(ProbeScheduler.@Nullable Turn next) {
 			if (this.turn != null) {
-				this.turn.end(false);
+				this.turn.end();
 			}
 			this.turn = next;
 		}

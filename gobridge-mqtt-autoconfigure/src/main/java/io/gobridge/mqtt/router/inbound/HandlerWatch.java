@@ -256,7 +256,8 @@ public final class HandlerWatch {
 			return now - since >= this.settings.stuckAfter().toNanos();
 		};
 		Consumer<Participant> visitor = (delivery) -> {
-			if (delivery instanceof RoutedDelivery routed && (routed.isWithdrawn() || routed.isRedriven())) {
+			if (delivery instanceof RoutedDelivery routed && (routed.isWithdrawn() || routed.isRedriven()
+					|| (routed.lane().awaitsTurn() && !routed.isRunning()))) {
 				return;
 			}
 			Work work = new Work(delivery, (delivery instanceof RoutedDelivery routed) ? routed.runningProbe() : 0);

@@ -25,6 +25,7 @@ import io.gobridge.mqtt.router.failure.DeliveryRecoverer;
 import io.gobridge.mqtt.router.failure.FailureDecisions;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.FailurePolicy;
+import io.gobridge.mqtt.router.failure.OutageReports;
 import io.gobridge.mqtt.router.failure.Outages;
 import io.gobridge.mqtt.router.failure.ProbeScheduler;
 import io.gobridge.mqtt.router.failure.RedeliveryCounter;
@@ -35,6 +36,7 @@ import io.gobridge.mqtt.router.inbox.InboxRouting;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.LaneSettings;
+import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.AnsweredRequests;
 import io.gobridge.mqtt.router.support.RouterContext;
@@ -68,6 +70,14 @@ final class RouteSet {
 
 	private final Traffic traffic;
 
+	private final OutageReports outageReports;
+
+	/**
+	 * Sends the replies of routes that take turns, and decides about their stored
+	 * retries.
+	 */
+	private final Executor limitedThreads;
+
 	private final Map<RouteRegistration, RouteDispatch> dispatches = new LinkedHashMap<>();
 
 	private final Set<RouteDispatch> paused = new HashSet<>();
@@ -91,6 +101,9 @@ final class RouteSet {
 		this.batches = batches;
 		this.log = log;
 		this.traffic = traffic;
+		this.outageReports = new OutageReports(context);
+		LaneTurns.Share turns = lanes.turns();
+		this.limitedThreads = (turns != null) ? turns.beside(lanes.executor()) : lanes.executor();
 		this.life = newLife(null);
 		this.redeliveries = new RedeliveryCounter(context.settings(), context.clock(), context.ports().degradations());
 		this.recoverer = new DeliveryRecoverer(context, this.redeliveries, deadLetters, retries, log);
@@ -131,12 +144,18 @@ final class RouteSet {
 		this.draining.clear();
 		this.behindPrevious.clear();
 		this.traffic.start();
+		this.outageReports.reset();
 		this.life = newLife(inbox);
 	}
 
 	private Life newLife(@Nullable InboxRouting inbox) {
 		HandlerLife handlers = new HandlerLife(this.context.ports().ours(), this.context.clock());
-		return new Life(handlers, new ProbeScheduler(this.lanes.executor(), handlers), inbox);
+		LaneTurns.Share turns = this.lanes.turns();
+		if (turns != null) {
+			handlers.whenStopping(() -> turns.widestRoute(0));
+		}
+		return new Life(handlers, new ProbeScheduler(this.lanes.executor(), handlers,
+				(turns != null) ? turns::allowance : () -> Integer.MAX_VALUE), inbox);
 	}
 
 	/** The inbox of this life, if there is one. */
@@ -178,6 +197,16 @@ final class RouteSet {
 			this.dispatches.computeIfAbsent(registration, (route) -> add(route, this.traffic.add(route.id())));
 		}
 		this.batches.of(all());
+		LaneTurns.Share turns = this.lanes.turns();
+		if (turns != null && !life().isStopping()) {
+			turns.widestRoute(this.dispatches.values()
+				.stream()
+				.map(RouteDispatch::route)
+				.filter(Route::takesTurns)
+				.mapToInt(Route::lanes)
+				.max()
+				.orElse(0));
+		}
 		return gone.size() > successors.size();
 	}
 
@@ -216,10 +245,10 @@ final class RouteSet {
 		if (this.retries != null && decisions.end() == MqttFailureDecision.RETRY_LATER) {
 			this.retries.expect();
 		}
-		Executor executor = route.context().on(this.lanes.executor());
+		Executor executor = route.context().on(route.takesTurns() ? this.limitedThreads : this.lanes.executor());
 		HandlerLife life = life();
 		ProbeScheduler probes = this.life.probes();
-		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log);
+		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log, this.outageReports);
 		RouteScheduler scheduler = new RouteScheduler(this.context, route, decisions, outages, probes, life, this.log);
 		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
 				new FailurePolicy(route, decisions, outages, scheduler, this.recoverer, executor, life, this.log),

@@ -48,6 +48,12 @@ final class JournalRecorder implements CallRecorder {
 	}
 
 	@Override
+	public boolean waitsForSuspects(RoutedDelivery delivery) {
+		InboxEntry entry = entry(delivery);
+		return entry != null && this.journal.isSuspect(entry) && delivery.runningProbe() == 0;
+	}
+
+	@Override
 	public boolean crashesProcess(RoutedDelivery delivery) {
 		InboxEntry entry = entry(delivery);
 		return entry != null && this.journal.crashes(entry) >= MAX_CRASHES;

@@ -94,6 +94,11 @@ final class ReplicaRecorder implements CallRecorder {
 	}
 
 	@Override
+	public boolean waitsForSuspects(RoutedDelivery delivery) {
+		return this.recorder.waitsForSuspects(delivery);
+	}
+
+	@Override
 	public boolean crashesProcess(RoutedDelivery delivery) {
 		return this.recorder.crashesProcess(delivery);
 	}

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.lane;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -29,6 +31,9 @@ public final class HandlerLife {
 	private final SessionClock clock;
 
 	private final Set<CompletableFuture<Boolean>> delays = ConcurrentHashMap.newKeySet();
+
+	private final AtomicReference<CompletableFuture<Void>> lastSuspect = new AtomicReference<>(
+			CompletableFuture.completedFuture(null));
 
 	private volatile boolean stopped;
 
@@ -52,6 +57,15 @@ public final class HandlerLife {
 	 */
 	public boolean mayBegin() {
 		return this.ours.getAsBoolean();
+	}
+
+	/**
+	 * Queues a call that has to run alone after a crash.
+	 * @param begun to be completed when the call has begun, or never will
+	 * @return completes when the call is the first in the queue
+	 */
+	public CompletableFuture<Void> queueSuspect(CompletableFuture<Void> begun) {
+		return Objects.requireNonNull(this.lastSuspect.getAndSet(begun));
 	}
 
 	/** Running handlers may finish; nothing is retried. */

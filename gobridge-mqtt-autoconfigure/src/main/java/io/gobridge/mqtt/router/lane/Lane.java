@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,12 @@ public final class Lane {
 
 	private final int qos0Capacity;
 
+	/** Only a lane that takes {@link LaneTurns turns} has them. */
+	private final @Nullable WaitingWorkers waitingWorkers;
+
+	private volatile Runnable progressFlush = () -> {
+	};
+
 	private final Mutex lock = new Mutex();
 
 	private final Deque<LaneTask> queue = new ArrayDeque<>(0);
@@ -73,6 +80,8 @@ public final class Lane {
 		this.name = name;
 		this.executor = settings.executor();
 		this.qos0Capacity = settings.qos0Capacity();
+		LaneTurns.Share turns = settings.turns();
+		this.waitingWorkers = (turns != null) ? new WaitingWorkers(turns, this::execute) : null;
 	}
 
 	/**
@@ -113,22 +122,57 @@ public final class Lane {
 
 	private void startWorker() {
 		try {
-			this.executor.execute(new Worker(this, new ArrayDeque<>(4), true)::work);
+			start(new Worker(this, new ArrayDeque<>(4), true), false);
 		}
-		catch (Exception | Error ex) {
-			// Out of threads, or the executor has been closed before the lane. Without
-			// another attempt a full Receive Maximum would never bring the next offer.
+		catch (Error ex) {
+			// Out of memory. The next offer or the watch over the handlers tries again.
 			this.lock.run(() -> this.working = false);
-			retryInASecond(this::rescheduleIfNeeded, ex);
+			logger.error("Lane {} cannot begin its work yet", this.name, ex);
 		}
 	}
 
-	private void retryInASecond(Runnable attempt, Throwable failure) {
-		if (!isStopped()) {
-			logger.error("No thread is available for lane {}. Its messages wait, and it tries again in a second",
-					this.name, failure);
-			CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(attempt);
+	/** See {@link WaitingWorkers#start}. */
+	void start(Worker worker, boolean endsWait) {
+		if (this.waitingWorkers != null) {
+			this.waitingWorkers.start(worker, endsWait);
 		}
+		else {
+			execute(() -> worker.work(null));
+		}
+	}
+
+	WaitingWorkers waitingWorkers() {
+		return Objects.requireNonNull(this.waitingWorkers);
+	}
+
+	public boolean awaitsTurn() {
+		return this.waitingWorkers != null && this.waitingWorkers.awaitTurn();
+	}
+
+	/** See {@link WaitingWorkers#expectProbe()}. */
+	public void expectProbe() {
+		if (this.waitingWorkers != null) {
+			this.waitingWorkers.expectProbe();
+		}
+	}
+
+	/** Lets the lane end without waiting for a turn, for a stop or an edit. */
+	public void finish() {
+		if (this.waitingWorkers != null) {
+			this.waitingWorkers.finish();
+		}
+	}
+
+	/**
+	 * Sets what records the end of the last call when a turn ends. Otherwise a crash
+	 * would find that call running while the lane waits.
+	 */
+	public void flushProgressWith(Runnable flush) {
+		this.progressFlush = flush;
+	}
+
+	void flushProgress() {
+		this.progressFlush.run();
 	}
 
 	void rescheduleIfNeeded() {
@@ -213,10 +257,18 @@ public final class Lane {
 		return this.lock.get(() -> !this.exiting.isEmpty() && this.exiting.containsAll(this.threads));
 	}
 
-	/** Makes the calling thread a worker beside the lane's own, from a first step on. */
-	@RunsOn(RunsOn.Kind.HANDLER)
-	public void runBeside(Runnable step) {
-		new Worker(this, new ArrayDeque<>(List.of(step)), false).work();
+	/**
+	 * Runs a worker beside the lane's own, from a first step on.
+	 * @param thread runs it, unless the lane takes turns
+	 */
+	public void runBeside(Executor thread, Runnable step) {
+		Worker worker = new Worker(this, new ArrayDeque<>(List.of(step)), false);
+		if (this.waitingWorkers != null) {
+			start(worker, true);
+		}
+		else {
+			thread.execute(() -> worker.work(null));
+		}
 	}
 
 	/** Runs work that may block on another thread, outside the order of the lane. */
@@ -225,7 +277,12 @@ public final class Lane {
 			this.executor.execute(work);
 		}
 		catch (RuntimeException | Error ex) {
-			retryInASecond(() -> execute(work), ex);
+			// Even a stopped lane has to give its turn back.
+			if (this.waitingWorkers != null || !isStopped()) {
+				logger.error("No thread is available for lane {}. Its messages wait, and it tries again in a second",
+						this.name, ex);
+				CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> execute(work));
+			}
 		}
 	}
 
@@ -363,6 +420,9 @@ public final class Lane {
 		this.lock.run(() -> this.threads.stream()
 			.filter((thread) -> !this.exiting.contains(thread))
 			.forEach(Thread::interrupt));
+		if (this.waitingWorkers != null) {
+			this.waitingWorkers.stop();
+		}
 	}
 
 	@Override

@@ -31,6 +31,8 @@ public final class Route {
 
 	private final Lane[] lanes;
 
+	private final boolean takesTurns;
+
 	private final InboundMemory memory;
 
 	private final AtomicInteger waits = new AtomicInteger();
@@ -49,15 +51,22 @@ public final class Route {
 		this.order = registration.definition().order();
 		this.context = DeliveryContext.of(registration.session(), registration.id());
 		Executor inContext = this.context.on(Runnable::run);
+		this.takesTurns = common.turns() != null && registration.isDynamic();
+		LaneSettings settings = this.takesTurns ? common : common.withoutTurns();
 		int declared = registration.definition().concurrency();
 		this.lanes = new Lane[(declared > 0) ? declared : common.concurrency()];
 		for (int i = 0; i < this.lanes.length; i++) {
-			this.lanes[i] = new Lane(id() + "#" + i, common, memory.newAccount(), inContext);
+			this.lanes[i] = new Lane(id() + "#" + i, settings, memory.newAccount(), inContext);
 		}
 	}
 
 	public String id() {
 		return this.registration.id();
+	}
+
+	/** Whether its lanes are limited by {@link LaneTurns}. */
+	public boolean takesTurns() {
+		return this.takesTurns;
 	}
 
 	public RouteRegistration registration() {

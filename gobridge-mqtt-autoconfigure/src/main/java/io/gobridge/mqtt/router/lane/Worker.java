@@ -3,6 +3,7 @@ package io.gobridge.mqtt.router.lane;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
@@ -10,12 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.ElasticPool;
 
 /**
  * A thread that runs the work of a {@link Lane}, a queue whose tasks run one at a time. A
  * task may continue in further <i>steps</i>, which the worker keeps on a stack. A call of
  * application code is always the last action of a step, so all remaining work is on that
  * stack. A successor thread can therefore take over from a thread that hangs in a call.
+ * <p>
+ * In a lane that takes {@link LaneTurns turns}, a worker does not block to wait for a
+ * future or a turn. It ends, and a successor continues with its steps.
  * <p>
  * Only the worker's thread uses the steps. They pass to the successor while that thread
  * is in a call.
@@ -34,6 +39,16 @@ public final class Worker {
 	private final boolean takesTasks;
 
 	private volatile boolean relieved;
+
+	private LaneTurns.@Nullable Turn turn;
+
+	/**
+	 * Whether the lane has had a call in this turn, and so lets waiting lanes go next.
+	 */
+	private boolean served;
+
+	/** Passes the steps to a successor, once the current step has ended. */
+	private @Nullable Runnable suspension;
 
 	Worker(Lane lane, Deque<Runnable> steps, boolean takesTasks) {
 		this.lane = lane;
@@ -73,8 +88,72 @@ public final class Worker {
 		return (first) -> {
 			this.steps.push(ended);
 			this.steps.push(first);
-			this.lane.execute(new Worker(this.lane, this.steps, this.takesTasks)::work);
+			endTurn();
+			this.lane.start(successor(), true);
 		};
+	}
+
+	private Worker successor() {
+		Worker successor = new Worker(this.lane, this.steps, this.takesTasks);
+		successor.served = this.served;
+		return successor;
+	}
+
+	/**
+	 * Gives up the thread and the turn until a stage completes or the lane stops. Only as
+	 * the last action of a step, in a lane that takes turns.
+	 * @param step runs first afterwards, perhaps with a spare turn
+	 */
+	public void suspend(CompletionStage<?> until, Runnable step) {
+		this.steps.push(step);
+		this.suspension = () -> this.lane.waitingWorkers().startAfter(until, successor());
+	}
+
+	/**
+	 * Postpones a step that calls a handler, if the calling worker's turn does not count.
+	 * @return whether the step runs later; the caller then has to return at once
+	 */
+	public static boolean postponesForTurn(Runnable step) {
+		Worker worker = current();
+		if (worker.mayCall()) {
+			return false;
+		}
+		worker.steps.push(step);
+		worker.suspension = () -> worker.lane.start(worker.successor(), false);
+		return true;
+	}
+
+	private boolean mayCall() {
+		return this.turn == null || this.lane.waitingWorkers().mayCall(this.turn);
+	}
+
+	/**
+	 * Notes that the lane gets its call of this turn. Collecting a batch is no call, so
+	 * it does not end the turn.
+	 */
+	public void markServed() {
+		if (this.turn != null) {
+			this.served = true;
+			this.lane.waitingWorkers().callBegins();
+		}
+	}
+
+	/**
+	 * Runs a write to the journal, which may wait for the disk or the lease. That time
+	 * does not make a long call, since further lanes would only wait in the same place.
+	 */
+	public void untimed(Runnable write) {
+		if (this.turn == null) {
+			write.run();
+			return;
+		}
+		this.turn.stopClock();
+		try {
+			write.run();
+		}
+		finally {
+			this.turn.restartClock();
+		}
 	}
 
 	public boolean isRelieved() {
@@ -82,24 +161,59 @@ public final class Worker {
 	}
 
 	@RunsOn(RunsOn.Kind.HANDLER)
-	void work() {
+	void work(LaneTurns.@Nullable Turn granted) {
+		this.turn = granted;
+		if (granted != null) {
+			granted.restartClock();
+		}
 		Worker outer = CURRENT.get();
 		CURRENT.set(this);
 		try {
 			this.lane.runInContext(this::takeSteps);
+			if (granted != null && !this.relieved) {
+				untimed(this.lane::flushProgress);
+			}
 		}
 		finally {
 			CURRENT.set(outer);
-			if (this.takesTasks && !this.relieved) {
-				this.lane.workerEnded();
+			if (!this.relieved && granted != null) {
+				// The lane that gets the turn also gets this thread.
+				ElasticPool.endWith(this::leave);
+			}
+			else if (!this.relieved) {
+				leave();
 			}
 		}
 	}
 
+	private void leave() {
+		try {
+			if (this.suspension != null) {
+				this.suspension.run();
+			}
+			else if (this.takesTasks) {
+				this.lane.workerEnded();
+			}
+		}
+		finally {
+			endTurn();
+		}
+	}
+
+	private void endTurn() {
+		if (this.turn != null) {
+			this.turn.end();
+		}
+	}
+
+	private boolean keepsTurn() {
+		return this.turn == null || (mayCall() && !(this.served && this.turn.isContended()));
+	}
+
 	private void takeSteps() {
-		while (!this.relieved) {
+		while (!this.relieved && this.suspension == null) {
 			Runnable step = this.steps.poll();
-			LaneTask task = (step == null && this.takesTasks) ? this.lane.nextTask() : null;
+			LaneTask task = (step == null && this.takesTasks && keepsTurn()) ? this.lane.nextTask() : null;
 			try {
 				if (step != null) {
 					step.run();

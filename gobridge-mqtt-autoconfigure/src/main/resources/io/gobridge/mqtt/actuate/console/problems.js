@@ -69,7 +69,9 @@ function textOf({ problem, cause }) {
 
 function describeOthers(others) {
 	const subjects = others.map(({ subject }) => subject).filter(Boolean);
-	return (subjects.length === others.length) ? `Also ${shorten(some(subjects), BRIEF)}` : `And ${count(others.length)} more`;
+	// A problem without a subject may stand for many routes.
+	const total = others.reduce((sum, { problem }) => sum + Number(/^(\d+) more route/.exec(problem)?.[1] ?? 1), 0);
+	return (subjects.length === others.length) ? `Also ${shorten(some(subjects), BRIEF)}` : `And ${count(total)} more`;
 }
 
 function updateBox(box, group) {

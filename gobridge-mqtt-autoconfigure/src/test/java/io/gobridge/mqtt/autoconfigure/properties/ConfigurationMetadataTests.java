@@ -81,6 +81,7 @@ class ConfigurationMetadataTests {
 		table.put("topology.refresh-interval", "5s");
 		table.put("topology.max-sessions", "200");
 		table.put("json-mapper", NONE);
+		table.put("max-busy-lanes", NONE);
 		table.put("lifecycle.consumer-phase", Integer.toString(LifecycleProperties.DEFAULT_CONSUMER_PHASE));
 		table.put("lifecycle.publisher-phase", Integer.toString(LifecycleProperties.DEFAULT_PUBLISHER_PHASE));
 		table.put("url", "mqtt://localhost:1883");

@@ -166,6 +166,10 @@ final class Cluster implements AutoCloseable {
 				keys.add(route + "transaction-size=20");
 			}
 		}
+		if (this.setup.provided() && classPath.equals(ClassPaths.BUILD)) {
+			// Fewer than a route may have, so that its lanes wait for turns.
+			keys.add("max-busy-lanes=2");
+		}
 		return keys;
 	}
 

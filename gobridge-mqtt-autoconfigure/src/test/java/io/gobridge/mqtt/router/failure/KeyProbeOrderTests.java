@@ -91,11 +91,11 @@ class KeyProbeOrderTests {
 	@Test
 	void aProbeThatHangsIsPassedOverAfterAMinute() {
 		add(2, Cause.UNTRIED);
-		assertThat(this.order.takeProbe()).isNotNull();
+		assertThat(this.order.takeProbe(false)).isNotNull();
 		this.clock.advance(Duration.ofSeconds(59));
-		assertThat(this.order.due()).isEmpty();
+		assertThat(this.order.due(false)).isEmpty();
 		this.clock.advance(Duration.ofSeconds(1));
-		assertThat(this.order.due()).isNotEmpty();
+		assertThat(this.order.due(false)).isNotEmpty();
 	}
 
 	@Test
@@ -131,7 +131,7 @@ class KeyProbeOrderTests {
 			if (othersSucceed) {
 				this.order.succeeded(false);
 			}
-			KeyGate probe = this.order.takeProbe();
+			KeyGate probe = this.order.takeProbe(false);
 			if (probe != null) {
 				keys.add(probe.owner());
 				this.clock.advance(each);

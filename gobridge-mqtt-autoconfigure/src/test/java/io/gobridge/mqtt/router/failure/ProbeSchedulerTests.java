@@ -27,8 +27,8 @@ class ProbeSchedulerTests implements ProbeScheduler.Waiter {
 				throw new RejectedExecutionException();
 			}
 			thread.start();
-		}, this.life);
-		scheduler.schedule(this, "outage", Duration.ofHours(1));
+		}, this.life, () -> 1);
+		scheduler.schedule(this, new int[1], Duration.ofHours(1));
 		this.life.stop();
 		await().until(() -> !watcher.join().isAlive());
 		assertThat(this.resumed).isCompleted();
@@ -40,7 +40,7 @@ class ProbeSchedulerTests implements ProbeScheduler.Waiter {
 	}
 
 	@Override
-	public boolean mayProbe() {
+	public boolean mayProbe(boolean early) {
 		return true;
 	}
 

@@ -1,0 +1,211 @@
+package io.gobridge.mqtt.router.dispatch;
+
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.router.lane.Worker;
+import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.transaction.UnreadableFailure;
+
+/**
+ * One call that a {@link CallRunner} makes, from its entry in the crash journal to its
+ * outcome. If the lane has to wait for the handler's future, it blocks its thread. A lane
+ * that takes turns gives up its thread and its turn instead, and another thread reports
+ * the outcome.
+ */
+final class CallRun {
+
+	private final CallRunner runner;
+
+	private final List<RoutedDelivery> deliveries;
+
+	private final CallRecorder journal;
+
+	private final CallScope scope;
+
+	private final CallRunner.Outcome outcome;
+
+	/** The worker that makes the call. */
+	private Worker worker = Worker.current();
+
+	/** Lets the next suspect follow, if this call has queued as one. */
+	private @Nullable CompletableFuture<Void> begun;
+
+	/** Work that belongs to the call, and that the lane awaits without a thread. */
+	private @Nullable CompletableFuture<?> unfinished;
+
+	CallRun(CallRunner runner, List<RoutedDelivery> deliveries, CallRecorder journal, CallScope scope,
+			CallRunner.Outcome outcome) {
+		this.runner = runner;
+		this.deliveries = deliveries;
+		this.journal = journal;
+		this.scope = scope;
+		this.outcome = outcome;
+	}
+
+	/** Like {@link #call}, for work that uses up the lane's turn. */
+	void callHandler(boolean awaits, CallRunner.Work work) {
+		this.worker.markServed();
+		call(awaits, work);
+	}
+
+	/**
+	 * Makes the call, and reports its outcome.
+	 * @param awaits whether the outcome waits for the stage that the work returns
+	 */
+	void call(boolean awaits, CallRunner.Work work) {
+		if (this.runner.route().takesTurns() && this.deliveries.size() == 1
+				&& this.journal.waitsForSuspects(this.deliveries.get(0))) {
+			// The suspects of a crash run one at a time. Only the next one blocks for
+			// that,
+			// or they would hold all turns.
+			this.begun = new CompletableFuture<>();
+			CompletableFuture<Void> first = this.runner.life().queueSuspect(this.begun);
+			if (!first.isDone()) {
+				this.scope.leaveThread();
+				this.worker.suspend(first, () -> callAsNextSuspect(awaits, work));
+				return;
+			}
+		}
+		callNow(awaits, work);
+	}
+
+	private void callAsNextSuspect(boolean awaits, CallRunner.Work work) {
+		if (this.runner.life().isStopped()) {
+			end(null, new CancellationException("The session stopped before the handler was called"));
+			return;
+		}
+		// The other suspects wait for this one, so it goes ahead of ordinary lanes.
+		this.deliveries.get(0).lane().expectProbe();
+		if (!Worker.postponesForTurn(() -> callAsNextSuspect(awaits, work))) {
+			this.worker = Worker.current();
+			this.worker.markServed();
+			callNow(awaits, work);
+		}
+	}
+
+	private void callNow(boolean awaits, CallRunner.Work work) {
+		CompletionStage<?> stage = null;
+		Throwable failure = null;
+		this.deliveries.forEach(RoutedDelivery::enterCall);
+		try {
+			// A call can be abandoned only if the inbox or the dead-letter store has its
+			// message.
+			boolean abandonable = this.runner.recorder() != CallRecorder.NONE
+					|| (!this.deliveries.isEmpty() && this.deliveries.get(0).isRedriven());
+			stage = abandonable ? runAbandonable(work) : work.run(null);
+			if (awaits && stage != null && awaitOnThread(stage)) {
+				stage = null;
+			}
+		}
+		catch (Throwable ex) {
+			stage = null;
+			failure = UnreadableFailure.replace(ex);
+		}
+		this.deliveries.forEach(RoutedDelivery::leaveCall);
+		if (this.worker.isRelieved()) {
+			this.scope.close();
+		}
+		else if (stage != null && awaits) {
+			endAfter(stage.toCompletableFuture(), null);
+		}
+		else if (stage != null && this.unfinished != null) {
+			// The stage fails at once if an operator abandons the call.
+			endAfter(CompletableFuture.anyOf(this.unfinished, stage.toCompletableFuture()), stage);
+		}
+		else {
+			end(stage, failure);
+		}
+	}
+
+	private @Nullable CompletionStage<?> runAbandonable(CallRunner.Work work) throws Exception {
+		try {
+			this.worker.untimed(() -> this.journal.called(this.deliveries));
+		}
+		finally {
+			if (this.begun != null) {
+				this.begun.complete(null);
+			}
+		}
+		AbandonableCall running = new AbandonableCall(this.runner.clock().now(), this.journal::admit, this::returned,
+				() -> this.worker.relieve(() -> this.runner.report(this.deliveries, this.outcome, null,
+						new AbandonableCall.AbandonedException())));
+		CompletionStage<?> stage;
+		try {
+			stage = work.run(running);
+		}
+		catch (Throwable ex) {
+			running.threw(ex);
+			this.worker.untimed(this.journal::threw);
+			throw ex;
+		}
+		CompletionStage<?> abandonable = running.returned(stage);
+		if (abandonable != null && stage == this.unfinished) {
+			// It completes a moment later, and the lane's next message must not pass it.
+			this.unfinished = abandonable.toCompletableFuture();
+		}
+		return abandonable;
+	}
+
+	private void returned() {
+		// Unfinished work can still crash the process, so its call stays in the journal.
+		if (this.worker.isRelieved() || this.unfinished == null) {
+			this.journal.returned(this.deliveries);
+		}
+	}
+
+	/**
+	 * Makes the lane wait for a future, as a part of the call.
+	 * @return whether the future has succeeded. Otherwise the lane waits after the work
+	 * has returned, which then has to return a stage
+	 */
+	boolean await(CompletableFuture<?> future) throws Exception {
+		boolean done = awaitOnThread(future);
+		this.unfinished = done ? null : future;
+		return done;
+	}
+
+	private boolean awaitOnThread(CompletionStage<?> stage) throws Exception {
+		if (this.runner.route().takesTurns() && !stage.toCompletableFuture().isDone()) {
+			return false;
+		}
+		this.runner.life().await(stage);
+		return true;
+	}
+
+	private void endAfter(CompletableFuture<?> awaited, @Nullable CompletionStage<?> rest) {
+		this.scope.leaveThread();
+		this.worker.suspend(awaited, () -> {
+			Throwable failure = failureOf(awaited);
+			end((failure == null) ? rest : null, failure);
+		});
+	}
+
+	private @Nullable Throwable failureOf(CompletableFuture<?> awaited) {
+		try {
+			return awaitOnThread(awaited) ? null
+					: new CancellationException("The session stopped before the handler completed");
+		}
+		catch (Throwable ex) {
+			return UnreadableFailure.replace(ex);
+		}
+	}
+
+	private void end(@Nullable CompletionStage<?> stage, @Nullable Throwable failure) {
+		RoutedDelivery.abortOnError(this.deliveries, () -> {
+			if (this.unfinished != null) {
+				this.journal.returned(this.deliveries);
+				if (failure != null) {
+					Worker.current().untimed(this.journal::threw);
+				}
+			}
+			this.scope.close();
+		});
+		this.runner.report(this.deliveries, this.outcome, stage, failure);
+	}
+
+}

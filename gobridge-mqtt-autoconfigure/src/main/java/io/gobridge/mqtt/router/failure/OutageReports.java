@@ -1,0 +1,137 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.gobridge.mqtt.router.support.RouterContext;
+import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.Degradations;
+
+/**
+ * Reports the routes of a session that wait out an outage. The first routes get a problem
+ * each. The others share one problem, and one log line a minute. Safe for any thread.
+ */
+public final class OutageReports {
+
+	static final int NAMED_ROUTES = 20;
+
+	private static final String SUMMARY = "";
+
+	/** Lets more routes meet the outage before the log first counts them. */
+	private static final Duration FIRST_LINE = Duration.ofSeconds(5);
+
+	private static final Logger logger = LoggerFactory.getLogger(OutageReports.class);
+
+	private final RouterContext context;
+
+	private final Degradations degradations;
+
+	private final Mutex lock = new Mutex();
+
+	private final Set<String> summarized = new HashSet<>();
+
+	private Report latest = new Report("", "", "", null);
+
+	private boolean lineScheduled;
+
+	public OutageReports(RouterContext context) {
+		this.context = context;
+		this.degradations = context.ports().degradations();
+	}
+
+	/** Forgets the summary when the session starts, since its routes begin anew. */
+	public void reset() {
+		this.lock.run(() -> {
+			this.summarized.clear();
+			this.lineScheduled = false;
+			updateSummary();
+		});
+	}
+
+	/**
+	 * Reports that a route waits, or updates its report.
+	 * @param mayShare whether the summary may stand for this route
+	 */
+	void begin(String route, boolean mayShare, Report report) {
+		this.lock.run(() -> {
+			if (mayShare && !this.degradations.has(Reason.OUTAGE, route) && namedRoutes() >= NAMED_ROUTES) {
+				this.summarized.add(route);
+				this.latest = report;
+				updateSummary();
+				scheduleLine(FIRST_LINE);
+			}
+			else {
+				this.degradations.begin(Reason.OUTAGE, route, report.problem + ": " + report.exception, report.remedy,
+						report.causeText);
+				leaveSummary(route);
+			}
+		});
+	}
+
+	void end(String route) {
+		this.lock.run(() -> {
+			this.degradations.end(Reason.OUTAGE, route);
+			leaveSummary(route);
+		});
+	}
+
+	private long namedRoutes() {
+		return this.degradations.current()
+			.stream()
+			.filter((problem) -> problem.reason() == Reason.OUTAGE && !SUMMARY.equals(problem.subject()))
+			.count();
+	}
+
+	private void leaveSummary(String route) {
+		if (this.summarized.remove(route)) {
+			updateSummary();
+		}
+	}
+
+	private void updateSummary() {
+		if (this.summarized.isEmpty()) {
+			this.degradations.end(Reason.OUTAGE, SUMMARY);
+		}
+		else {
+			this.degradations.begin(Reason.OUTAGE, SUMMARY, summary(), this.latest.remedy, this.latest.causeText);
+		}
+	}
+
+	private String summary() {
+		int count = this.summarized.size();
+		return count + ((count == 1) ? " more route waits" : " more routes wait")
+				+ " for a dependency that is unavailable. The latest failure is " + this.latest.exception;
+	}
+
+	private void scheduleLine(Duration delay) {
+		if (!this.lineScheduled) {
+			this.lineScheduled = true;
+			this.context.loop().schedule(() -> this.lock.run(this::logSummary), delay);
+		}
+	}
+
+	private void logSummary() {
+		this.lineScheduled = false;
+		if (!this.summarized.isEmpty()) {
+			logger.warn("Session '{}': {}", this.context.settings().session(), summary());
+			scheduleLine(LogLimit.WINDOW);
+		}
+	}
+
+	/**
+	 * The report of one route.
+	 *
+	 * @param exception the classes of the failure
+	 * @param causeText the messages of the failure, which may quote values
+	 */
+	record Report(String problem, String exception, String remedy, @Nullable String causeText) {
+	}
+
+}

@@ -1,0 +1,341 @@
+package io.gobridge.mqtt.router.lane;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import io.gobridge.mqtt.runtime.ElasticPool;
+import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SessionClock;
+
+/**
+ * Limits how many lanes of an application run at once, by handing out <i>turns</i>. The
+ * session with the fewest turns gets the next one, and equal sessions rotate. A session
+ * without any turn gets one even beyond the limit.
+ * <p>
+ * Safe for any thread. It starts no thread and never waits, and no callback runs under
+ * its lock.
+ */
+public final class LaneTurns {
+
+	/** The same as Tomcat's number of threads. */
+	static final int DEFAULT_LIMIT = 200;
+
+	/**
+	 * How many {@link Rank#ENDING} turns a session gets beyond the limit. Such work is
+	 * brief, but thousands of lanes may have it at once.
+	 */
+	static final int SPARE_TURNS = 16;
+
+	/** A call that takes longer stops counting, since it may wait for another route. */
+	public static final Duration LONGEST_CALL = Duration.ofMinutes(1);
+
+	private static final Logger logger = LoggerFactory.getLogger(LaneTurns.class);
+
+	private final boolean configured;
+
+	private final SessionClock clock;
+
+	private final Executor inASecond;
+
+	/** Guards all changes, also those of shares and turns. */
+	private final Mutex lock = new Mutex();
+
+	/** The sessions that have waiting lanes, starting with the one served longest ago. */
+	private final Set<Share> rotation = new LinkedHashSet<>();
+
+	/** The turns that count, spare turns included. */
+	private final Set<Turn> granted = new HashSet<>();
+
+	/** The concurrency of a session's widest route, where that exceeds the default. */
+	private final Map<Share, Integer> wideRoutes = new HashMap<>();
+
+	private int limit;
+
+	private int busyLanes;
+
+	private int busySessions;
+
+	private long requests;
+
+	/** Since when lanes have waited without a break. */
+	private @Nullable Long waitingSince;
+
+	private boolean warned;
+
+	private boolean checkScheduled;
+
+	private volatile boolean contended;
+
+	/**
+	 * Creates the turns of an application.
+	 * @param limit a positive number, or {@code null} for the default
+	 * @param inASecond runs a short task a second later
+	 */
+	public LaneTurns(@Nullable Integer limit, SessionClock clock, Executor inASecond) {
+		this.configured = limit != null;
+		this.limit = (limit != null) ? limit : DEFAULT_LIMIT;
+		this.clock = clock;
+		this.inASecond = inASecond;
+	}
+
+	/** Creates the share of a session. It need not be closed. */
+	public Share newShare() {
+		return new Share();
+	}
+
+	/** Makes a change under the lock, and then starts the turns that it allows. */
+	private void change(Runnable change) {
+		List<Turn> begun = new ArrayList<>(1);
+		boolean needsCheck = this.lock.get(() -> {
+			change.run();
+			for (Share share = nextShare(); share != null; share = nextShare()) {
+				begun.add(share.grantFirst());
+			}
+			return noteWaiting();
+		});
+		begun.forEach((turn) -> turn.start.accept(turn));
+		if (needsCheck) {
+			this.inASecond.execute(this::check);
+		}
+	}
+
+	private @Nullable Share nextShare() {
+		Share next = null;
+		for (Share share : this.rotation) {
+			if ((next == null || share.busy < next.busy) && (share.hasRoom() || share.needsSpare())) {
+				next = share;
+			}
+		}
+		return next;
+	}
+
+	/** Records whether lanes wait, and returns whether a check has to be scheduled. */
+	private boolean noteWaiting() {
+		this.contended = !this.rotation.isEmpty() || this.busyLanes > this.limit;
+		if (this.rotation.isEmpty()) {
+			this.waitingSince = null;
+			this.warned = false;
+			return false;
+		}
+		if (this.waitingSince == null) {
+			this.waitingSince = this.clock.nanoTime();
+		}
+		boolean needsCheck = !this.checkScheduled;
+		this.checkScheduled = true;
+		return needsCheck;
+	}
+
+	private void check() {
+		boolean warns = this.lock.get(() -> {
+			boolean due = !this.warned && this.waitingSince != null && isLongAgo(this.waitingSince);
+			this.warned |= due;
+			return due;
+		});
+		change(() -> {
+			this.checkScheduled = false;
+			this.granted.stream().filter((turn) -> turn.timed && isLongAgo(turn.since)).toList().forEach(Turn::release);
+		});
+		if (warns) {
+			logger.warn("Routes have waited for a turn throughout the last minute, since only {} lanes of provided "
+					+ "and registered routes may run at once. Look for an outage, or for slow handlers. If their "
+					+ "dependencies can take more calls, raise gobridge.mqtt.max-busy-lanes, or set it to 0 for no limit",
+					this.lock.<Integer>get(() -> this.limit));
+		}
+	}
+
+	private boolean isLongAgo(long nanoTime) {
+		return this.clock.nanoTime() - nanoTime >= LONGEST_CALL.toNanos();
+	}
+
+	/** The order in which the requests of one session are served. */
+	enum Rank {
+
+		/** Ends a wait or a route. It gets a spare turn if no other turn is free. */
+		ENDING,
+
+		/** Finds out whether an outage is over. */
+		PROBE,
+
+		ORDINARY
+
+	}
+
+	/** The turns of one session. */
+	public final class Share {
+
+		private final TreeSet<Turn> waiting = new TreeSet<>(
+				Comparator.comparing((Turn turn) -> turn.rank).thenComparingLong((turn) -> turn.number));
+
+		private int busy;
+
+		private int spare;
+
+		/**
+		 * Creates a turn that is not requested yet.
+		 * @param start called once, when the turn is granted. It must not block or throw
+		 */
+		Turn newTurn(Consumer<Turn> start) {
+			return new Turn(this, start);
+		}
+
+		/**
+		 * How many turns the session can have: an equal share, or all that others leave.
+		 */
+		public int allowance() {
+			return LaneTurns.this.lock
+				.get(() -> Math.max(LaneTurns.this.limit / Math.max(1, LaneTurns.this.busySessions),
+						LaneTurns.this.limit - LaneTurns.this.busyLanes + this.busy));
+		}
+
+		/**
+		 * Returns an executor whose tasks each take a turn. It has a share of its own, so
+		 * that its tasks never wait for the session's lanes, which may be waiting for
+		 * them.
+		 */
+		public Executor beside(Executor threads) {
+			Share own = newShare();
+			return (task) -> own.newTurn((turn) -> threads.execute(() -> {
+				turn.restartClock();
+				try {
+					task.run();
+				}
+				finally {
+					ElasticPool.endWith(turn::end);
+				}
+			})).request(Rank.ORDINARY);
+		}
+
+		/**
+		 * Keeps the default limit at or above the lanes of the session's widest route.
+		 */
+		public void widestRoute(int lanes) {
+			if (!LaneTurns.this.configured) {
+				change(() -> {
+					Map<Share, Integer> wide = LaneTurns.this.wideRoutes;
+					wide.put(this, lanes);
+					wide.values().removeIf((width) -> width <= DEFAULT_LIMIT);
+					LaneTurns.this.limit = wide.values().stream().reduce(DEFAULT_LIMIT, Math::max);
+				});
+			}
+		}
+
+		private boolean hasRoom() {
+			return this.busy == 0 || LaneTurns.this.busyLanes < LaneTurns.this.limit;
+		}
+
+		private boolean needsSpare() {
+			return this.spare < SPARE_TURNS && this.waiting.first().rank == Rank.ENDING;
+		}
+
+		private Turn grantFirst() {
+			Turn turn = this.waiting.first();
+			this.waiting.remove(turn);
+			LaneTurns.this.rotation.remove(this);
+			if (!this.waiting.isEmpty()) {
+				LaneTurns.this.rotation.add(this);
+			}
+			turn.spare = !hasRoom();
+			LaneTurns.this.granted.add(turn);
+			count(turn, 1);
+			return turn;
+		}
+
+		private void count(Turn turn, int change) {
+			if (turn.spare) {
+				this.spare += change;
+				return;
+			}
+			LaneTurns.this.busySessions += Integer.signum(this.busy + change) - Integer.signum(this.busy);
+			LaneTurns.this.busyLanes += change;
+			this.busy += change;
+		}
+
+	}
+
+	/** One worker's right to run, from its request to its end. */
+	final class Turn {
+
+		private final Share share;
+
+		private final Consumer<Turn> start;
+
+		private Rank rank = Rank.ORDINARY;
+
+		/** The place among the requests, or 0 before the first request. */
+		private long number;
+
+		private boolean spare;
+
+		private volatile boolean released;
+
+		private volatile boolean timed;
+
+		private volatile long since;
+
+		private Turn(Share share, Consumer<Turn> start) {
+			this.share = share;
+			this.start = start;
+		}
+
+		/** Asks for the turn. A further request can only improve its rank. */
+		void request(Rank wanted) {
+			change(() -> {
+				if (this.number == 0 || (wanted.compareTo(this.rank) < 0 && this.share.waiting.remove(this))) {
+					this.rank = wanted;
+					this.number = ++LaneTurns.this.requests;
+					this.share.waiting.add(this);
+					LaneTurns.this.rotation.add(this.share);
+				}
+			});
+		}
+
+		/** Begins the time after which the turn stops counting. */
+		void restartClock() {
+			this.since = LaneTurns.this.clock.nanoTime();
+			this.timed = true;
+		}
+
+		/** Lets the turn count for however long it takes, until the clock restarts. */
+		void stopClock() {
+			this.timed = false;
+		}
+
+		/** Whether the turn counts against the limit, and so may call a handler. */
+		boolean counts() {
+			return !this.spare && !this.released;
+		}
+
+		/** Whether other lanes wait, or more lanes run than the limit allows. */
+		boolean isContended() {
+			return LaneTurns.this.contended;
+		}
+
+		/** Gives a granted turn back. A second call does nothing. */
+		void end() {
+			change(this::release);
+		}
+
+		private void release() {
+			if (LaneTurns.this.granted.remove(this)) {
+				this.released = true;
+				this.share.count(this, -1);
+			}
+		}
+
+	}
+
+}

@@ -1,0 +1,97 @@
+package io.gobridge.mqtt.router.lane;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+
+import io.gobridge.mqtt.router.lane.LaneTurns.Rank;
+import io.gobridge.mqtt.router.lane.LaneTurns.Turn;
+
+/**
+ * The workers of one lane that wait without a thread, for a {@link LaneTurns turn} or for
+ * a future. Safe for any thread, and nothing here blocks.
+ */
+final class WaitingWorkers {
+
+	private final LaneTurns.Share share;
+
+	private final Executor threads;
+
+	private final Queue<Turn> requests = new ConcurrentLinkedQueue<>();
+
+	private final Queue<CompletableFuture<Void>> waits = new ConcurrentLinkedQueue<>();
+
+	private volatile boolean probeDue;
+
+	private volatile boolean ending;
+
+	private volatile boolean stopped;
+
+	WaitingWorkers(LaneTurns.Share share, Executor threads) {
+		this.share = share;
+		this.threads = threads;
+	}
+
+	/**
+	 * Gives a worker a thread once it has a turn.
+	 * @param endsWait whether a spare turn is enough for its first step
+	 */
+	void start(Worker worker, boolean endsWait) {
+		Turn turn = this.share.newTurn((granted) -> {
+			this.requests.remove(granted);
+			this.threads.execute(() -> worker.work(granted));
+		});
+		// The turn is listed before the rank is read, so that it misses no change of
+		// rank.
+		this.requests.add(turn);
+		turn.request((endsWait || this.ending) ? Rank.ENDING : this.probeDue ? Rank.PROBE : Rank.ORDINARY);
+	}
+
+	/** Starts a worker when a stage has completed, or the lane has stopped. */
+	void startAfter(CompletionStage<?> stage, Worker worker) {
+		CompletableFuture<Void> wait = new CompletableFuture<>();
+		this.waits.add(wait);
+		wait.thenRun(() -> {
+			this.waits.remove(wait);
+			start(worker, true);
+		});
+		stage.whenComplete((result, failure) -> wait.complete(null));
+		if (this.stopped) {
+			wait.complete(null);
+		}
+	}
+
+	boolean awaitTurn() {
+		return !this.requests.isEmpty();
+	}
+
+	/** Puts the lane ahead of the session's other lanes, until its next call. */
+	void expectProbe() {
+		this.probeDue = true;
+		this.requests.forEach((turn) -> turn.request(Rank.PROBE));
+	}
+
+	void callBegins() {
+		this.probeDue = false;
+	}
+
+	/** Lets the lane do its remaining work with spare turns. */
+	void finish() {
+		this.ending = true;
+		this.requests.forEach((turn) -> turn.request(Rank.ENDING));
+	}
+
+	boolean mayCall(Turn turn) {
+		return turn.counts() || this.ending;
+	}
+
+	/** Also ends the waits for futures. */
+	void stop() {
+		this.stopped = true;
+		finish();
+		this.waits.forEach((wait) -> wait.complete(null));
+	}
+
+}
