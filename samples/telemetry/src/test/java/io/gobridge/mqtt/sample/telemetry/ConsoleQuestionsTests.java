@@ -234,6 +234,22 @@ class ConsoleQuestionsTests {
 	}
 
 	@Test
+	void countsAllRoutesThatWaitForOneOutage() {
+		AtomicBoolean down = new AtomicBoolean(true);
+		for (int number = 0; number < 25; number++) {
+			failOn("panel-" + number, "panels/+", (delivery) -> {
+				if (down.get()) {
+					throw new CannotGetJdbcConnectionException("Failed to obtain JDBC Connection");
+				}
+			});
+		}
+		publish(Stream.of("panels/1"), "{}");
+		open("operator");
+		this.page.awaitText(".problem", "And 24 more");
+		down.set(false);
+	}
+
+	@Test
 	void showsWhyEveryValueIsNull() {
 		this.registry
 			.register(MqttRouteDefinition.builder("plugs").topic("plugs/+").handler(Plug.class, (plug, context) -> {
