@@ -247,6 +247,10 @@ class ConsoleQuestionsTests {
 		open("operator");
 		this.page.awaitText(".problem", "And 24 more");
 		down.set(false);
+		for (int number = 0; number < 25; number++) {
+			awaitSettled("panel-" + number, 1);
+			this.registry.unregister("panel-" + number).join();
+		}
 	}
 
 	@Test
