@@ -120,7 +120,8 @@ public final class OutageReports {
 	private void logSummary() {
 		this.lineScheduled = false;
 		if (!this.summarized.isEmpty()) {
-			logger.warn("Session '{}': {}", this.context.settings().session(), summary());
+			logger.warn("Session '{}': {} routes wait for an outage to end. The latest failure is {}",
+					this.context.settings().session(), namedRoutes() + this.summarized.size(), this.latest.exception);
 			scheduleLine(LogLimit.WINDOW);
 		}
 	}

@@ -150,10 +150,10 @@ public final class LaneTurns {
 			this.granted.stream().filter((turn) -> turn.timed && isLongAgo(turn.since)).toList().forEach(Turn::release);
 		});
 		if (warns) {
-			logger.warn("Routes have waited for a turn throughout the last minute, since only {} lanes of provided "
-					+ "and registered routes may run at once. Look for an outage, or for slow handlers. If their "
-					+ "dependencies can take more calls, raise gobridge.mqtt.max-busy-lanes, or set it to 0 for no limit",
-					this.lock.<Integer>get(() -> this.limit));
+			logger.warn("Provided or registered routes have waited throughout the last minute, since "
+					+ "gobridge.mqtt.max-busy-lanes is {}. Look for an outage, and for handlers that hang or are slow. "
+					+ "If their dependencies can take more calls, raise that limit, or set it to 0 for none. "
+					+ "docs/provided-routes.md#thousands-of-routes", this.lock.<Integer>get(() -> this.limit));
 		}
 	}
 

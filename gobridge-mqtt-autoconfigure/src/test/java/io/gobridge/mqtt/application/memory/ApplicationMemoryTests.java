@@ -123,7 +123,7 @@ class ApplicationMemoryTests {
 				case "manyStreams" -> streams(190, 4);
 				case "refusedReplies" -> {
 					send("in/refused", "", 1, 190);
-					await().until(() -> Arrays.toString(this.lane.getStackTrace()).contains("awaitBacklog"));
+					await().until(() -> Arrays.toString(this.lane.getStackTrace()).contains("CallRun.await"));
 				}
 				default -> sessions(scenario.endsWith("0") ? 0 : 1);
 			}

@@ -89,7 +89,7 @@ class OutageOfManyRoutesTests extends LimitedLanesFixture {
 		assertThat(reported(Reason.OUTAGE)).hasSize(21);
 		assertThat(this.degradations.current()).extracting(Degradation::problem)
 			.anyMatch((problem) -> problem.startsWith("380 more routes wait for a dependency"));
-		assertThat(output).containsOnlyOnce("380 more routes wait").doesNotContain("meter-3'");
+		assertThat(output).containsOnlyOnce("400 routes wait").doesNotContain("meter-3'");
 	}
 
 	@Test
