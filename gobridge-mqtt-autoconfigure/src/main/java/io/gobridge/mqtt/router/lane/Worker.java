@@ -165,6 +165,12 @@ public final class Worker {
 		this.turn = granted;
 		if (granted != null) {
 			granted.restartClock();
+			if (granted.isContended()) {
+				// This thread's last call may have just freed a pooled connection. If the
+				// next call takes it before the woken waiter runs, that waiter has to
+				// queue again behind all lanes.
+				Thread.yield();
+			}
 		}
 		Worker outer = CURRENT.get();
 		CURRENT.set(this);
