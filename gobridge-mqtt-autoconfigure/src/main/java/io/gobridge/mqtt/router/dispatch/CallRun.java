@@ -61,8 +61,7 @@ final class CallRun {
 		if (this.runner.route().takesTurns() && this.deliveries.size() == 1
 				&& this.journal.waitsForSuspects(this.deliveries.get(0))) {
 			// The suspects of a crash run one at a time. Only the next one blocks for
-			// that,
-			// or they would hold all turns.
+			// that, or they would hold all turns.
 			this.begun = new CompletableFuture<>();
 			CompletableFuture<Void> first = this.runner.life().queueSuspect(this.begun);
 			if (!first.isDone()) {
