@@ -239,7 +239,8 @@ class ConsoleQuestionsTests {
 		for (int number = 0; number < 25; number++) {
 			failOn("panel-" + number, "panels/+", (delivery) -> {
 				if (down.get()) {
-					throw new CannotGetJdbcConnectionException("Failed to obtain JDBC Connection");
+					throw new CannotGetJdbcConnectionException("Failed to obtain JDBC Connection",
+							new SQLException("Connection refused", "08001"));
 				}
 			});
 		}
