@@ -105,6 +105,7 @@ final class BusyRoutesComparison {
 		for (long burst = 1; burst <= BURSTS_IN_OUTAGE; burst++) {
 			SimultaneousTraffic.publish(deployment.brokerPort(), topics, 1 + burst * this.devices, this.devices);
 			long due = this.testbed.options().scaledMillis(OUTAGE_SECONDS) * burst / BURSTS_IN_OUTAGE;
+			// The length of the outage is an input of the measurement.
 			Thread.sleep(Math.max(0, due - (System.nanoTime() - start) / 1_000_000));
 		}
 		this.testbed.database().start();

@@ -84,6 +84,7 @@ final class BusySessionComparison {
 		Instant start = Instant.now();
 		for (long reading = 0; reading < seconds * sessions; reading++) {
 			Instant due = start.plusMillis(reading * 1000 / sessions);
+			// Readings follow a fixed schedule, from which their delays count.
 			Thread.sleep(Math.max(0, Duration.between(Instant.now(), due).toMillis()));
 			deployment.publisher().reading(CustomerSessions.QUIET + reading % sessions, provided + reading);
 			if (reading % sessions == 0) {

@@ -19,6 +19,7 @@ final class Peak implements AutoCloseable {
 			long value = 0;
 			do {
 				value = Math.max(value, measurement.call());
+				// Sampling without a pause would load the process that it measures.
 				Thread.sleep(PAUSE_MILLIS);
 			}
 			while (!this.closed);
