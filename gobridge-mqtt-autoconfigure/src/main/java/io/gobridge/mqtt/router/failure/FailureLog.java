@@ -57,6 +57,11 @@ public final class FailureLog {
 		log(level, delivery.route(), delivery.delivery(), failure, end, ends, delivery.context()::run, false);
 	}
 
+	/** The same for a message that was handled from a store. */
+	void log(Level level, Route route, MqttDelivery delivery, HandlingFailure failure, String end, String ends) {
+		log(level, route, delivery, failure, end, ends, route.context().on(delivery.topic())::run, false);
+	}
+
 	/**
 	 * Writes that a message waits for an outage to end. Provided and registered routes
 	 * share one limit, since thousands of them may meet the same outage.
@@ -64,11 +69,6 @@ public final class FailureLog {
 	void waitsForOutage(RoutedDelivery delivery, HandlingFailure failure) {
 		log(Level.WARN, delivery.route(), delivery.delivery(), failure, "waits for the outage to end",
 				"waited for an outage to end", delivery.context()::run, delivery.route().registration().isDynamic());
-	}
-
-	/** The same for a message that was handled from a store. */
-	void log(Level level, Route route, MqttDelivery delivery, HandlingFailure failure, String end, String ends) {
-		log(level, route, delivery, failure, end, ends, route.context().on(delivery.topic())::run, false);
 	}
 
 	private void log(Level level, Route route, MqttDelivery delivery, HandlingFailure failure, String end, String ends,

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.router.support.HeldKey;
@@ -64,9 +63,6 @@ final class KeyGate {
 	long callLength;
 
 	boolean opened;
-
-	/** The lane in which the key's next attempt runs. */
-	@Nullable Lane lane;
 
 	KeyGate(ParkedMessages messages, Object group, Cause cause, FailureHistory oldest, @Nullable String exception) {
 		this.messages = messages;

@@ -589,7 +589,6 @@ public final class RouteScheduler implements KeyWaits {
 		KeyGate gate = new KeyGate(messages, delivery.group(), cause, history, exception);
 		gate.since = (last != null) ? last.since : this.clock.now();
 		gate.begun = this.clock.nanoTime();
-		gate.lane = delivery.lane();
 		// A key that is known to fail slowly ranks lower, so that keys without any
 		// outcome are tried first.
 		gate.outageFailures += (cause == Cause.UNTRIED && this.rests.isSlow(gate.owner())) ? 1 : 0;
@@ -711,7 +710,7 @@ public final class RouteScheduler implements KeyWaits {
 				}
 				else {
 					replaceTurn(next);
-					Objects.requireNonNull(probe.lane).expectProbe();
+					RouteScheduler.this.route.laneOfKey(probe.owner()).expectProbe();
 					open(probe);
 				}
 			});

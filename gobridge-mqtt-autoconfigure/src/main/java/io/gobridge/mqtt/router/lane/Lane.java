@@ -146,7 +146,7 @@ public final class Lane {
 	}
 
 	public boolean awaitsTurn() {
-		return this.waitingWorkers != null && this.waitingWorkers.awaitTurn();
+		return this.waitingWorkers != null && this.waitingWorkers.hasOpenRequest();
 	}
 
 	/** See {@link WaitingWorkers#expectProbe()}. */

@@ -162,13 +162,18 @@ public final class Route {
 		return this.lanes[laneIndex(topic)];
 	}
 
+	public Lane laneOfKey(String orderKey) {
+		return this.lanes[indexOfKey(orderKey)];
+	}
+
 	public int laneIndex(String topic) {
-		if (this.lanes.length == 1) {
-			return 0;
-		}
+		return (this.lanes.length == 1) ? 0 : indexOfKey(orderKey(topic));
+	}
+
+	private int indexOfKey(String orderKey) {
 		// Topics that differ only in a counter have consecutive hash codes; the
 		// multiplication spreads them, and its high bits are the good ones.
-		int hash = orderKey(topic).hashCode() * SPREAD;
+		int hash = orderKey.hashCode() * SPREAD;
 		return (int) (((hash & 0xFFFFFFFFL) * this.lanes.length) >>> 32);
 	}
 

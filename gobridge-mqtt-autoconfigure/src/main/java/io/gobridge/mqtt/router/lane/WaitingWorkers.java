@@ -63,7 +63,7 @@ final class WaitingWorkers {
 		}
 	}
 
-	boolean awaitTurn() {
+	boolean hasOpenRequest() {
 		return !this.requests.isEmpty();
 	}
 
