@@ -22,6 +22,9 @@ final class TappedConnection {
 
 	private static final int RECORD_LIMIT = 4 * 1024 * 1024;
 
+	/** One segment on loopback. A smaller socket buffer can stall TCP. */
+	private static final int NARROW_BUFFER = 64 * 1024;
+
 	private final TcpTap tap;
 
 	private final Socket client;
@@ -98,10 +101,15 @@ final class TappedConnection {
 	private void pump(Socket from, Socket to, TcpTap.Direction direction) {
 		ByteArrayOutputStream record = record(direction);
 		byte[] buffer = new byte[16 * 1024];
-		try {
+		try (OutputStream out = new ShapedOutput(this.tap, direction, to.getOutputStream())) {
 			InputStream in = from.getInputStream();
-			OutputStream out = to.getOutputStream();
-			for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+			Bandwidth bandwidth = this.tap.bandwidth(direction);
+			int length;
+			while ((length = in.read(buffer, 0, bandwidth.segment(buffer.length))) >= 0) {
+				if (bandwidth.isLimited()) {
+					from.setReceiveBufferSize(NARROW_BUFFER);
+					to.setSendBufferSize(NARROW_BUFFER);
+				}
 				if (this.tap.isRecording()) {
 					record.write(buffer, 0, Math.min(length, RECORD_LIMIT - record.size()));
 				}
@@ -114,6 +122,7 @@ final class TappedConnection {
 					out.write(buffer, 0, length);
 				}
 			}
+			out.flush();
 			this.tap.gate(direction).pass();
 			if (direction == TcpTap.Direction.TO_BROKER) {
 				// The client may still read, and the broker has yet to read what it was

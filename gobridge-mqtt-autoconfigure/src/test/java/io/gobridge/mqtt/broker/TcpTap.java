@@ -28,6 +28,12 @@ public final class TcpTap implements AutoCloseable {
 
 	private final Gate toClient = new Gate();
 
+	private final Bandwidth uplink = new Bandwidth();
+
+	private final Bandwidth downlink = new Bandwidth();
+
+	private volatile Duration latency = Duration.ZERO;
+
 	private volatile int target;
 
 	private volatile Predicate<Direction> dropped = (direction) -> false;
@@ -125,6 +131,30 @@ public final class TcpTap implements AutoCloseable {
 	/** Holds each segment for a while, and everything behind it. */
 	public void delay(Duration delay) {
 		this.delay = delay;
+	}
+
+	/**
+	 * Limits the bandwidth that all connections share in one direction. Large packets
+	 * arrive gradually, and a sender blocks once its own socket buffer is full.
+	 * @param bytesPerSecond the bandwidth, or 0 for no limit
+	 */
+	public void narrow(Direction direction, int bytesPerSecond) {
+		bandwidth(direction).limit(bytesPerSecond);
+	}
+
+	/**
+	 * Sets the travel time in each direction. Unlike {@link #delay(Duration)}, it does
+	 * not hold up the bytes behind.
+	 */
+	public void latency(Duration latency) {
+		this.latency = latency;
+	}
+
+	/** Sets the bandwidth and the latency of each direction. */
+	public void slow(int bytesPerSecond, Duration latency) {
+		narrow(Direction.TO_BROKER, bytesPerSecond);
+		narrow(Direction.TO_CLIENT, bytesPerSecond);
+		latency(latency);
 	}
 
 	/**
@@ -244,6 +274,14 @@ public final class TcpTap implements AutoCloseable {
 
 	Gate gate(Direction direction) {
 		return (direction == Direction.TO_BROKER) ? this.toBroker : this.toClient;
+	}
+
+	Bandwidth bandwidth(Direction direction) {
+		return (direction == Direction.TO_BROKER) ? this.uplink : this.downlink;
+	}
+
+	Duration latency() {
+		return this.latency;
 	}
 
 	Duration delay() {

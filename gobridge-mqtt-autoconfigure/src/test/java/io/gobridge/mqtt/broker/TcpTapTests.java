@@ -74,6 +74,28 @@ class TcpTapTests {
 	}
 
 	@Test
+	void slowLinkTakesItsTimeAndLosesNothingInAPause() throws Exception {
+		String payload = "0123456789".repeat(10_000);
+		try (TestClient client = TestClient.connect(this.tap.port())) {
+			ScriptedConnection connection = this.broker.accept();
+			this.tap.slow(256_000, Duration.ofMillis(150));
+			long start = System.nanoTime();
+			CompletableFuture<Void> publishing = CompletableFuture.runAsync(() -> client.publish("a", 1, payload));
+			Awaitility.await().until(() -> this.tap.bytes(TcpTap.Direction.TO_BROKER).length > 30_000);
+			this.tap.stall();
+			CompletableFuture<TestClient> second = CompletableFuture
+				.supplyAsync(() -> TestClient.connect(this.tap.port()));
+			Awaitility.await().until(() -> this.tap.connectionCount() == 2);
+			assertThat(second).isNotDone();
+			this.tap.resume();
+			publishing.get(60, TimeUnit.SECONDS);
+			assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(650));
+			assertThat(connection.packets(PacketType.PUBLISH).get(0).publish().payload()).asString().isEqualTo(payload);
+			second.get(60, TimeUnit.SECONDS).close();
+		}
+	}
+
+	@Test
 	void dropsWhatItIsToldToDrop() {
 		try (TestClient client = TestClient.connect(this.tap.port())) {
 			ScriptedConnection connection = this.broker.accept();
