@@ -40,14 +40,7 @@ final class InFlight {
 	 */
 	static final int MAX_UNANSWERED_QOS_2 = 99;
 
-	/**
-	 * A message that was unanswered when two connections ended may be the cause, for
-	 * example because it exceeds a limit that the broker does not announce. From then on
-	 * it is sent alone, so that no other message is suspected with it.
-	 */
-	static final int SUSPECT_AFTER = 2;
-
-	/** After this many connections a message is given up. */
+	/** A message is given up after this many lost connections, or times skipped. */
 	static final int GIVE_UP_AFTER = 5;
 
 	private final PacketIdentifiers identifiers;
@@ -65,6 +58,8 @@ final class InFlight {
 
 	private final OpenExchanges open;
 
+	private final Runnable resume;
+
 	/** Whether another process may have used the session since this one did. */
 	private boolean usedByOthers = true;
 
@@ -75,7 +70,7 @@ final class InFlight {
 
 	private int unansweredQos2;
 
-	private @Nullable PendingPublish suspect;
+	private Suspects suspects;
 
 	/** The size of {@link #sent} and {@link #received}. */
 	private long bytes;
@@ -87,7 +82,9 @@ final class InFlight {
 
 	private long answers;
 
-	InFlight(PacketIdentifiers identifiers, LongSupplier maxBytes) {
+	InFlight(PacketIdentifiers identifiers, LongSupplier maxBytes, Runnable resume) {
+		this.resume = resume;
+		this.suspects = new Suspects(resume);
 		this.maxBytes = maxBytes;
 		this.identifiers = identifiers;
 		this.open = new OpenExchanges(identifiers);
@@ -108,27 +105,32 @@ final class InFlight {
 	}
 
 	/**
-	 * The first message waiting for PUBACK or PUBREC, and the first waiting for PUBCOMP.
+	 * The first message waiting for PUBACK, PUBREC or PINGRESP, and the first waiting for
+	 * PUBCOMP.
 	 */
 	List<PendingPublish> oldest() {
+		PendingPublish suspect = this.suspects.awaitingPing();
 		return Stream
-			.concat(this.sent.values().stream().limit(1).filter((pending) -> pending.onWire),
+			.concat((suspect != null) ? Stream.of(suspect)
+					: this.sent.values().stream().limit(1).filter((pending) -> pending.onWire),
 					this.received.values().stream().limit(1))
 			.toList();
 	}
 
-	/**
-	 * This side has ended the connection in order to resend, so no message is suspected
-	 * of ending it.
-	 */
-	void recovering() {
-		this.received.values().forEach((pending) -> pending.recoveries++);
+	/** Whether the broker has answered a later PUBLISH, but not that of this message. */
+	boolean isOvertaken(PendingPublish pending) {
+		return pending.onWire && pending.sequence < this.lastAnswered;
+	}
+
+	/** Notes a timeout, which counts only against the messages that were overtaken. */
+	void timedOut() {
+		this.received.values().forEach((pending) -> pending.timeouts++);
 		for (PendingPublish pending : this.sent.values()) {
 			if (pending.onWire) {
-				pending.recoveries++;
-				if (pending.sequence < this.lastAnswered) {
-					pending.skipped++;
-				}
+				pending.timeouts++;
+			}
+			if (isOvertaken(pending)) {
+				pending.skipped++;
 			}
 		}
 	}
@@ -196,8 +198,12 @@ final class InFlight {
 
 	/**
 	 * The connection has ended.
+	 * @param lost whether the broker or the network has ended it
 	 */
-	void disconnected(ConnectionEpoch epoch) {
+	void disconnected(ConnectionEpoch epoch, boolean lost) {
+		if (lost) {
+			this.sent.values().stream().filter((pending) -> pending.onWire).forEach(this.suspects::lostWith);
+		}
 		this.usedByOthers |= epoch.disconnectCode() == ReasonCodes.SESSION_TAKEN_OVER;
 		if (epoch.disconnectCode() == ReasonCodes.RECEIVE_MAXIMUM_EXCEEDED && epoch.connAck().maximumQos() == 2) {
 			this.open.crowdedOut();
@@ -208,8 +214,8 @@ final class InFlight {
 				.filter((pending) -> pending.onWire && !pending.mistakable && this.open.isDoubtful(pending.packetId))
 				.forEach(this::startOver);
 		}
-		else if (epoch.connAck().protocol() == ProtocolVersion.MQTT_3_1_1 && this.suspect != null
-				&& this.suspect.qos() == 2 && this.open.answersReleases()) {
+		else if (epoch.connAck().protocol() == ProtocolVersion.MQTT_3_1_1 && this.suspects.isQos2Alone()
+				&& this.open.answersReleases()) {
 			// There a broker cannot say why it ends one connection after the other.
 			this.open.crowdedOut();
 		}
@@ -224,10 +230,10 @@ final class InFlight {
 
 	private void suspend() {
 		this.sent.values().forEach((pending) -> pending.onWire = false);
-		stream().forEach((pending) -> pending.overdue = 0);
+		stream().forEach((pending) -> pending.answerWait = null);
 		this.unanswered = 0;
 		this.unansweredQos2 = 0;
-		this.suspect = null;
+		this.suspects = new Suspects(this.resume);
 		this.resend.clear();
 		this.open.suspend();
 	}
@@ -292,13 +298,14 @@ final class InFlight {
 	 * Finds room in the window and an identifier.
 	 * @return whether the message can be sent now
 	 */
-	boolean admits(PendingPublish pending) {
+	boolean admits(PendingPublish pending, BrokerConnection connection) {
+		if (!this.suspects.admits(pending, this.unanswered, connection)) {
+			return false;
+		}
 		if (pending.qos() == 0) {
 			return true;
 		}
-		// Messages with more connections come first, so nothing is on the wire before a
-		// suspect, and only the messages behind it have to wait.
-		if (this.unanswered + this.received.size() >= this.limit || this.suspect != null
+		if (this.unanswered + this.received.size() >= this.limit
 				|| (pending.qos() == 2 && this.unansweredQos2 >= MAX_UNANSWERED_QOS_2)) {
 			return false;
 		}
@@ -306,10 +313,6 @@ final class InFlight {
 			pending.packetId = this.identifiers.take();
 		}
 		return pending.packetId != 0;
-	}
-
-	private static boolean isSuspect(PendingPublish pending) {
-		return pending.lostConnections() >= SUSPECT_AFTER;
 	}
 
 	/**
@@ -347,9 +350,8 @@ final class InFlight {
 			this.sent.put(packetId, pending);
 			this.bytes += pending.bytes;
 		}
-		if (isSuspect(pending)) {
-			this.suspect = pending;
-		}
+		this.suspects.sent(pending, this.unanswered);
+		pending.answerWait = null;
 		pending.connections++;
 		pending.sequence = ++this.lastSent;
 		pending.onWire = true;
@@ -404,8 +406,6 @@ final class InFlight {
 	 */
 	void sendAnew(PendingPublish pending, BrokerConnection connection) {
 		takeOffWire(pending);
-		// This attempt has cost no connection.
-		pending.recoveries++;
 		startOver(pending);
 		this.resend.clear();
 		this.sent.values().stream().filter((other) -> !other.onWire).forEach(this.resend::add);
@@ -455,16 +455,14 @@ final class InFlight {
 
 	private void takeOffWire(PendingPublish pending) {
 		pending.onWire = false;
-		pending.overdue = 0;
+		pending.answerWait = null;
 		this.unanswered--;
 		if (pending.qos() == 2) {
 			this.unansweredQos2--;
 		}
 		this.answers++;
 		this.lastAnswered = Math.max(this.lastAnswered, pending.sequence);
-		if (this.suspect == pending) {
-			this.suspect = null;
-		}
+		this.suspects.answered(pending);
 	}
 
 	private void release(PendingPublish pending) {

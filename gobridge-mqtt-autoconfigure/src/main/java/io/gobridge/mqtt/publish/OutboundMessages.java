@@ -46,8 +46,8 @@ import org.springframework.util.ClassUtils;
  * connection the unfinished ones go first. With Session Present = 1 they keep their
  * packet identifiers and carry DUP, and those with a PUBREC continue with PUBREL. With
  * Session Present = 0 those with a PUBREC have arrived and succeed, and the others are
- * new messages. If several connections in a row end while the same message is unanswered,
- * it is given up, because it may be the cause.
+ * new messages. A message for which the broker ends each connection is given up
+ * ({@link Suspects}).
  * <p>
  * A timeout only completes the future: the packet identifier and the place in the window
  * stay taken until the broker answers or the session is new, since the broker still holds
@@ -119,7 +119,8 @@ public final class OutboundMessages implements OutboundFlow {
 			SessionClock clock, Executor completions) {
 		this.session = session;
 		this.settings = settings;
-		this.inFlight = new InFlight(identifiers, () -> Math.max(settings.bufferMemory().evenPart() / 2, 1));
+		this.inFlight = new InFlight(identifiers, () -> Math.max(settings.bufferMemory().evenPart() / 2, 1),
+				() -> loop.execute(this::resume));
 		this.loop = loop;
 		this.limiter = new PublishRateLimiter(settings.rateLimit(), loop, clock, this::resume);
 		this.timeouts = new TimeoutSweep(loop, clock, this::sweep);
@@ -204,7 +205,7 @@ public final class OutboundMessages implements OutboundFlow {
 		this.loop.scheduleCheck(() -> {
 			if (!epoch.isRetired()) {
 				watch(epoch, watching);
-				locked(watching::check);
+				locked(() -> watching.check(epoch));
 			}
 		}, PublishWatchdog.INTERVAL);
 	}
@@ -512,10 +513,12 @@ public final class OutboundMessages implements OutboundFlow {
 	@RunsOn(RunsOn.Kind.SESSION)
 	public void retired(ConnectionEpoch epoch) {
 		locked(() -> {
+			boolean lost = !epoch.wasEndedByThisSide();
 			if (this.watchdog != null) {
+				lost &= !this.watchdog.isReconnecting();
 				this.watchdog.disconnected();
 			}
-			this.line.retire(epoch);
+			this.line.retire(epoch, lost);
 		});
 	}
 
@@ -602,7 +605,12 @@ public final class OutboundMessages implements OutboundFlow {
 	}
 
 	private MqttPublishException failure(PendingPublish pending, Kind kind, String why) {
-		return OfflineFailures.mark(PublishResults.failure(pending, kind, why), isOfflineSince(pending.timedFrom));
+		String advice = (this.watchdog != null && this.watchdog.isIncomingAhead())
+				? ". Incoming data is ahead of the broker's answer. With " + SessionSettings.prefix(this.session)
+						+ "publish.own-connection=true, ordinary publishes do not wait behind it"
+				: "";
+		return OfflineFailures.mark(PublishResults.failure(pending, kind, why + advice),
+				isOfflineSince(pending.timedFrom));
 	}
 
 	/**

@@ -61,8 +61,11 @@ final class PendingPublish {
 	/** The number of connections on which it was sent. */
 	int connections;
 
-	/** How many of those connections this side ended in order to resend. */
-	int recoveries;
+	/** How many of those were lost, as {@link Suspects} counts them. */
+	int lostConnections;
+
+	/** How many of those {@link PublishWatchdog} has ended. */
+	int timeouts;
 
 	/** On how many connections the broker answered later messages but not this one. */
 	int skipped;
@@ -70,8 +73,8 @@ final class PendingPublish {
 	/** Its position among all PUBLISH packets sent. */
 	long sequence;
 
-	/** For how many seconds it has been the oldest unanswered message. */
-	int overdue;
+	/** Set while it is the oldest unanswered message. */
+	@Nullable AnswerWait answerWait;
 
 	/** What it counts towards the limits in bytes. */
 	final long bytes;
@@ -135,6 +138,7 @@ final class PendingPublish {
 	static PendingPublish of(KeptMessage kept, long now) {
 		PendingPublish pending = new PendingPublish(kept.publish(), kept, now, NO_DEADLINE, null, null);
 		pending.connections = kept.connections();
+		pending.lostConnections = pending.connections;
 		return pending;
 	}
 
@@ -150,13 +154,8 @@ final class PendingPublish {
 		}
 	}
 
-	/** The number of connections whose end this message may have caused. */
-	int lostConnections() {
-		return this.connections - this.recoveries;
-	}
-
 	boolean isExhausted() {
-		return lostConnections() + this.skipped >= InFlight.GIVE_UP_AFTER;
+		return Math.max(this.lostConnections, this.skipped) >= InFlight.GIVE_UP_AFTER;
 	}
 
 	OutboundPublish publish() {

@@ -86,7 +86,8 @@ final class PublishResults {
 		fail(pending, Kind.UNCERTAIN,
 				pending.connections + " connections ended before the broker answered, and it is not sent again. "
 						+ "Some brokers refuse a message by closing the connection: see the broker's log, and check "
-						+ "that it allows this topic, size and QoS" + this.accessAdvice);
+						+ "that it allows this topic, size and QoS. A large payload can also take longer than the link "
+						+ "stays up" + this.accessAdvice);
 	}
 
 	void expired(PendingPublish pending) {
@@ -119,7 +120,7 @@ final class PublishResults {
 		KeptMessage kept = pending.kept;
 		if (kept != null && !pending.ended) {
 			// At least 1 once it was sent, as the broker may have it.
-			int connections = Math.max(pending.lostConnections(), Math.min(pending.connections, 1));
+			int connections = Math.max(pending.lostConnections, Math.min(pending.connections, 1));
 			decide(pending, () -> kept.withdrawn(connections));
 		}
 	}

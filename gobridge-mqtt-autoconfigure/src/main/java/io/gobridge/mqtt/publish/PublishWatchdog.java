@@ -5,6 +5,9 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.publish.AnswerWait.Verdict;
+import io.gobridge.mqtt.session.BrokerConnection;
+import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -16,8 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reconnects when the broker leaves a publish unanswered: it would occupy the in-flight
  * window forever, and may only be resent on a new connection (MQTT 5, section 4.4).
- * Counts checks instead of reading the clock, so that a pause of this process is not
- * blamed on the broker. Guarded by the lock of {@link OutboundMessages}.
+ * {@link AnswerWait} has the rule. Guarded by the lock of {@link OutboundMessages}.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class PublishWatchdog {
@@ -25,11 +27,6 @@ final class PublishWatchdog {
 	static final Duration INTERVAL = Duration.ofSeconds(1);
 
 	private static final Logger logger = LoggerFactory.getLogger(PublishWatchdog.class);
-
-	/** Large messages get the time that they need on a link this slow. */
-	private static final int MIN_BYTES_PER_SECOND = 16 * 1024;
-
-	private static final int MAX_DOUBLINGS = 5;
 
 	private static final String SUBJECT = "unanswered";
 
@@ -55,6 +52,12 @@ final class PublishWatchdog {
 
 	private long released;
 
+	private long lastRead;
+
+	private long lastWrite;
+
+	private boolean incomingAhead;
+
 	/** The message that caused the last reconnect, until it has ended. */
 	private @Nullable PendingPublish stalled;
 
@@ -73,7 +76,7 @@ final class PublishWatchdog {
 	 * Reconnects if a publish has been unanswered for too long. Called once per
 	 * {@link #INTERVAL} while there is a connection.
 	 */
-	void check() {
+	void check(ConnectionEpoch epoch) {
 		this.peakAnswers = Math.max(this.peakAnswers, this.inFlight.answers() - this.answers);
 		this.answers = this.inFlight.answers();
 		if (this.stalled != null && this.stalled.ended && this.stalled.packetId == 0) {
@@ -83,20 +86,41 @@ final class PublishWatchdog {
 		// may be queued behind up to 65,535 PUBREL packets.
 		boolean releasing = this.inFlight.released() > this.released;
 		this.released = this.inFlight.released();
+		BrokerConnection connection = epoch.connection();
+		long read = connection.lastRead();
+		long write = connection.lastWriteAheadOfPing();
+		boolean arriving = read != this.lastRead;
+		boolean moved = arriving || write != this.lastWrite;
+		this.lastRead = read;
+		this.lastWrite = write;
 		// Do not count time while reading from the socket is paused: the answer may just
 		// be unread, and a needless reconnect would lose the messages of a session that
 		// ends with its connection.
-		if (this.readerPaused.getAsBoolean() || releasing || this.reconnecting || this.timeout.isZero()) {
-			return;
+		boolean paused = this.readerPaused.getAsBoolean();
+		this.incomingAhead = paused;
+		if (!paused && !releasing && !this.reconnecting) {
+			checkOldest(epoch, arriving, moved);
 		}
+	}
+
+	private void checkOldest(ConnectionEpoch epoch, boolean arriving, boolean moved) {
 		boolean late = false;
 		for (PendingPublish oldest : this.inFlight.oldest()) {
-			int seconds = oldest.overdue++;
-			late |= seconds > 0;
-			long adjusted = (seconds >> Math.min(oldest.recoveries, MAX_DOUBLINGS))
-					- oldest.bytes / MIN_BYTES_PER_SECOND;
-			if (Duration.ofSeconds(adjusted).compareTo(this.timeout) >= 0) {
-				onStall(oldest, seconds);
+			AnswerWait wait = oldest.answerWait;
+			if (wait == null) {
+				oldest.answerWait = new AnswerWait(oldest, this.timeout);
+				continue;
+			}
+			late = true;
+			Verdict verdict = wait.tick(epoch.connection(), moved, this.inFlight.isOvertaken(oldest));
+			this.incomingAhead |= arriving && !wait.isLaterPacketAnswered();
+			if (verdict == Verdict.IGNORED) {
+				onIgnored(oldest, wait);
+				return;
+			}
+			if (verdict == Verdict.SILENT) {
+				epoch.wentSilent();
+				resend(oldest, wait, "Nothing else has arrived either, so check the network and the broker");
 				return;
 			}
 		}
@@ -105,19 +129,28 @@ final class PublishWatchdog {
 		}
 	}
 
-	private void onStall(PendingPublish oldest, int seconds) {
+	private void onIgnored(PendingPublish oldest, AnswerWait wait) {
 		// Slow down only if a rate limit can be the cause: not if the broker has answered
-		// nothing at all, or if the same message has stalled again.
+		// no publish at all, or if the same message has stalled again.
 		if (this.peakAnswers > 0 && oldest != this.stalled) {
 			this.limiter.slowDown(this.peakAnswers);
+			logger.warn(
+					"Session '{}' slows down to {} publishes a second, since the broker may discard messages "
+							+ "above a rate. The rate grows again while the broker answers",
+					this.session, this.limiter.rate());
 		}
+
+		resend(oldest, wait, "If the broker discards messages above a rate, set " + SessionSettings.prefix(this.session)
+				+ "publish.rate-limit");
+	}
+
+	private void resend(PendingPublish oldest, AnswerWait wait, String advice) {
 		this.stalled = oldest;
-		String keys = SessionSettings.prefix(this.session);
+		this.inFlight.timedOut();
 		String problem = "the broker has not answered a message to " + TopicNames.printable(oldest.topic()) + " for "
-				+ seconds + " s";
-		String remedy = "Reconnecting to resend it. If the broker discards messages above a rate, set " + keys
-				+ "publish.rate-limit; if it is only slow, raise " + keys + "publish.ack-timeout. "
-				+ Runbook.OUTBOX_BACKLOG;
+				+ wait.seconds() + " s";
+		String remedy = "Reconnecting to resend it. " + advice + "; if it is only slow, raise "
+				+ SessionSettings.prefix(this.session) + "publish.ack-timeout. " + Runbook.OUTBOX_BACKLOG;
 		if (oldest.kept != null) {
 			this.degradations.begin(Degradation.Reason.PUBLISH_STALLED, SUBJECT, problem, remedy);
 		}
@@ -125,6 +158,16 @@ final class PublishWatchdog {
 			logger.warn("Session '{}': {}. {}", this.session, problem, remedy);
 		}
 		reconnect();
+	}
+
+	/** Whether answers are late because they are behind incoming data. */
+	boolean isIncomingAhead() {
+		return this.incomingAhead;
+	}
+
+	/** Whether this side is ending the connection. */
+	boolean isReconnecting() {
+		return this.reconnecting;
 	}
 
 	void clearStall() {
@@ -139,14 +182,8 @@ final class PublishWatchdog {
 		}
 	}
 
-	/**
-	 * Called when a connection has ended, while its unanswered messages are still in
-	 * {@link InFlight}.
-	 */
 	void disconnected() {
-		if (this.reconnecting) {
-			this.inFlight.recovering();
-		}
+		this.incomingAhead = false;
 		this.reconnecting = false;
 		this.peakAnswers = 0;
 		this.answers = this.inFlight.answers();

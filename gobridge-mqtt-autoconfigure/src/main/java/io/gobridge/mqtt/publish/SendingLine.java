@@ -94,11 +94,12 @@ final class SendingLine {
 
 	/**
 	 * A connection has ended.
+	 * @param lost whether the broker or the network has ended it
 	 */
-	void retire(ConnectionEpoch epoch) {
+	void retire(ConnectionEpoch epoch, boolean lost) {
 		if (this.connected != null && this.connected.connection() == epoch.connection()) {
 			this.connected = null;
-			this.inFlight.disconnected(epoch);
+			this.inFlight.disconnected(epoch, lost);
 		}
 	}
 
@@ -150,7 +151,7 @@ final class SendingLine {
 				this.results.fail(next, tooMuch);
 				continue;
 			}
-			if (!this.limiter.permits(next.qos()) || !this.inFlight.admits(next)
+			if (!this.limiter.permits(next.qos()) || !this.inFlight.admits(next, target.connection())
 					|| !write(next, next.packet(now), target.connection())) {
 				return;
 			}

@@ -93,6 +93,19 @@ public interface BrokerConnection {
 		return CompletableFuture.completedFuture(null);
 	}
 
+	/** When bytes last arrived, even a part of a packet, on the session's clock. */
+	default long lastRead() {
+		return 0;
+	}
+
+	/**
+	 * When the socket last took bytes that were queued ahead of the oldest unanswered
+	 * PINGREQ. Later bytes prove nothing, since a dead link's buffer takes them too.
+	 */
+	default long lastWriteAheadOfPing() {
+		return 0;
+	}
+
 	/** The limits in its CONNECT, or {@code null} if that was not one of MQTT 5. */
 	default @Nullable AnnouncedLimits announcedLimits() {
 		return null;

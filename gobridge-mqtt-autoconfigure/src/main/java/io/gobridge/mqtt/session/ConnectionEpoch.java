@@ -27,6 +27,10 @@ public final class ConnectionEpoch {
 
 	private volatile int disconnectCode = -1;
 
+	private volatile boolean closedByThisSide;
+
+	private volatile boolean silent;
+
 	/**
 	 * Opens an epoch that also ends with a tenure; see {@link #isResumed()}.
 	 * @param number counts the connections of a session object, from 1
@@ -108,6 +112,25 @@ public final class ConnectionEpoch {
 		if (reason.kind() == Disconnection.Kind.SERVER_DISCONNECT) {
 			this.disconnectCode = reason.reasonCode();
 		}
+		if (reason.kind() == Disconnection.Kind.KEEP_ALIVE_TIMEOUT) {
+			wentSilent();
+		}
+		this.closedByThisSide = reason.kind() == Disconnection.Kind.CLOSED;
+	}
+
+	/** Notes that this side gives the connection up, because nothing moves on it. */
+	public void wentSilent() {
+		this.silent = true;
+	}
+
+	/** Whether this side has given the connection up, because nothing moved on it. */
+	public boolean isSilent() {
+		return this.silent;
+	}
+
+	/** Whether this side has closed the connection, or has given it up as silent. */
+	public boolean wasEndedByThisSide() {
+		return this.closedByThisSide || this.silent;
 	}
 
 	/**

@@ -22,6 +22,9 @@ final class KeepAlive {
 
 	private volatile long sent;
 
+	/** A PINGREQ behind a large payload is not late while that is being written. */
+	private volatile long sentAheadOfPing;
+
 	private volatile boolean pingOutstanding;
 
 	private long interval;
@@ -45,6 +48,7 @@ final class KeepAlive {
 	void start(int seconds) {
 		long now = this.clock.nanoTime();
 		this.received = now;
+		this.sentAheadOfPing = now;
 		this.sent = now;
 		this.interval = TimeUnit.SECONDS.toNanos(seconds);
 		this.period = Math.min(this.interval / 8, TimeUnit.SECONDS.toNanos(1));
@@ -67,6 +71,18 @@ final class KeepAlive {
 		this.sent = this.clock.nanoTime();
 	}
 
+	void sentAheadOfPing() {
+		this.sentAheadOfPing = this.clock.nanoTime();
+	}
+
+	long lastReceived() {
+		return this.received;
+	}
+
+	long lastSentAheadOfPing() {
+		return this.sentAheadOfPing;
+	}
+
 	void pingAnswered() {
 		this.pingOutstanding = false;
 	}
@@ -83,7 +99,7 @@ final class KeepAlive {
 		this.lastCheck = now;
 		long silence = now - this.received;
 		if (this.pingOutstanding && silence >= this.interval + this.interval / 2
-				&& now - this.pinged >= this.interval / 2 && !late) {
+				&& Math.min(now - this.pinged, now - this.sentAheadOfPing) >= this.interval / 2 && !late) {
 			return Verdict.LOST;
 		}
 		// One period early, because the next check may already be too late.

@@ -43,6 +43,8 @@ final class PacketQueue {
 	/** How much of the draining buffer is not known to be written. */
 	private int unwritten;
 
+	private long totalWritten;
+
 	private boolean publishRefused;
 
 	private volatile boolean pending;
@@ -94,6 +96,11 @@ final class PacketQueue {
 		}
 		this.lock.unlock();
 		return null;
+	}
+
+	/** Returns the number of bytes ever appended. Only valid while a packet is begun. */
+	long totalAppended() {
+		return this.totalWritten + this.unwritten + this.filling.size();
 	}
 
 	/**
@@ -225,6 +232,7 @@ final class PacketQueue {
 		this.lock.lock();
 		try {
 			this.unwritten -= length;
+			this.totalWritten += length;
 			if (this.publishRefused && this.filling.size() + this.unwritten < LOW_WATER) {
 				this.publishRefused = false;
 				return true;
@@ -234,6 +242,11 @@ final class PacketQueue {
 		finally {
 			this.lock.unlock();
 		}
+	}
+
+	/** Returns the number of bytes that were ever written. */
+	long totalWritten() {
+		return this.totalWritten;
 	}
 
 	/**

@@ -83,7 +83,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	private final KeepAlive keepAlive;
 
 	/** One for each unanswered PINGREQ, in the order in which they were sent. */
-	private final Queue<CompletableFuture<Void>> pings = new ConcurrentLinkedQueue<>();
+	private final Queue<Ping> pings = new ConcurrentLinkedQueue<>();
 
 	private final PendingSubscriptions subscriptions;
 
@@ -349,7 +349,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		cancel(this.attemptTimeout);
 		cancel(this.keepAliveCheck);
 		this.subscriptions.close();
-		this.pings.forEach((ping) -> ping.complete(null));
+		this.pings.forEach((ping) -> ping.answered().complete(null));
 		this.identification.end();
 		PahoClient client = this.paho;
 		if (client != null) {
@@ -376,10 +376,20 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	public CompletableFuture<Void> ping() {
 		CompletableFuture<Void> answered = new CompletableFuture<>();
 		boolean sent = this.queue.send((out) -> {
-			this.pings.add(answered);
+			this.pings.add(new Ping(this.queue.totalAppended(), answered));
 			PacketEncoder.pingReq(out);
 		});
 		return sent ? answered : CompletableFuture.completedFuture(null);
+	}
+
+	@Override
+	public long lastRead() {
+		return this.keepAlive.lastReceived();
+	}
+
+	@Override
+	public long lastWriteAheadOfPing() {
+		return this.keepAlive.lastSentAheadOfPing();
 	}
 
 	@Override
@@ -394,9 +404,9 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	void pingAnswered() {
 		this.keepAlive.pingAnswered();
-		CompletableFuture<Void> oldest = this.pings.poll();
+		Ping oldest = this.pings.poll();
 		if (oldest != null) {
-			oldest.complete(null);
+			oldest.answered().complete(null);
 		}
 	}
 
@@ -479,6 +489,10 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	@Override
 	public void written() {
 		this.keepAlive.sent();
+		Ping oldest = this.pings.peek();
+		if (oldest != null && this.queue.totalWritten() < oldest.bytesAhead()) {
+			this.keepAlive.sentAheadOfPing();
+		}
 	}
 
 	@Override
@@ -504,6 +518,9 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		}
 		IOException exception = (cause instanceof IOException ex) ? ex : new IOException(cause);
 		this.timer.after(BROKEN_PIPE, () -> lost(exception));
+	}
+
+	private record Ping(long bytesAhead, CompletableFuture<Void> answered) {
 	}
 
 }

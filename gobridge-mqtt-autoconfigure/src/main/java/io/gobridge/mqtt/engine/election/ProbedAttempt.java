@@ -285,4 +285,14 @@ final class ProbedAttempt implements BrokerConnection {
 		return connection().ping();
 	}
 
+	@Override
+	public long lastRead() {
+		return connection().lastRead();
+	}
+
+	@Override
+	public long lastWriteAheadOfPing() {
+		return connection().lastWriteAheadOfPing();
+	}
+
 }

@@ -1,0 +1,97 @@
+package io.gobridge.mqtt.publish;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.session.BrokerConnection;
+
+/**
+ * Decides why the oldest publish has no answer. The broker has ignored a publish only if
+ * it has answered something that was sent later: otherwise the link is slow or silent.
+ * Counts checks instead of reading the clock, so that a pause of this process is not
+ * blamed on the broker. Guarded by the lock of {@link OutboundMessages}.
+ */
+final class AnswerWait {
+
+	/**
+	 * Sockets and proxies buffer megabytes, and do not show when those leave. So a link
+	 * is not silent before it could have carried the message at this speed.
+	 */
+	private static final int MIN_BYTES_PER_SECOND = 16 * 1024;
+
+	/** Limits how far the timeout grows for a message that times out again and again. */
+	private static final int MAX_DOUBLINGS = 5;
+
+	private final PendingPublish pending;
+
+	private final Duration timeout;
+
+	private @Nullable CompletableFuture<Void> ping;
+
+	private int seconds;
+
+	private int silentSeconds;
+
+	private boolean laterPacketAnswered;
+
+	AnswerWait(PendingPublish pending, Duration timeout) {
+		this.pending = pending;
+		this.timeout = timeout;
+	}
+
+	/**
+	 * Counts another second. After half of the timeout it sends a PINGREQ, so that the
+	 * evidence is there when the timeout ends.
+	 * @param moved whether bytes have arrived, or were written ahead of the PINGREQ
+	 * @param overtaken whether the broker has answered a later publish
+	 */
+	Verdict tick(BrokerConnection connection, boolean moved, boolean overtaken) {
+		this.seconds++;
+		this.silentSeconds = moved ? 0 : this.silentSeconds + 1;
+		if (this.laterPacketAnswered) {
+			return isTimeout(this.seconds) ? Verdict.IGNORED : Verdict.WAITING;
+		}
+		// This takes effect at the next check. After a pause the broker reads both
+		// packets
+		// at once, and may answer the later one while it still stores the message.
+		this.laterPacketAnswered = overtaken || (this.ping != null && this.ping.isDone());
+		if (this.laterPacketAnswered) {
+			return Verdict.WAITING;
+		}
+		if (this.ping == null) {
+			this.ping = isTimeout(2L * this.seconds) ? connection.ping() : null;
+			return Verdict.WAITING;
+		}
+		return isTimeout(this.silentSeconds - this.pending.bytes / MIN_BYTES_PER_SECOND) ? Verdict.SILENT
+				: Verdict.WAITING;
+	}
+
+	private boolean isTimeout(long elapsedSeconds) {
+		long adjusted = elapsedSeconds >> Math.min(this.pending.timeouts, MAX_DOUBLINGS);
+		return !this.timeout.isZero() && Duration.ofSeconds(adjusted).compareTo(this.timeout) >= 0;
+	}
+
+	int seconds() {
+		return this.seconds;
+	}
+
+	boolean isLaterPacketAnswered() {
+		return this.laterPacketAnswered;
+	}
+
+	enum Verdict {
+
+		/** The answer may still come. */
+		WAITING,
+
+		/** The broker has read the message, and has not answered it in time. */
+		IGNORED,
+
+		/** Nothing has moved on the connection for the whole timeout. */
+		SILENT
+
+	}
+
+}

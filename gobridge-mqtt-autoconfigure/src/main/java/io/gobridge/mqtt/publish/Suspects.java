@@ -1,0 +1,105 @@
+package io.gobridge.mqtt.publish;
+
+import java.util.concurrent.CompletableFuture;
+
+import org.jspecify.annotations.Nullable;
+
+import io.gobridge.mqtt.session.BrokerConnection;
+
+/**
+ * Finds the message for which the broker ends each connection, as some brokers do at a
+ * limit that they do not announce. A bad network ends connections too. So a lost
+ * connection counts against a message only if that was sent alone, after the broker had
+ * answered a PINGREQ on the same connection. One instance serves one connection, under
+ * the lock of {@link OutboundMessages}.
+ */
+final class Suspects {
+
+	/** A message that was unanswered on this many lost connections is a suspect. */
+	static final int SUSPECT_AFTER = 2;
+
+	private final Runnable resume;
+
+	private @Nullable CompletableFuture<Void> ping;
+
+	/** The suspect for which the PINGREQ was sent. */
+	private @Nullable PendingPublish first;
+
+	private @Nullable PendingPublish alone;
+
+	private int onWire;
+
+	private int answered;
+
+	/**
+	 * Creates the state of one connection.
+	 * @param resume continues sending, without blocking, once the PINGREQ is answered
+	 */
+	Suspects(Runnable resume) {
+		this.resume = resume;
+	}
+
+	/**
+	 * Returns whether a message may be sent now. The first suspect causes the PINGREQ.
+	 * @param unanswered the number of unanswered PUBLISH packets on the connection
+	 */
+	boolean admits(PendingPublish pending, int unanswered, BrokerConnection connection) {
+		if (!isSuspect(pending)) {
+			return this.onWire == 0;
+		}
+		// Each answered suspect lets one more be sent at a time. A flapping link can make
+		// thousands of suspects, and a round trip for each would outlast the fault.
+		if (unanswered > this.answered) {
+			return false;
+		}
+		if (this.ping == null) {
+			this.first = pending;
+			pending.answerWait = null;
+			this.ping = connection.ping();
+			this.ping.thenRun(this.resume);
+		}
+		return this.ping.isDone();
+	}
+
+	/**
+	 * Notes a PUBLISH.
+	 * @param unanswered the number of unanswered PUBLISH packets before it
+	 */
+	void sent(PendingPublish pending, int unanswered) {
+		if (isSuspect(pending)) {
+			this.first = null;
+			this.alone = (unanswered == 0) ? pending : null;
+			this.onWire++;
+		}
+	}
+
+	void answered(PendingPublish pending) {
+		if (isSuspect(pending)) {
+			this.alone = null;
+			this.onWire--;
+			this.answered++;
+		}
+	}
+
+	/** Notes that the connection was lost while a message was unanswered. */
+	void lostWith(PendingPublish pending) {
+		if (!isSuspect(pending) || pending == this.alone) {
+			pending.lostConnections++;
+		}
+	}
+
+	/** Returns the suspect that waits for the answer to the PINGREQ, if any. */
+	@Nullable PendingPublish awaitingPing() {
+		return (this.ping != null && !this.ping.isDone()) ? this.first : null;
+	}
+
+	/** Whether a QoS 2 suspect was sent alone, and is unanswered. */
+	boolean isQos2Alone() {
+		return this.alone != null && this.alone.qos() == 2;
+	}
+
+	private static boolean isSuspect(PendingPublish pending) {
+		return pending.lostConnections >= SUSPECT_AFTER;
+	}
+
+}
