@@ -23,6 +23,8 @@ public final class ConnectionEpoch {
 
 	private final boolean resumed;
 
+	private final ConnectionProgress progress = new ConnectionProgress();
+
 	private volatile boolean retired;
 
 	private volatile int disconnectCode = -1;
@@ -86,6 +88,14 @@ public final class ConnectionEpoch {
 	 */
 	public boolean isResumed() {
 		return this.resumed;
+	}
+
+	/**
+	 * Whether new messages got through on this connection.
+	 * @return the record, to which any thread may add
+	 */
+	public ConnectionProgress progress() {
+		return this.progress;
 	}
 
 	/**

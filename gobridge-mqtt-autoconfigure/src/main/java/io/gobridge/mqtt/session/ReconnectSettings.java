@@ -48,8 +48,8 @@ public record ReconnectSettings(Duration initialDelay, Duration maxDelay, double
 
 	/**
 	 * The longest delay. Unless it was given, only failures that waiting alone is
-	 * unlikely to end reach it: refusals, protocol violations, and connections that the
-	 * broker cuts one after another.
+	 * unlikely to end reach it: refusals, protocol violations, and connections that are
+	 * repeatedly taken over, or cut before a new message got through.
 	 * @return the one that was given, or else two minutes
 	 */
 	@Override

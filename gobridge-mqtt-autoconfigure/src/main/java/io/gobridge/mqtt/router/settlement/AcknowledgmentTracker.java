@@ -219,6 +219,7 @@ public final class AcknowledgmentTracker {
 		else {
 			try {
 				this.retransmissions.acknowledging(receipt.packetId);
+				this.epoch.progress().acknowledged(receipt.packetId, receipt.repeated);
 				written = (qos == 1) ? this.epoch.connection().pubAck(receipt.packetId, receipt.reasonCode())
 						: this.epoch.connection().pubRec(receipt.packetId, receipt.reasonCode());
 			}

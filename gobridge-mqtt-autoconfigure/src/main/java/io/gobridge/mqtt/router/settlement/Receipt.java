@@ -61,6 +61,9 @@ public class Receipt implements Settlement {
 
 	final int packetId;
 
+	/** Whether an earlier connection may have brought the same message. */
+	final boolean repeated;
+
 	private final SettlementLine line;
 
 	/** For the age of the oldest unsettled delivery; dropped when settled. */
@@ -91,6 +94,7 @@ public class Receipt implements Settlement {
 	Receipt(ConnectionEpoch epoch, int packetId, SettlementLine line, @Nullable MqttDelivery delivery) {
 		this.epoch = epoch;
 		this.packetId = packetId;
+		this.repeated = delivery != null && (delivery.duplicate() || delivery.retained());
 		this.line = line;
 		this.delivery = delivery;
 	}

@@ -334,6 +334,9 @@ final class Attempt implements ConnectionListener {
 	public void publish(MqttDelivery delivery, int packetId, int[] subscriptionIdentifiers) {
 		InboundFlow.OfEpoch flow = this.flow;
 		if (flow != null && isOpen()) {
+			if (delivery.qos() == 0 && !delivery.retained()) {
+				newMessage();
+			}
 			flow.accept(delivery, packetId, subscriptionIdentifiers);
 		}
 	}
@@ -358,7 +361,17 @@ final class Attempt implements ConnectionListener {
 	public void answered(PublishAnswer kind, int packetId, int reasonCode, @Nullable String reasonString) {
 		// An identifier means another message on the next connection.
 		if (!this.over) {
+			if (!ReasonCodes.isError(reasonCode)) {
+				newMessage();
+			}
 			this.handlers.outbound().answered(kind, packetId, reasonCode, reasonString);
+		}
+	}
+
+	private void newMessage() {
+		ConnectionEpoch opened = this.epoch;
+		if (opened != null) {
+			opened.progress().newMessage();
 		}
 	}
 

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Dials and redials: the only place that connects. One attempt at a time, from the call
  * of the connector to the report of its end, and the next never begins before the epoch
- * of the previous one is retired. Each round goes through the addresses in order until
- * one answers, and each attempt first reads the history of the session.
+ * of the previous one is retired. Each round goes through the addresses until one
+ * answers, and each attempt first reads the history of the session.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class ConnectionCycle implements Attempt.Handlers {
@@ -77,6 +77,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	private final ReconnectPolicy policy;
 
+	private final AddressRound addresses;
+
 	private final ProtocolChoice protocol;
 
 	private final SessionTimer timer;
@@ -89,9 +91,6 @@ final class ConnectionCycle implements Attempt.Handlers {
 	 * A connection of its own has ended the old session, and there has been none since.
 	 */
 	private boolean sessionEnded;
-
-	/** The index of the address that is dialled next. */
-	private int next;
 
 	/**
 	 * The history is being read. Compared by identity, so that a cancelled read is
@@ -136,6 +135,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.runs = runs;
 		this.status = status;
 		this.policy = new ReconnectPolicy(settings.reconnect(), clock, random);
+		this.addresses = new AddressRound(settings.addresses());
 		this.protocol = new ProtocolChoice(settings, handle);
 		this.cleanStart = settings.mode().isDurable() && settings.cleanStart();
 	}
@@ -146,7 +146,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.stopping = null;
 		this.migration = null;
 		this.sessionEnded = false;
-		this.next = 0;
+		this.addresses.restart();
 		if (!resumes) {
 			this.protocol.renew();
 		}
@@ -214,7 +214,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 			requireMigration(contradiction);
 			return;
 		}
-		String address = this.settings.addresses().get(this.next);
+		String address = this.addresses.current();
 		this.status.dialling(address);
 		Attempt attempt = new Attempt(address, this.handle.protocol(), clean, this.sessionEnded, this,
 				this.handle.tenure());
@@ -288,7 +288,6 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.up = true;
 		this.upSince = this.clock.nanoTime();
 		this.sessionEnded = false;
-		this.next = 0;
 		this.protocol.connected();
 		this.cleanStart = false;
 		this.resumes = true;
@@ -323,6 +322,9 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		boolean wasUp = this.up;
 		retire(attempt);
+		if (wasUp) {
+			this.addresses.connectionEnded(reason);
+		}
 		Runnable stopping = this.stopping;
 		if (stopping != null) {
 			if (wasUp) {
@@ -342,8 +344,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 				dial();
 			}
 		}
-		else if (wasUp) {
-			dialAfter(afterConnection(reason));
+		else if (wasUp && epoch != null) {
+			dialAfter(afterConnection(epoch, reason));
 		}
 		else {
 			dialAfter(afterAttempt(attempt, reason));
@@ -351,11 +353,11 @@ final class ConnectionCycle implements Attempt.Handlers {
 	}
 
 	/** Records the end of a connection, and returns when to dial again. */
-	private Duration afterConnection(Disconnection reason) {
+	private Duration afterConnection(ConnectionEpoch epoch, Disconnection reason) {
 		// If the broker ended the connection first, its reason counts.
 		boolean atOnce = this.redialAtOnce && reason.kind() == Disconnection.Kind.CLOSED;
 		this.redialAtOnce = false;
-		this.policy.connectionEnded(reason, Duration.ofNanos(this.clock.nanoTime() - this.upSince));
+		this.policy.connectionEnded(reason, Duration.ofNanos(this.clock.nanoTime() - this.upSince), epoch.progress());
 		Duration delay = atOnce ? Duration.ZERO : this.policy.nextDelay();
 		Guard.run("tell of the end of a connection", () -> this.status.disconnected(reason, this.policy, delay));
 		return delay;
@@ -372,9 +374,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		Disconnection explained = this.protocol.explain(attempt, reason);
 		this.policy.attemptFailed(reason);
-		this.next = (this.next + 1) % this.settings.addresses().size();
-		// Within a round, the next address is tried at once, from the first to the last.
-		Duration delay = (this.next != 0) ? Duration.ZERO : this.policy.nextDelay();
+		// Within a round, the next address is tried at once.
+		Duration delay = this.addresses.attemptFailed(reason) ? Duration.ZERO : this.policy.nextDelay();
 		Guard.run("tell of a failed attempt", () -> this.status.attemptFailed(attempt, explained, delay));
 		return delay;
 	}
@@ -398,7 +399,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 	}
 
 	private void dialAfter(Duration delay) {
-		this.status.next(this.settings.addresses().get(this.next));
+		this.status.next(this.addresses.current());
 		this.timer.set(this::dial, delay);
 	}
 

@@ -6,6 +6,7 @@ import java.util.function.DoubleSupplier;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.ConnectionProgress;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.ReconnectSettings;
@@ -29,14 +30,15 @@ import io.gobridge.mqtt.session.ReconnectSettings;
  * </ul>
  * Unless a maximum is set, the back-off ends at five seconds, because a broker that is
  * back drops what its queue cannot hold. It grows further only while every round ends
- * with a connection that is cut, as it does between two clients with one identifier.
+ * with a reported takeover, or with a connection that is cut before a new message got
+ * through.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class ReconnectPolicy {
 
 	static final Duration STABLE = Duration.ofSeconds(30);
 
-	/** After this many consecutive cut connections, another client is suspected. */
+	/** After this many consecutive cut connections, the log names likely causes. */
 	static final int SUSPICIOUS = 3;
 
 	private static final Duration REFUSED_BASE = Duration.ofSeconds(30);
@@ -59,10 +61,14 @@ final class ReconnectPolicy {
 
 	private boolean refusedInRound;
 
-	/** The last rounds in a row whose connection was cut or taken over. */
+	/**
+	 * The last rounds in a row whose connection was taken over, or cut without progress.
+	 */
 	private int cuts;
 
 	private boolean cutInRound;
+
+	private ConnectionProgress previous = new ConnectionProgress();
 
 	private int shortLived;
 
@@ -88,15 +94,18 @@ final class ReconnectPolicy {
 	 * A connection that was up has ended.
 	 * @param reason why
 	 * @param up how long it had been up
+	 * @param progress what got through on it
 	 */
-	void connectionEnded(Disconnection reason, Duration up) {
+	void connectionEnded(Disconnection reason, Duration up, ConnectionProgress progress) {
 		if (up.compareTo(STABLE) >= 0) {
 			forget();
 		}
 		else if (reason.kind() == Disconnection.Kind.LOST) {
 			this.shortLived++;
 		}
-		this.cutInRound = reason.kind() == Disconnection.Kind.LOST || isTakeover(reason);
+		this.cutInRound = isTakeover(reason)
+				|| (reason.kind() == Disconnection.Kind.LOST && !progress.isBeyond(this.previous));
+		this.previous = progress;
 		if (isTakeover(reason)) {
 			this.takeovers++;
 			this.lastTakeover = this.clock.nanoTime();
@@ -189,7 +198,7 @@ final class ReconnectPolicy {
 	/**
 	 * Returns how many connections were cut without a DISCONNECT within 30 seconds of
 	 * their CONNACK, in a row. Brokers that do not send 0x8E treat two clients with the
-	 * same identifier this way.
+	 * same identifier this way, but a bad network looks the same.
 	 * @return the streak
 	 */
 	int shortLived() {

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Remedies {
 
+	private static final String QUEUE_DOWN = "see the broker's log. A RabbitMQ cluster refuses a session while the node "
+			+ "with its classic queue is down: start that node. Sessions that RabbitMQ creates with "
+			+ "mqtt.durable_queue_type = quorum survive the loss of a node";
+
 	private Remedies() {
 	}
 
@@ -41,9 +45,9 @@ final class Remedies {
 		}
 		String prefix = SessionSettings.prefix(settings.name());
 		return switch (reason.kind()) {
-			case REFUSED ->
-				ofCode(reason.reasonCode(), prefix, "the CONNECT is larger than the broker accepts: shorten " + prefix
-						+ "session.will.payload or the credentials");
+			case REFUSED -> (reason.reasonCode() == ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR) ? QUEUE_DOWN
+					: ofCode(reason.reasonCode(), prefix, "the CONNECT is larger than the broker accepts: shorten "
+							+ prefix + "session.will.payload or the credentials");
 			case SERVER_DISCONNECT -> ofCode(reason.reasonCode(), prefix,
 					"a packet is larger than the broker accepts, or than a Maximum Packet Size set by a customizer: "
 							+ "raise that limit or send smaller messages");

@@ -124,16 +124,18 @@ final class SessionLog {
 	}
 
 	/**
-	 * Logs a lost connection when another client uses the same client identifier, or
-	 * seems to.
+	 * Logs a lost connection when another client uses the same client identifier, or may
+	 * do so.
+	 * @param reported whether the broker has reported a takeover
 	 */
-	void contested(String broker, String error, int times, Duration delay) {
+	void contested(String broker, String error, boolean reported, int times, Duration delay) {
+		String remedy = reported ? "Stop the other one"
+				: "Check the network. If the broker's log shows another client, stop that client";
 		logger.atLevel((times >= ReconnectPolicy.SUSPICIOUS) ? Level.ERROR : Level.WARN)
 			.log("Session '{}' lost its connection to {}: {}", this.name, broker,
 					LogText.sentences(error, (times > 1) ? "This is number " + times + " in a row" : null,
 							"Retrying in " + LogText.duration(delay),
-							"Stop the other one, or give each client its own " + this.prefix + "client-id",
-							Runbook.TAKEOVER));
+							remedy + ", or give each client its own " + this.prefix + "client-id", Runbook.TAKEOVER));
 	}
 
 	void disconnected(String broker, Disconnection reason, Duration delay) {

@@ -217,13 +217,15 @@ final class SessionStatus {
 
 	void disconnected(Disconnection reason, ReconnectPolicy policy, Duration delay) {
 		boolean takenOver = ReconnectPolicy.isTakeover(reason);
-		boolean suspicious = !takenOver && policy.shortLived() >= ReconnectPolicy.SUSPICIOUS;
+		boolean suspicious = reason.kind() == Disconnection.Kind.LOST
+				&& policy.shortLived() >= ReconnectPolicy.SUSPICIOUS;
 		String error = reason.message();
 		if (takenOver) {
 			error = "another client uses client id '" + this.settings.clientId() + "'. " + error;
 		}
 		else if (suspicious) {
-			error = "each connection ends soon after it was made, so client id '" + this.settings.clientId()
+			error = "each connection ends soon after it was made. The network may be cutting it, client id '"
+					+ this.settings.clientId()
 					+ "' may be in use by another client, or the broker may refuse a publish by closing the connection "
 					+ "(see its log). " + error;
 		}
@@ -231,7 +233,8 @@ final class SessionStatus {
 		recordError(error);
 		disconnectTo(SessionState.RECONNECTING);
 		if (takenOver || suspicious) {
-			this.log.contested(this.broker, error, takenOver ? policy.takeovers() : policy.shortLived(), delay);
+			this.log.contested(this.broker, error, takenOver, takenOver ? policy.takeovers() : policy.shortLived(),
+					delay);
 		}
 		else {
 			this.log.disconnected(this.broker, reason, delay);

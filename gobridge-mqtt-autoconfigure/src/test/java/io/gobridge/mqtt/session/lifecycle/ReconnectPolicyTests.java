@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.session.ConnectionProgress;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SteppedClock;
@@ -75,7 +76,7 @@ class ReconnectPolicyTests {
 	}
 
 	private long afterCut() {
-		this.policy.connectionEnded(ScriptedConnector.lost(), BRIEFLY);
+		this.policy.connectionEnded(ScriptedConnector.lost(), BRIEFLY, new ConnectionProgress());
 		return this.policy.nextDelay().multipliedBy(2).toSeconds();
 	}
 
@@ -163,7 +164,7 @@ class ReconnectPolicyTests {
 	void shortConnectionsDoNotResetTheBackOff() {
 		this.policy = policy(TWO_MINUTES);
 		assertThat(fullSeconds(4, ScriptedConnector.unreachable())).containsExactly(1L, 2L, 4L, 8L);
-		this.policy.connectionEnded(ScriptedConnector.lost(), Duration.ofMillis(29_999));
+		this.policy.connectionEnded(ScriptedConnector.lost(), Duration.ofMillis(29_999), new ConnectionProgress());
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofSeconds(8));
 		assertThat(this.policy.shortLived()).isEqualTo(1);
 	}
@@ -171,7 +172,7 @@ class ReconnectPolicyTests {
 	@Test
 	void stableConnectionResetsTheBackOff() {
 		fullSeconds(6, ScriptedConnector.refused(0x87));
-		this.policy.connectionEnded(ScriptedConnector.lost(), Duration.ofSeconds(30));
+		this.policy.connectionEnded(ScriptedConnector.lost(), Duration.ofSeconds(30), new ConnectionProgress());
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofMillis(500));
 		assertThat(this.policy.shortLived()).isZero();
 		assertThat(fullSeconds(1, ScriptedConnector.refused(0x87))).containsExactly(30L);
@@ -181,7 +182,7 @@ class ReconnectPolicyTests {
 	void takeoverPenaltyDoublesFromTheSecondInARow() {
 		this.policy = policy(new ReconnectSettings(Duration.ofMillis(2), Duration.ofMillis(2), 1));
 		List<Long> penalties = IntStream.range(0, 10).mapToObj((n) -> {
-			this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY);
+			this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY, new ConnectionProgress());
 			return this.policy.nextDelay().minusMillis(1).toSeconds();
 		}).toList();
 		assertThat(penalties).containsExactly(0L, 1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L, 64L);
@@ -190,8 +191,10 @@ class ReconnectPolicyTests {
 
 	@Test
 	void takeoverStreakBeginsAnewBehindAStableConnection() {
-		IntStream.range(0, 5).forEach((n) -> this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY));
-		this.policy.connectionEnded(ScriptedConnector.takenOver(), Duration.ofSeconds(30));
+		IntStream.range(0, 5)
+			.forEach((n) -> this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY,
+					new ConnectionProgress()));
+		this.policy.connectionEnded(ScriptedConnector.takenOver(), Duration.ofSeconds(30), new ConnectionProgress());
 		assertThat(this.policy.takeovers()).isEqualTo(1);
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofMillis(500));
 	}
@@ -199,19 +202,22 @@ class ReconnectPolicyTests {
 	@Test
 	void takeoverPenaltyRestsAfterThirtySecondsAndResumes() {
 		this.policy = policy(new ReconnectSettings(Duration.ofMillis(2), Duration.ofMillis(2), 1));
-		IntStream.range(0, 4).forEach((n) -> this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY));
+		IntStream.range(0, 4)
+			.forEach((n) -> this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY,
+					new ConnectionProgress()));
 		this.clock.advance(Duration.ofSeconds(30).minusNanos(1));
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofMillis(4001));
 		this.clock.advance(Duration.ofNanos(1));
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofMillis(1));
-		this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY);
+		this.policy.connectionEnded(ScriptedConnector.takenOver(), BRIEFLY, new ConnectionProgress());
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofMillis(8001));
 	}
 
 	@Test
 	void otherServerDisconnectsAreNoTakeovers() {
 		this.policy.connectionEnded(
-				new Disconnection(Disconnection.Kind.SERVER_DISCONNECT, 0x8F, "topic filter invalid", null), BRIEFLY);
+				new Disconnection(Disconnection.Kind.SERVER_DISCONNECT, 0x8F, "topic filter invalid", null), BRIEFLY,
+				new ConnectionProgress());
 		assertThat(this.policy.takeovers()).isZero();
 	}
 
@@ -219,11 +225,11 @@ class ReconnectPolicyTests {
 	void violationsAddAGrowingExtra() {
 		this.policy = policy(new ReconnectSettings(Duration.ofSeconds(2), Duration.ofSeconds(20), 1));
 		List<Duration> extras = IntStream.range(0, 6).mapToObj((n) -> {
-			this.policy.connectionEnded(ScriptedConnector.violation(), BRIEFLY);
+			this.policy.connectionEnded(ScriptedConnector.violation(), BRIEFLY, new ConnectionProgress());
 			return this.policy.nextDelay().minusSeconds(1).multipliedBy(2);
 		}).toList();
 		assertThat(extras).extracting(Duration::toSeconds).containsExactly(2L, 4L, 8L, 16L, 20L, 20L);
-		this.policy.connectionEnded(ScriptedConnector.violation(), Duration.ofSeconds(30));
+		this.policy.connectionEnded(ScriptedConnector.violation(), Duration.ofSeconds(30), new ConnectionProgress());
 		assertThat(this.policy.nextDelay()).isEqualTo(Duration.ofSeconds(2));
 	}
 

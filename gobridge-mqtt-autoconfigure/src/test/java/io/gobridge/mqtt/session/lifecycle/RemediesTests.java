@@ -40,7 +40,8 @@ class RemediesTests {
 	@CsvSource({ "0x85, gobridge.mqtt.sessions.plant.client-id", "0x86, gobridge.mqtt.sessions.plant.password",
 			"0x86, MqttCredentialsProvider", "0x87, what the broker allows", "0x87, MqttCredentialsProvider",
 			"0x8C, user name and password", "0x90, gobridge.mqtt.sessions.plant.session.will",
-			"0x95, gobridge.mqtt.sessions.plant.session.will.payload", "0x97, raise the limit" })
+			"0x95, gobridge.mqtt.sessions.plant.session.will.payload", "0x97, raise the limit",
+			"0x83, mqtt.durable_queue_type = quorum" })
 	void aRefusal(String reasonCode, String remedy) {
 		assertThat(of(Disconnection.Kind.REFUSED, Integer.decode(reasonCode), null)).contains(remedy);
 	}

@@ -1,0 +1,47 @@
+package io.gobridge.mqtt.session;
+
+/**
+ * Records whether new messages got through on one connection, in either direction. If so,
+ * reconnecting soon after a cut is worthwhile. Thread-safe. Internal.
+ */
+public final class ConnectionProgress {
+
+	private volatile boolean newMessage;
+
+	/** The packet identifier of the first message that we acknowledged, or 0. */
+	private volatile int firstAcknowledged;
+
+	/** Records that a message got through for the first time. */
+	public void newMessage() {
+		// Reading first saves a volatile write for each message.
+		if (!this.newMessage) {
+			this.newMessage = true;
+		}
+	}
+
+	/**
+	 * Records that we have acknowledged a message.
+	 * @param packetId the message's packet identifier
+	 * @param repeated whether the broker marked the message as redelivered or retained
+	 */
+	public void acknowledged(int packetId, boolean repeated) {
+		if (this.firstAcknowledged == 0) {
+			this.firstAcknowledged = packetId;
+		}
+		if (!repeated) {
+			newMessage();
+		}
+	}
+
+	/**
+	 * Compares two connections. After a cut, a broker marks its whole window as
+	 * redelivered, including messages that never arrived. So redeliveries count as new
+	 * unless both connections began with the same one.
+	 * @param previous the progress of the previous connection
+	 * @return whether new messages got through on this connection
+	 */
+	public boolean isBeyond(ConnectionProgress previous) {
+		return this.newMessage || (this.firstAcknowledged != 0 && this.firstAcknowledged != previous.firstAcknowledged);
+	}
+
+}
