@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * it. Since that may have another cause, the filter is then unsubscribed alone, on a
  * connection that has been stable for a grace period. Only if that connection ends too is
  * the filter given up.
+ * <p>
+ * A filter with {@code $share/} is never forgotten. The session stays {@code DEGRADED},
+ * and each start costs three connections.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class SuspectFilters {

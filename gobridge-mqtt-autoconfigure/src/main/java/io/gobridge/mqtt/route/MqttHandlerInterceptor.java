@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * that the engine or the handler begins. They may block, and several threads may call
  * them at once. An exception from any of them fails the attempt, like one from the
  * handler: retries, outages and {@code on-failure} apply.
+ * <p>
+ * After an exception from {@link #afterAttempt}, the attempt's reply is not sent. The
+ * handler's work is repeated, unless it has committed with a de-duplication key or was
+ * acknowledged manually. After the commit of a shared transaction, the exception is only
+ * logged.
  */
 public interface MqttHandlerInterceptor {
 

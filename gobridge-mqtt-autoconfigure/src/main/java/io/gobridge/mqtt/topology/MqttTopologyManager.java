@@ -8,6 +8,10 @@ import io.gobridge.mqtt.session.MqttSession;
 /**
  * The bean that asks the {@link MqttTopologyProvider providers} on demand, and finds
  * sessions by name. Safe for any thread. Applications do not implement it.
+ * <p>
+ * A reactive transaction does not delay {@link #refresh()}, so call it after the commit.
+ * When a session's keys change, its leader waits 10 to 20 seconds for a successor that
+ * cannot connect, which delays the future too.
  */
 public interface MqttTopologyManager {
 

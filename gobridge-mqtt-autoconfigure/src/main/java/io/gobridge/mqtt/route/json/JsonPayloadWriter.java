@@ -22,6 +22,9 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Writes payloads as the application's mapper does, except for the types of other JSON
  * libraries: their trees become JSON, and their annotations cause a warning. Thread-safe.
+ * <p>
+ * A mapper that overrides {@code writeValue} or {@code createGenerator} needs its own
+ * serializers for those trees.
  */
 public final class JsonPayloadWriter implements MessageConverter {
 

@@ -25,6 +25,10 @@ import org.springframework.util.ClassUtils;
 /**
  * Converts a payload that is a single unquoted value, such as {@code ON}, in the same way
  * as a topic variable. Thread-safe.
+ * <p>
+ * A converter may return {@code null} for a word such as {@code None}. If Jackson cannot
+ * read the payload either, it counts as empty. A JSON object or array fails instead,
+ * since it may be broken JSON.
  */
 final class BareValues {
 

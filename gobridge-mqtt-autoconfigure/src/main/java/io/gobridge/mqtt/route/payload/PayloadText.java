@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes payloads as text, without a byte order mark. Strict, unlike
  * {@code new String()}: a replacement character would hide a broken message. Thread-safe.
+ * <p>
+ * A UTF-16 byte order mark or the content type selects another charset than UTF-8. Valid
+ * UTF-8 is still read correctly if the declared charset is unknown or has one byte per
+ * character. With any other charset, it needs a byte order mark or MQTT's payload format
+ * indicator.
  */
 public final class PayloadText {
 

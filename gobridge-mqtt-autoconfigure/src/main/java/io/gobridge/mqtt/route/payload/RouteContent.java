@@ -10,6 +10,8 @@ import org.springframework.util.unit.DataSize;
 /**
  * A route's settings for the content type and compression of its payloads, which messages
  * often do not declare. Thread-safe.
+ * <p>
+ * A message's own content type wins, unless it only names the compression.
  *
  * @param contentType assumed for messages without one, or {@code null}
  * @param encoding how payloads are compressed

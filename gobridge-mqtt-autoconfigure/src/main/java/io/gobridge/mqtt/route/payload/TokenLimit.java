@@ -15,6 +15,9 @@ import tools.jackson.core.exc.StreamConstraintsException;
  * the application has set Jackson's {@code maxTokenCount}, that limit applies instead. We
  * cannot set it ourselves, because it is fixed in a mapper's factory, while our limit
  * grows with the payload. Only loaded if Jackson is on the class path.
+ * <p>
+ * A token is a value, a name, or the start or end of an object or array. With CBOR's
+ * string references, every 32 bytes of a value count as a token too.
  */
 public final class TokenLimit {
 

@@ -41,6 +41,10 @@ import org.springframework.util.ClassUtils;
  * Waits for the <em>work</em> in the return value of a handler: futures, reactive streams
  * and other values that may be unfinished or have failed. Decides by the runtime type, so
  * wrappers can be nested. Internal.
+ * <p>
+ * A returned {@code Callable}, Kotlin function, or {@code Runnable} or {@code Supplier}
+ * lambda is a failure, since nothing would call it. A {@code Thread} is awaited, but
+ * cannot report a failure.
  */
 public final class ReturnValues {
 
