@@ -11,8 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,6 +61,42 @@ class LinksTests {
 			.filteredOn((page) -> !linked.contains(page))
 			.as("pages that docs/README.md does not link to")
 			.isEmpty();
+	}
+
+	/** A running release keeps printing its addresses, whatever the manual becomes. */
+	@ParameterizedTest
+	@MethodSource("releasedAddresses")
+	void addressThatAReleaseNamesLeadsToItsAnswer(String line) {
+		String[] addressAndTerm = line.split(" ", 2);
+		String[] address = addressAndTerm[0].split("#");
+		Path page = Snippet.ROOT.resolve(address[0]);
+		assertThat(page).exists();
+		String answer = (address.length > 1) ? section(page, address[1]) : Snippet.read(page);
+		assertThat(answer).as(line).isNotBlank();
+		if (addressAndTerm.length > 1) {
+			assertThat(answer).as(line).containsIgnoringCase(addressAndTerm[1]);
+		}
+	}
+
+	static Stream<String> releasedAddresses() {
+		return Snippet.read(Path.of("src/test/resources/released-addresses.txt"))
+			.lines()
+			.filter((line) -> !line.startsWith("#"));
+	}
+
+	/** Returns the text under a heading, with its subsections, or an empty string. */
+	private static String section(Path page, String anchor) {
+		// A comment in a code block would pass for a heading.
+		String text = FENCED.matcher(Snippet.read(page))
+			.replaceAll((block) -> Matcher.quoteReplacement(block.group().indent(1)));
+		Matcher heading = HEADING.matcher(text);
+		while (heading.find()) {
+			if (anchor(heading.group(1)).equals(anchor)) {
+				int level = heading.group().indexOf(' ');
+				return text.substring(heading.end()).split("(?m)^#{1," + level + "} ", 2)[0];
+			}
+		}
+		return "";
 	}
 
 	private static List<String> links(Path page) {
