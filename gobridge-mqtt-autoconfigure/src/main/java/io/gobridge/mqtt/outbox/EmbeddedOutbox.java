@@ -7,10 +7,14 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreTransaction;
@@ -49,6 +53,12 @@ public final class EmbeddedOutbox implements Outbox {
 
 	/** The last count, which refuses a message before it takes room in the queue. */
 	private volatile long records;
+
+	/**
+	 * The topics by key, so that successive scans read each message from the disk only
+	 * once. Only used on the thread of the store.
+	 */
+	private final NavigableMap<String, String> topics = new TreeMap<>();
 
 	/**
 	 * Creates an outbox.
@@ -143,6 +153,7 @@ public final class EmbeddedOutbox implements Outbox {
 		// Runs only if this process has the file or can open it.
 		return this.store.<Boolean>submit((transaction) -> {
 			checkFormat(transaction);
+			this.topics.clear();
 			return this.place.holder.compareAndSet(null, this) || this.place.holder.get() == this;
 		});
 	}
@@ -156,6 +167,7 @@ public final class EmbeddedOutbox implements Outbox {
 	@Override
 	public CompletableFuture<List<Entry>> read(Set<String> except, int limit) {
 		return this.store.submit((transaction) -> {
+			this.topics.clear();
 			List<String> keys = new ArrayList<>();
 			transaction.forEachKey(this.table, (key) -> {
 				if (!except.contains(key)) {
@@ -163,17 +175,51 @@ public final class EmbeddedOutbox implements Outbox {
 				}
 				return keys.size() < limit;
 			});
-			List<Entry> entries = new ArrayList<>(keys.size());
-			long total = 0;
-			for (int i = 0; i < keys.size() && total < PAGE_BYTES; i++) {
-				byte[] bytes = transaction.get(this.table, keys.get(i));
-				if (bytes != null) {
-					entries.add(new Entry(keys.get(i), OutboxCodec.decode(bytes, location()), bytes.length));
-					total += bytes.length;
-				}
-			}
-			return entries;
+			return entries(transaction, keys);
 		});
+	}
+
+	@Override
+	public CompletableFuture<List<Entry>> read(List<String> keys) {
+		return this.store.submit((transaction) -> entries(transaction, keys));
+	}
+
+	private List<Entry> entries(StoreTransaction transaction, List<String> keys) {
+		List<Entry> entries = new ArrayList<>(keys.size());
+		long total = 0;
+		for (int i = 0; i < keys.size() && total < PAGE_BYTES; i++) {
+			byte[] bytes = transaction.get(this.table, keys.get(i));
+			if (bytes != null) {
+				entries.add(new Entry(keys.get(i), OutboxCodec.decode(bytes, location()), bytes.length));
+				total += bytes.length;
+			}
+		}
+		return entries;
+	}
+
+	@Override
+	public CompletableFuture<Void> scan(Consumer<Listed> visitor) {
+		return this.store.<Boolean>submit((transaction) -> {
+			if (!readTopics(transaction)) {
+				return false;
+			}
+			this.topics.descendingMap().forEach((key, topic) -> visitor.accept(new Listed(key, topic)));
+			return true;
+		}).thenCompose((done) -> done ? CompletableFuture.completedFuture(null) : scan(visitor));
+	}
+
+	/**
+	 * Reads the topics of one more page, so that writes need not wait for a whole
+	 * backlog.
+	 * @return whether all topics are known
+	 */
+	private boolean readTopics(StoreTransaction transaction) {
+		AtomicLong total = new AtomicLong();
+		transaction.forEachAfter(this.table, this.topics.isEmpty() ? "" : this.topics.lastKey(), (key, bytes) -> {
+			this.topics.put(key, OutboxCodec.decode(bytes, location()).publish().topic().intern());
+			return total.addAndGet(bytes.length) < PAGE_BYTES;
+		});
+		return total.get() < PAGE_BYTES;
 	}
 
 	@Override
@@ -181,6 +227,7 @@ public final class EmbeddedOutbox implements Outbox {
 		List<String> removed = List.copyOf(keys);
 		return this.store.update((transaction) -> {
 			removed.forEach((key) -> transaction.remove(this.table, key));
+			removed.forEach(this.topics::remove);
 			this.records = transaction.size(this.table);
 		});
 	}

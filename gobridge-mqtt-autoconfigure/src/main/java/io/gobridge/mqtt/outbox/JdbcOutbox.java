@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -60,6 +61,8 @@ public final class JdbcOutbox implements Outbox {
 
 	private static final int PART = 200;
 
+	private static final int SCANNED_ROWS = 4096;
+
 	private static final String INSERT = "INSERT INTO GOBRIDGE_OUTBOX (OUTBOX, MESSAGE, TOPIC, STORED_AT, STATE, CONTENT) "
 			+ "VALUES (?, ?, ?, ?, 0, ?)";
 
@@ -68,6 +71,11 @@ public final class JdbcOutbox implements Outbox {
 
 	private static final String WAITING_SIZES = "SELECT MESSAGE, OCTET_LENGTH(CONTENT), ID FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? AND STATE = 0 ORDER BY ID LIMIT ?";
+
+	private static final String SIZES = "SELECT MESSAGE, OCTET_LENGTH(CONTENT) FROM GOBRIDGE_OUTBOX WHERE MESSAGE IN (:ids)";
+
+	private static final String SCAN = "SELECT MESSAGE, TOPIC, ID FROM GOBRIDGE_OUTBOX "
+			+ "WHERE OUTBOX = ? AND STATE = 0 AND ID < ? ORDER BY ID DESC LIMIT ?";
 
 	private static final String READ = "SELECT MESSAGE, CONTENT FROM GOBRIDGE_OUTBOX "
 			+ "WHERE MESSAGE IN (:ids) AND STATE = 0 ORDER BY ID";
@@ -279,12 +287,62 @@ public final class JdbcOutbox implements Outbox {
 			if (!wanted.isEmpty() && !this.watch.isResting()) {
 				this.busy = true;
 			}
-			List<Entry> entries = new ArrayList<>(wanted.size());
-			for (List<String> part : JdbcStatements.parts(wanted, PART)) {
-				entries.addAll(client.sql(READ).param("ids", part).query((row, number) -> entry(row)).list());
-			}
-			return entries;
+			return entries(client, wanted);
 		}).whenComplete((entries, failure) -> this.unread = failure != null);
+	}
+
+	@Override
+	public CompletableFuture<List<Entry>> read(List<String> keys) {
+		return this.store.submit((template) -> {
+			JdbcClient client = JdbcClient.create(template);
+			Map<String, Long> sizes = new HashMap<>();
+			for (List<String> part : JdbcStatements.parts(keys, PART)) {
+				client.sql(SIZES).param("ids", part).query((row) -> {
+					sizes.put(row.getString(1), row.getLong(2));
+				});
+			}
+			Map<String, Entry> found = new HashMap<>();
+			long bytes = 0;
+			// A row may vanish after it was measured, which leaves room for further rows.
+			for (int next = 0; next < keys.size() && bytes < PAGE_BYTES;) {
+				int first = next;
+				while (next < keys.size() && bytes < PAGE_BYTES) {
+					bytes += sizes.getOrDefault(keys.get(next++), 0L);
+				}
+				entries(client, keys.subList(first, next)).forEach((entry) -> found.put(entry.key(), entry));
+				bytes = found.values().stream().mapToLong(Entry::bytes).sum();
+			}
+			return keys.stream().filter(found::containsKey).map(found::get).toList();
+		});
+	}
+
+	private List<Entry> entries(JdbcClient client, List<String> keys) {
+		List<Entry> entries = new ArrayList<>(keys.size());
+		for (List<String> part : JdbcStatements.parts(keys, PART)) {
+			entries.addAll(client.sql(READ).param("ids", part).query((row, number) -> entry(row)).list());
+		}
+		return entries;
+	}
+
+	@Override
+	public CompletableFuture<Void> scan(Consumer<Listed> visitor) {
+		this.busy = false;
+		return scanBelow(Long.MAX_VALUE, visitor).whenComplete((none, failure) -> this.unread = failure != null);
+	}
+
+	/** Takes a transaction for each part, so that a renewal need not wait for all. */
+	private CompletableFuture<Void> scanBelow(long position, Consumer<Listed> visitor) {
+		return this.store.<List<Map.Entry<Long, Listed>>>submit((template) -> template.query(SCAN,
+				(row, number) -> Map.entry(row.getLong(3), new Listed(row.getString(1), JdbcText.read(row, "TOPIC"))),
+				this.name, position, SCANNED_ROWS))
+			.thenCompose((rows) -> {
+				if (position == Long.MAX_VALUE && !rows.isEmpty()) {
+					this.lastPosition = rows.get(0).getKey();
+				}
+				rows.forEach((row) -> visitor.accept(row.getValue()));
+				return (rows.size() < SCANNED_ROWS) ? CompletableFuture.completedFuture(null)
+						: scanBelow(rows.get(rows.size() - 1).getKey(), visitor);
+			});
 	}
 
 	/**

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,23 @@ public interface Outbox {
 	CompletableFuture<List<Entry>> read(Set<String> except, int limit);
 
 	/**
+	 * Reads the given messages in the given order, up to {@link #PAGE_BYTES}. Missing
+	 * ones are left out. Only for the holder.
+	 * @param keys their keys
+	 * @return the messages
+	 */
+	CompletableFuture<List<Entry>> read(List<String> keys);
+
+	/**
+	 * Lists all messages, newest first. In that direction, a scan that sees a message
+	 * also sees the older ones that were committed before or with it. Only for the
+	 * holder.
+	 * @param visitor gets each message, on a thread that must not be blocked
+	 * @return completes after the oldest message
+	 */
+	CompletableFuture<Void> scan(Consumer<Listed> visitor);
+
+	/**
 	 * Removes messages. Missing ones are ignored.
 	 * @param keys their keys
 	 * @return completes when they are gone
@@ -170,6 +188,20 @@ public interface Outbox {
 	 * @param bytes its stored size
 	 */
 	record Entry(String key, OutboxRecord record, int bytes) {
+
+		String topic() {
+			return this.record.publish().topic();
+		}
+
+	}
+
+	/**
+	 * A message without its content.
+	 *
+	 * @param key the key of its {@link Entry}
+	 * @param topic its topic name
+	 */
+	record Listed(String key, String topic) {
 	}
 
 	/**

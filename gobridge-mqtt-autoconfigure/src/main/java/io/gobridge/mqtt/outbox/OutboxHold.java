@@ -43,6 +43,8 @@ final class OutboxHold {
 
 	private final Runnable begun;
 
+	private final Runnable lost;
+
 	private volatile @Nullable Tenure tenure;
 
 	private volatile @Nullable StoreException unreadable;
@@ -55,9 +57,10 @@ final class OutboxHold {
 	 * Creates it.
 	 * @param ready whether a tenure may begin
 	 * @param begun run when one has begun
+	 * @param lost run when another instance is found to hold the outbox
 	 */
 	OutboxHold(Outbox outbox, OutboxCounts counts, SessionLoop loop, SessionClock clock, Degradations degradations,
-			BooleanSupplier ready, Runnable begun) {
+			BooleanSupplier ready, Runnable begun, Runnable lost) {
 		this.outbox = outbox;
 		this.counts = counts;
 		this.loop = loop;
@@ -65,6 +68,7 @@ final class OutboxHold {
 		this.degradations = degradations;
 		this.ready = ready;
 		this.begun = begun;
+		this.lost = lost;
 	}
 
 	/**
@@ -136,6 +140,7 @@ final class OutboxHold {
 			else {
 				end();
 				pause(PAUSE);
+				this.lost.run();
 			}
 		}));
 	}

@@ -13,8 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
@@ -48,13 +50,14 @@ import org.slf4j.LoggerFactory;
  * unsent messages come back, those in flight are waited for, and then everything is read
  * again. So no message is skipped and none overtakes another one on its topic; at worst,
  * one is sent twice.
+ * <p>
+ * While {@link RefusedTopics} blocks a topic, {@link TopicBypass} chooses what is read.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class OutboxSender {
 
 	static final Duration POLL = Duration.ofMillis(500);
 
-	/** Any less would give up sooner on a message that is refused without a reason. */
 	private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
 
 	/** How many messages are taken from the outbox at a time. */
@@ -95,6 +98,10 @@ final class OutboxSender {
 	private final OutboxHold hold;
 
 	private final RefusedMessages refused;
+
+	private final RefusedTopics topics;
+
+	private final TopicBypass bypass;
 
 	/** Endings reported by any thread, until the session thread handles them. */
 	private final Queue<Runnable> endings = new ConcurrentLinkedQueue<>();
@@ -163,9 +170,12 @@ final class OutboxSender {
 		this.loop = loop;
 		this.clock = clock;
 		this.ages = new ClockSteps(clock);
-		this.hold = new OutboxHold(outbox, counts, loop, clock, degradations, this::isReady, this::begun);
+		this.topics = new RefusedTopics(clock, degradations);
+		this.bypass = new TopicBypass(outbox, this.topics, clock);
+		this.hold = new OutboxHold(outbox, counts, loop, clock, degradations, this::isReady, this::begun,
+				this::forgetTopics);
 		this.refused = new RefusedMessages(outbox, unsent, callers, counts, loop, degradations, this.hold, this,
-				new CredentialRenewal(settings.renewableCredentials(), clock));
+				new CredentialRenewal(settings.renewableCredentials(), clock), this.topics);
 		this.pageBytes = () -> Math.min(Outbox.PAGE_BYTES, settings.bufferMemory().evenPart());
 		// A store fills a whole page if it may, so a smaller budget has to start low.
 		this.pageSize = (this.pageBytes.getAsLong() < Outbox.PAGE_BYTES) ? 1 : BATCH;
@@ -243,6 +253,7 @@ final class OutboxSender {
 		this.takenBytes = 0;
 		this.over.clear();
 		this.refused.clear();
+		forgetTopics();
 		this.degradations.stop();
 		this.reading = false;
 		this.removing = false;
@@ -259,6 +270,7 @@ final class OutboxSender {
 			this.degradations.end(Degradation.Reason.PUBLISH_STALLED, REFUSED);
 		}
 		this.more |= this.outbox.isWorthReading();
+		this.bypass.checkTopics();
 		if (this.connected) {
 			this.hold.renew();
 		}
@@ -280,8 +292,15 @@ final class OutboxSender {
 
 	private void begun() {
 		this.refused.renew();
+		this.topics.rescheduleAll();
+		this.bypass.reset();
 		this.more = true;
 		feed();
+	}
+
+	private void forgetTopics() {
+		this.topics.clear();
+		this.bypass.reset();
 	}
 
 	private void feed() {
@@ -289,18 +308,66 @@ final class OutboxSender {
 		// At most a second's worth: other publishes queue behind these.
 		int allowed = Math.min(this.window, this.messages.rateLimit());
 		int room = Math.min(allowed, WINDOW - this.over.size()) - this.taken.size();
-		if (!this.more || this.reading || room <= 0 || this.takenBytes >= this.pageBytes.getAsLong() || !this.connected
+		if (this.reading || room <= 0 || this.takenBytes >= this.pageBytes.getAsLong() || !this.connected
 				|| current == null) {
 			return;
 		}
+		int limit = Math.min(room, this.pageSize);
+		if (this.topics.isEmpty()) {
+			if (this.more) {
+				readOldest(current, limit);
+			}
+		}
+		else if (!this.bypass.isScanDue(this.more)) {
+			readChosen(current, this.bypass.nextPage(limit));
+		}
+		else {
+			this.bypass.restart(
+					this.taken.values().stream().map((sending) -> sending.entry.topic()).collect(Collectors.toSet()));
+			if (this.topics.isEmpty()) {
+				readOldest(current, limit);
+			}
+			else {
+				whenRead(current, this.bypass.scan(beginSearch()),
+						(found) -> this.loop.schedule(this::feed, this.bypass.scanned(found)));
+			}
+		}
+	}
+
+	/**
+	 * Notes that every message stored so far will be found.
+	 * @return the keys to leave out
+	 */
+	private Set<String> beginSearch() {
 		Set<String> except = new HashSet<>(this.taken.keySet());
 		except.addAll(this.over.keySet());
 		this.refused.addTo(except);
-		int limit = Math.min(room, this.pageSize);
 		this.more = false;
 		this.woken.set(false);
+		return except;
+	}
+
+	private void readOldest(Tenure current, int limit) {
+		whenRead(current, this.outbox.read(beginSearch(), limit), (entries) -> {
+			Page page = fit(entries);
+			this.more |= page.full() || entries.size() == limit;
+			take(current, page.entries());
+		});
+	}
+
+	private void readChosen(Tenure current, List<Outbox.Listed> chosen) {
+		if (!chosen.isEmpty()) {
+			whenRead(current, this.outbox.read(chosen.stream().map(Outbox.Listed::key).toList()), (entries) -> {
+				Page page = fit(entries);
+				this.bypass.pageRead(chosen, page.entries(), page.full());
+				take(current, page.entries());
+			});
+		}
+	}
+
+	private <T> void whenRead(Tenure current, CompletableFuture<T> read, Consumer<T> action) {
 		this.reading = true;
-		this.outbox.read(except, limit).whenComplete((entries, thrown) -> this.loop.execute(() -> {
+		read.whenComplete((result, thrown) -> this.loop.execute(() -> {
 			this.reading = false;
 			if (thrown != null) {
 				this.hold.failed(thrown);
@@ -308,26 +375,36 @@ final class OutboxSender {
 			}
 			this.hold.recovered();
 			if (current == this.hold.current()) {
-				int count = 0;
-				long bytes = 0;
-				while (count < entries.size() && bytes < this.pageBytes.getAsLong()) {
-					bytes += entries.get(count++).bytes();
-				}
-				boolean full = bytes >= this.pageBytes.getAsLong();
-				this.more |= full || entries.size() == limit;
-				this.pageSize = full ? count : Math.min(2 * this.pageSize, BATCH);
-				take(current, entries.subList(0, count));
+				action.accept(result);
 			}
 			feed();
 		}));
+	}
+
+	/** Cuts a read off at the limit of bytes, and adapts the size of the next one. */
+	private Page fit(List<Outbox.Entry> entries) {
+		long maxBytes = this.pageBytes.getAsLong();
+		int count = 0;
+		long bytes = 0;
+		while (count < entries.size() && bytes < maxBytes) {
+			bytes += entries.get(count++).bytes();
+		}
+		boolean full = bytes >= maxBytes;
+		this.pageSize = full ? count : Math.min(2 * this.pageSize, BATCH);
+		return new Page(entries.subList(0, count), full);
 	}
 
 	private void take(Tenure current, List<Outbox.Entry> entries) {
 		List<Sending> sendings = new ArrayList<>(entries.size());
 		for (Outbox.Entry entry : entries) {
 			OutboundPublish publish = entry.record().publishAfter(this.ages.since(entry.record().storedAt()));
+			boolean retry = this.topics.isRetrying(entry);
+			if (publish != null && !retry && this.topics.isBlocked(entry.topic())) {
+				this.topics.offerHead(entry);
+				continue;
+			}
 			Sending sending = new Sending(entry, (publish != null) ? publish : entry.record().publish(), current,
-					this.connections.getOrDefault(entry.key(), 0));
+					this.connections.getOrDefault(entry.key(), 0), retry);
 			this.taken.put(entry.key(), sending);
 			this.takenBytes += entry.bytes();
 			if (publish != null) {
@@ -406,7 +483,10 @@ final class OutboxSender {
 		this.connections.remove(key);
 	}
 
-	private @Nullable Sending release(String key) {
+	/**
+	 * A message has come back, and can be read again.
+	 */
+	@Nullable Sending release(String key) {
 		Sending sending = this.taken.remove(key);
 		if (sending != null) {
 			this.takenBytes -= sending.entry.bytes();
@@ -449,6 +529,9 @@ final class OutboxSender {
 				others.isEmpty() ? CompletableFuture.completedFuture(null) : this.outbox.remove(others));
 	}
 
+	private record Page(List<Outbox.Entry> entries, boolean full) {
+	}
+
 	private enum Life {
 
 		OPEN, ENDING, STOPPED
@@ -468,11 +551,15 @@ final class OutboxSender {
 
 		private final int connections;
 
-		Sending(Outbox.Entry entry, OutboundPublish publish, Tenure tenure, int connections) {
+		/** Whether it is the one message that its blocked topic may send. */
+		private final boolean retry;
+
+		Sending(Outbox.Entry entry, OutboundPublish publish, Tenure tenure, int connections, boolean retry) {
 			this.entry = entry;
 			this.publish = publish;
 			this.tenure = tenure;
 			this.connections = connections;
+			this.retry = retry;
 		}
 
 		@Override
@@ -487,7 +574,7 @@ final class OutboxSender {
 
 		@Override
 		public boolean mayBeSent() {
-			return this.tenure.isValid();
+			return this.tenure.isValid() && (this.retry || !OutboxSender.this.topics.isBlocked(this.entry.topic()));
 		}
 
 		@Override
@@ -506,9 +593,12 @@ final class OutboxSender {
 
 		@Override
 		public void failing(MqttPublishException failure) {
-			if (RefusedMessages.isRetried(failure, 0)) {
-				// Now, or the next message would take its place in the window.
+			// Now, or the next message would take its place in the window.
+			if (RefusedMessages.pausesAllTopics(failure)) {
 				this.tenure.end();
+			}
+			else if (RefusedTopics.isUnspecific(failure)) {
+				OutboxSender.this.topics.block(this.entry.topic());
 			}
 		}
 

@@ -28,8 +28,6 @@ final class RefusedMessages {
 	/** How long to hold messages that could not become dead letters. */
 	private static final Duration HELD = Duration.ofSeconds(30);
 
-	private static final int ATTEMPTS = 5;
-
 	private final Outbox outbox;
 
 	private final UnsentMessages unsent;
@@ -48,6 +46,8 @@ final class RefusedMessages {
 
 	private final CredentialRenewal renewal;
 
+	private final RefusedTopics topics;
+
 	private final Map<String, Integer> refusals = new HashMap<>();
 
 	/** Messages that stay in the outbox because they could not become dead letters. */
@@ -60,7 +60,9 @@ final class RefusedMessages {
 	private final Set<String> told = new HashSet<>();
 
 	RefusedMessages(Outbox outbox, UnsentMessages unsent, WaitingCallers callers, OutboxCounts counts, SessionLoop loop,
-			Degradations degradations, OutboxHold hold, OutboxSender sender, CredentialRenewal renewal) {
+			Degradations degradations, OutboxHold hold, OutboxSender sender, CredentialRenewal renewal,
+			RefusedTopics topics) {
+		this.topics = topics;
 		this.renewal = renewal;
 		this.outbox = outbox;
 		this.unsent = unsent;
@@ -99,6 +101,7 @@ final class RefusedMessages {
 	void accepted(Outbox.Entry entry) {
 		this.refusals.remove(entry.key());
 		this.renewal.accepted(entry);
+		this.topics.accepted(entry);
 	}
 
 	/**
@@ -108,16 +111,33 @@ final class RefusedMessages {
 	 * @param failure why it was not accepted
 	 */
 	void refused(Outbox.Entry entry, int connections, MqttPublishException failure) {
-		int times = this.refusals.merge(entry.key(), 1, Integer::sum);
-		if (failure.getKind() == MqttPublishException.Kind.EXPIRED) {
-			over(entry, Outcome.EXPIRED, failure);
+		if (RefusedTopics.isUnspecific(failure)) {
+			if (this.topics.refused(entry, failure)) {
+				this.sender.release(entry.key());
+			}
+			else {
+				giveUp(entry, connections, failure);
+			}
+			return;
 		}
-		else if (isRetried(failure, times)) {
+		this.refusals.merge(entry.key(), 1, Integer::sum);
+		if (pausesAllTopics(failure)) {
 			this.sender.again(entry.key(), failure);
 		}
 		else if (failure.getReasonCode() == ReasonCodes.NOT_AUTHORIZED
 				&& this.renewal.shouldRetry(entry, !this.sender.isConnected())) {
 			this.sender.againOnNewConnection(entry.key());
+		}
+		else {
+			giveUp(entry, connections, failure);
+		}
+	}
+
+	private void giveUp(Outbox.Entry entry, int connections, MqttPublishException failure) {
+		int times = this.refusals.getOrDefault(entry.key(), 0) + this.topics.attempts(entry);
+		this.topics.givenUp(entry, failure);
+		if (failure.getKind() == MqttPublishException.Kind.EXPIRED) {
+			over(entry, Outcome.EXPIRED, failure);
 		}
 		else if (this.unsent.keeps()) {
 			keep(entry, Math.max(times, connections), failure);
@@ -129,14 +149,10 @@ final class RefusedMessages {
 		}
 	}
 
-	/** Whether the broker may take a message later that it has refused this often. */
-	static boolean isRetried(MqttPublishException failure, int times) {
-		return switch (failure.getReasonCode()) {
-			case ReasonCodes.QUOTA_EXCEEDED, ReasonCodes.PACKET_IDENTIFIER_IN_USE -> true;
-			// The broker does not say why, so it may never take it.
-			case ReasonCodes.UNSPECIFIED_ERROR, ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR -> times < ATTEMPTS;
-			default -> false;
-		};
+	/** Whether a refusal is temporary, and concerns the whole session. */
+	static boolean pausesAllTopics(MqttPublishException failure) {
+		return failure.getReasonCode() == ReasonCodes.QUOTA_EXCEEDED
+				|| failure.getReasonCode() == ReasonCodes.PACKET_IDENTIFIER_IN_USE;
 	}
 
 	private void keep(Outbox.Entry entry, int attempts, MqttPublishException failure) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
 import jakarta.validation.constraints.Size;
@@ -118,6 +119,21 @@ final class MemoryOutbox implements Outbox {
 			.map((entry) -> new Entry(entry.getValue().id(), entry.getValue(),
 					entry.getValue().publish().payload().length))
 			.toList());
+	}
+
+	@Override
+	public CompletableFuture<List<Entry>> read(List<String> keys) {
+		return read(Set.of(), Integer.MAX_VALUE).thenApply((all) -> keys.stream()
+			.flatMap((key) -> all.stream().filter((entry) -> entry.key().equals(key)))
+			.toList());
+	}
+
+	@Override
+	public CompletableFuture<Void> scan(Consumer<Listed> visitor) {
+		this.records.descendingMap()
+			.values()
+			.forEach((record) -> visitor.accept(new Listed(record.id(), record.publish().topic())));
+		return done();
 	}
 
 	@Override

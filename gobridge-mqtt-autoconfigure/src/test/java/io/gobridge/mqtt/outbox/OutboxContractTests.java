@@ -116,6 +116,20 @@ abstract class OutboxContractTests {
 	}
 
 	@Test
+	void scanListsNewestFirstAndItsKeysAreReadInTheGivenOrder() {
+		List.of("a", "b", "\u00e4/\uD83D\uDE00").forEach(this::store);
+		List<Outbox.Listed> listed = new ArrayList<>();
+		this.outbox.scan(listed::add).join();
+		List<String> keys = listed.stream().map(Outbox.Listed::key).toList();
+		this.outbox.remove(List.of(keys.get(1))).join();
+		assertThat(topics(this.outbox.read(keys).join())).containsExactly("\u00e4/\uD83D\uDE00", "a");
+		store("d");
+		listed.clear();
+		this.outbox.scan(listed::add).join();
+		assertThat(listed).extracting(Outbox.Listed::topic).containsExactly("d", "\u00e4/\uD83D\uDE00", "a");
+	}
+
+	@Test
 	void aPositionIsNotUsedAgain() {
 		store("t/1");
 		String first = this.outbox.read(Set.of(), 10).join().get(0).key();

@@ -1,0 +1,288 @@
+package io.gobridge.mqtt.outbox;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.ReasonCodes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Blocks the topics on which the broker refuses messages without saying why, as a cluster
+ * does while the node with a receiver's queue is down. Only a blocked topic's oldest
+ * message, its <i>head</i>, is sent. The delays grow, since each attempt can give the
+ * other receivers a copy.
+ * <p>
+ * A topic is blocked only while it has messages, so the size of the outbox limits the
+ * number of entries. Nothing here is stored: another sender begins its own grace period.
+ */
+@RunsOn(RunsOn.Kind.SESSION)
+final class RefusedTopics {
+
+	/**
+	 * No message is given up for this long after its topic's first refusal since the last
+	 * success.
+	 */
+	private static final Duration GRACE = Duration.ofMinutes(5);
+
+	private static final int ATTEMPTS = 5;
+
+	private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
+
+	private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
+
+	private static final int MAX_REMEMBERED = 10_000;
+
+	private static final String SUBJECT = "topics";
+
+	private final Map<String, Topic> blocked = new ConcurrentHashMap<>();
+
+	private final Queue<Topic> schedule = new PriorityQueue<>((one, other) -> Long.signum(one.dueAt - other.dueAt));
+
+	/**
+	 * The first refusals of topics that were unblocked without a success. A topic that is
+	 * evicted gets a new grace period.
+	 */
+	private final Map<String, Long> remembered = new LinkedHashMap<>();
+
+	private final SessionClock clock;
+
+	private final Degradations degradations;
+
+	RefusedTopics(SessionClock clock, Degradations degradations) {
+		this.clock = clock;
+		this.degradations = degradations;
+	}
+
+	static boolean isUnspecific(MqttPublishException failure) {
+		return failure.getReasonCode() == ReasonCodes.UNSPECIFIED_ERROR
+				|| failure.getReasonCode() == ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR;
+	}
+
+	boolean isEmpty() {
+		return this.blocked.isEmpty();
+	}
+
+	/** Stops a topic before the session thread learns of its refusal. Any thread. */
+	void block(String name) {
+		this.blocked.computeIfAbsent(name, Topic::new);
+	}
+
+	/** Whether only the topic's head may be sent. Any thread. */
+	boolean isBlocked(String name) {
+		return find(name) != null;
+	}
+
+	/** Whether the topic's messages need not be read. Any thread. */
+	boolean isSkipped(String name) {
+		Topic topic = find(name);
+		return topic != null && topic.state != State.SEARCHING;
+	}
+
+	private @Nullable Topic find(String name) {
+		return isEmpty() ? null : this.blocked.get(name);
+	}
+
+	/** Whether this message is a head whose attempt has begun. */
+	boolean isRetrying(Outbox.Entry entry) {
+		Topic topic = find(entry.topic());
+		return topic != null && topic.state == State.RETRYING && topic.head.equals(entry.key());
+	}
+
+	/** Returns how often a message has been refused as its topic's head. */
+	int attempts(Outbox.Entry entry) {
+		Topic topic = find(entry.topic());
+		return (topic != null && topic.head.equals(entry.key())) ? topic.attempts : 0;
+	}
+
+	/** Records an unspecific refusal, and returns whether the message is sent again. */
+	boolean refused(Outbox.Entry entry, MqttPublishException failure) {
+		long now = this.clock.nanoTime();
+		Topic topic = this.blocked.computeIfAbsent(entry.topic(), Topic::new);
+		Long earlier = (topic.firstRefusal != null) ? topic.firstRefusal : this.remembered.remove(topic.name);
+		long first = (earlier != null) ? earlier : now;
+		topic.firstRefusal = first;
+		if (topic.state != State.RETRYING && !topic.head.isEmpty()) {
+			// This message was already in flight when its topic was blocked.
+			return true;
+		}
+		report(failure);
+		topic.head = entry.key();
+		topic.attempts++;
+		if (topic.attempts >= ATTEMPTS && now - first >= GRACE.toNanos()) {
+			return false;
+		}
+		topic.dueAt = now + Backoff.delay(FIRST_DELAY, 2, topic.attempts - 1, LONGEST_DELAY).toNanos();
+		reschedule(topic.name);
+		return true;
+	}
+
+	private void report(MqttPublishException failure) {
+		this.degradations.begin(Degradation.Reason.PUBLISH_STALLED, SUBJECT,
+				"the durable messages of refused topics are delayed: " + RefusedMessages.withoutReasonString(failure),
+				"Other topics continue. If a topic is still refused after " + GRACE.toMinutes()
+						+ " minutes, its messages become dead letters. Check the broker's log, and whether a node of "
+						+ "its cluster is down. " + Runbook.OUTBOX_BACKLOG,
+				failure.getReasonString());
+	}
+
+	void accepted(Outbox.Entry entry) {
+		if (!this.remembered.isEmpty()) {
+			this.remembered.remove(entry.topic());
+		}
+		Topic topic = find(entry.topic());
+		if (topic != null) {
+			topic.firstRefusal = null;
+			if (isRetrying(entry)) {
+				topic.state = State.RECOVERED;
+			}
+		}
+	}
+
+	void givenUp(Outbox.Entry entry, MqttPublishException failure) {
+		Topic topic = find(entry.topic());
+		if (topic != null && isRetrying(entry)) {
+			boolean stillRefused = isUnspecific(failure) || failure.getKind() == MqttPublishException.Kind.EXPIRED;
+			topic.state = stillRefused ? State.SETTLING : State.RECOVERED;
+		}
+	}
+
+	/** Makes a message that was read the head of its topic, if that has none. */
+	void offerHead(Outbox.Entry entry) {
+		Topic topic = find(entry.topic());
+		if (topic != null && topic.state == State.SEARCHING) {
+			topic.attempts = attempts(entry);
+			topic.head = entry.key();
+			topic.state = State.WAITING;
+			this.schedule.add(topic);
+		}
+	}
+
+	/** Begins the attempt that has been due for the longest time, if there is one. */
+	Outbox.@Nullable Listed nextRetry() {
+		Topic topic = this.schedule.peek();
+		if (topic == null || topic.dueAt - this.clock.nanoTime() > 0) {
+			return null;
+		}
+		this.schedule.remove();
+		topic.state = State.RETRYING;
+		return new Outbox.Listed(topic.head, topic.name);
+	}
+
+	/** Ends a topic's attempt, and keeps its head for the next one. */
+	void reschedule(String name) {
+		Topic topic = find(name);
+		if (topic != null && topic.state == State.RETRYING) {
+			topic.state = State.WAITING;
+			this.schedule.add(topic);
+		}
+	}
+
+	/** Ends the attempts that the end of a tenure has interrupted. */
+	void rescheduleAll() {
+		this.blocked.keySet().forEach(this::reschedule);
+	}
+
+	/** The head has left the outbox, so another sender may have had a success. */
+	void headVanished(String name) {
+		Topic topic = find(name);
+		if (topic != null) {
+			topic.firstRefusal = null;
+			topic.state = State.SETTLING;
+		}
+	}
+
+	boolean has(State state) {
+		return this.blocked.values().stream().anyMatch((topic) -> topic.state == state);
+	}
+
+	/**
+	 * Lets topics be read again. That is safe only when reading restarts at the oldest
+	 * message, since later messages would otherwise overtake the skipped ones.
+	 * @param inFlight the topics with messages that may still come back
+	 * @param searched whether the whole outbox has been read since the last call
+	 */
+	void reopen(Set<String> inFlight, boolean searched) {
+		for (Topic topic : this.blocked.values()) {
+			if (topic.state == State.RECOVERED || (topic.state == State.SEARCHING && searched)) {
+				unblock(topic);
+			}
+			else if (topic.state == State.SETTLING && !inFlight.contains(topic.name)) {
+				topic.state = State.SEARCHING;
+			}
+		}
+		if (isEmpty()) {
+			this.degradations.end(Degradation.Reason.PUBLISH_STALLED, SUBJECT);
+		}
+	}
+
+	private void unblock(Topic topic) {
+		this.blocked.remove(topic.name);
+		if (topic.firstRefusal != null) {
+			this.remembered.put(topic.name, topic.firstRefusal);
+			if (this.remembered.size() > MAX_REMEMBERED) {
+				this.remembered.remove(this.remembered.keySet().iterator().next());
+			}
+		}
+	}
+
+	/** Forgets all refusals. Called only while there is no tenure. */
+	void clear() {
+		this.blocked.clear();
+		this.schedule.clear();
+		this.remembered.clear();
+		this.degradations.end(Degradation.Reason.PUBLISH_STALLED, SUBJECT);
+	}
+
+	enum State {
+
+		/** The head is unknown until the messages in flight have come back. */
+		SETTLING,
+
+		/** The next unexpired message that is read becomes the head. */
+		SEARCHING,
+
+		/** The head waits for its next attempt. */
+		WAITING,
+
+		/** The head is being read or sent. */
+		RETRYING,
+
+		/** The unspecific refusals have ended, and the topic waits to be reopened. */
+		RECOVERED
+
+	}
+
+	private static final class Topic {
+
+		private final String name;
+
+		private volatile State state = State.SETTLING;
+
+		private @Nullable Long firstRefusal;
+
+		/** The key of the message whose attempts are counted. */
+		private String head = "";
+
+		private int attempts;
+
+		private long dueAt;
+
+		Topic(String name) {
+			this.name = name;
+		}
+
+	}
+
+}

@@ -1,0 +1,162 @@
+package io.gobridge.mqtt.outbox;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.outbox.Outbox.Listed;
+import io.gobridge.mqtt.outbox.RefusedTopics.State;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.SessionClock;
+
+/**
+ * Chooses the messages to read while {@link RefusedTopics} blocks a topic. Pages of
+ * retries alternate with pages of the other topics, so that neither starves the other.
+ * <p>
+ * A message may commit late anywhere within a blocked backlog, so only a scan of the
+ * whole outbox keeps the other topics in order. A scan therefore lists many pages ahead,
+ * and is followed by a rest. A retry needs no scan.
+ */
+@RunsOn(RunsOn.Kind.SESSION)
+final class TopicBypass {
+
+	private static final int MAX_LISTED = 16_384;
+
+	/** A rest is this many times as long as its scan. */
+	private static final int REST = 4;
+
+	private final Outbox outbox;
+
+	private final RefusedTopics topics;
+
+	private final SessionClock clock;
+
+	/** The unread messages of the last scan, oldest first. */
+	private Deque<Listed> listed = new ArrayDeque<>();
+
+	/** Whether the last scan had room for all messages that it did not skip. */
+	private boolean complete;
+
+	/** Whether a topic waits to be reopened by the next scan. */
+	private boolean outdated;
+
+	/** Whether the last page consists of retries. */
+	private boolean retries;
+
+	private long scannedAt;
+
+	private long restsUntil;
+
+	TopicBypass(Outbox outbox, RefusedTopics topics, SessionClock clock) {
+		this.outbox = outbox;
+		this.topics = topics;
+		this.clock = clock;
+		this.restsUntil = clock.nanoTime();
+	}
+
+	/** Discards the last scan. */
+	void reset() {
+		this.listed = new ArrayDeque<>();
+		this.complete = false;
+		this.outdated = false;
+	}
+
+	/** Called periodically, so that the changes of many topics share one scan. */
+	void checkTopics() {
+		this.outdated = this.topics.has(State.SETTLING) || this.topics.has(State.RECOVERED)
+				|| (this.listed.isEmpty() && this.topics.has(State.SEARCHING));
+	}
+
+	/**
+	 * Whether to scan before the next page.
+	 * @param more whether messages may have been stored since the last scan
+	 */
+	boolean isScanDue(boolean more) {
+		return this.restsUntil - this.clock.nanoTime() <= 0
+				&& (this.outdated || (this.listed.isEmpty() && (more || !this.complete)));
+	}
+
+	/** Prepares a scan, which is needless if no topic stays blocked. */
+	void restart(Set<String> topicsInFlight) {
+		this.topics.reopen(topicsInFlight, this.complete && this.listed.isEmpty());
+		reset();
+	}
+
+	/** Lists the oldest messages that are worth reading, for {@link #scanned}. */
+	CompletableFuture<Deque<Listed>> scan(Set<String> except) {
+		this.scannedAt = this.clock.nanoTime();
+		Deque<Listed> found = new ArrayDeque<>();
+		return this.outbox.scan((message) -> {
+			if (!this.topics.isSkipped(message.topic()) && !except.contains(message.key())) {
+				found.addFirst(message);
+				if (found.size() > MAX_LISTED) {
+					found.removeLast();
+				}
+			}
+		}).thenApply((none) -> found);
+	}
+
+	/** Takes the result of a scan, and returns the length of the rest. */
+	Duration scanned(Deque<Listed> found) {
+		this.listed = found;
+		this.complete = found.size() < MAX_LISTED;
+		long now = this.clock.nanoTime();
+		// Limited, since the store may only have stalled.
+		long rest = Math.min(REST * (now - this.scannedAt), Backoff.LONGEST_IN_OUTAGE.toNanos());
+		this.restsUntil = now + rest;
+		return Duration.ofNanos(rest);
+	}
+
+	/** Chooses the next messages to read. {@link #pageRead} must follow. */
+	List<Listed> nextPage(int limit) {
+		List<Listed> page = nextTurn(limit);
+		return page.isEmpty() ? nextTurn(limit) : page;
+	}
+
+	private List<Listed> nextTurn(int limit) {
+		this.retries = !this.retries;
+		List<Listed> page = new ArrayList<>();
+		while (page.size() < limit) {
+			Listed next = this.retries ? this.topics.nextRetry() : this.listed.poll();
+			if (next == null) {
+				break;
+			}
+			if (this.retries || !this.topics.isSkipped(next.topic())) {
+				page.add(next);
+			}
+		}
+		return page;
+	}
+
+	/**
+	 * Deals with the messages of a page that were not read.
+	 * @param full whether the entries end at the limit of bytes, so that the messages
+	 * behind them may still exist
+	 */
+	void pageRead(List<Listed> page, List<Outbox.Entry> entries, boolean full) {
+		Set<String> found = entries.stream().map(Outbox.Entry::key).collect(Collectors.toSet());
+		boolean cutOff = full;
+		for (int index = page.size() - 1; index >= 0; index--) {
+			Listed message = page.get(index);
+			if (found.contains(message.key())) {
+				cutOff = false;
+			}
+			else if (cutOff && this.retries) {
+				this.topics.reschedule(message.topic());
+			}
+			else if (cutOff) {
+				this.listed.addFirst(message);
+			}
+			else if (this.retries) {
+				this.topics.headVanished(message.topic());
+			}
+		}
+	}
+
+}
