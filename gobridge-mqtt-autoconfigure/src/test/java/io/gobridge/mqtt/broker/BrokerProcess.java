@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.store.ChildProcess;
@@ -127,6 +128,10 @@ final class BrokerProcess implements TestBroker {
 			this.process = null;
 			end(running.destroyForcibly());
 		}
+	}
+
+	long pid() {
+		return Objects.requireNonNull(this.process, "The broker is not running").pid();
 	}
 
 	private static void end(Process process) {

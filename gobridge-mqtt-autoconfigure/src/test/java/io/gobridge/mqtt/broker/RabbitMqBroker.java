@@ -20,8 +20,6 @@ public final class RabbitMqBroker implements TestBroker {
 	/** The conda prefix that has RabbitMQ 4 and its Erlang. */
 	private static final String HOME_4 = System.getenv().getOrDefault("RABBITMQ4_HOME", "");
 
-	private final boolean version4;
-
 	private final int mapperPort = Ports.free();
 
 	private final Process mapper;
@@ -29,10 +27,10 @@ public final class RabbitMqBroker implements TestBroker {
 	private final TestBroker broker;
 
 	private RabbitMqBroker(boolean version4) {
-		this.version4 = version4;
-		this.mapper = mapper(this.mapperPort);
+		this.mapper = mapper(version4, this.mapperPort);
 		try {
-			this.broker = BrokerProcess.run("rabbitmq", this::server);
+			this.broker = BrokerProcess.run("rabbitmq",
+					(folder, port) -> server(version4, this.mapperPort, "", folder, port));
 		}
 		catch (RuntimeException ex) {
 			this.mapper.destroyForcibly();
@@ -62,8 +60,8 @@ public final class RabbitMqBroker implements TestBroker {
 	}
 
 	/** Without it RabbitMQ would start one that outlives it, on all interfaces. */
-	private Process mapper(int port) {
-		String epmd = this.version4 ? Path.of(HOME_4, "bin", "epmd").toString() : "epmd";
+	static Process mapper(boolean version4, int port) {
+		String epmd = version4 ? Path.of(HOME_4, "bin", "epmd").toString() : "epmd";
 		try {
 			return new ProcessBuilder(epmd, "-port", Integer.toString(port), "-address", Ports.LOOPBACK)
 				.redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -75,7 +73,7 @@ public final class RabbitMqBroker implements TestBroker {
 		}
 	}
 
-	private ProcessBuilder server(TemporaryFolder folder, int port) {
+	static ProcessBuilder server(boolean version4, int mapperPort, String settings, TemporaryFolder folder, int port) {
 		Path configuration = folder.write("rabbitmq.conf", """
 				listeners.tcp = none
 				mqtt.listeners.tcp.1 = %s:%d
@@ -84,15 +82,15 @@ public final class RabbitMqBroker implements TestBroker {
 				log.console.level = warning
 				log.file = false
 				disk_free_limit.absolute = 1MB
-				""".formatted(Ports.LOOPBACK, port));
+				""".formatted(Ports.LOOPBACK, port) + settings);
 		ProcessBuilder server = new ProcessBuilder(PROGRAM.toString());
-		if (this.version4) {
+		if (version4) {
 			server.command(Path.of(HOME_4, "lib/rabbitmq/sbin/rabbitmq-server").toString());
 			server.environment().put("PATH", Path.of(HOME_4, "bin") + File.pathSeparator + System.getenv("PATH"));
 		}
 		server.environment()
 			.putAll(Map.ofEntries(Map.entry("HOME", folder.path().toString()),
-					Map.entry("ERL_EPMD_PORT", Integer.toString(this.mapperPort)),
+					Map.entry("ERL_EPMD_PORT", Integer.toString(mapperPort)),
 					Map.entry("ERL_EPMD_ADDRESS", Ports.LOOPBACK), Map.entry("RABBITMQ_NODENAME", "test@localhost"),
 					Map.entry("RABBITMQ_DIST_PORT", Integer.toString(Ports.free())),
 					Map.entry("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "-kernel inet_dist_use_interface {127,0,0,1}"),
