@@ -36,6 +36,12 @@ import org.jspecify.annotations.Nullable;
  * unavailable, and for how long. The {@link RouteScheduler} does the waiting. A
  * <i>probe</i> is a handler call that shows whether the outage is over.
  * <p>
+ * After a batch has failed, its first message probes alone. Messages whose futures have
+ * failed probe one at a time, oldest first, and the timeout of each begins with its turn.
+ * After a failed publish, the next probe waits until the publishing session is connected.
+ * When one route recovers, the session's other waiting routes probe at once. The timeout
+ * of a stored retry begins again if the clock steps forward.
+ * <p>
  * The <i>inbox</i> stores received messages durably until they are <i>settled</i>, which
  * is handled or given up. A <i>lane</i> is a queue whose messages a route handles one at
  * a time. Messages with the same <i>order key</i>, normally the topic, are handled in
