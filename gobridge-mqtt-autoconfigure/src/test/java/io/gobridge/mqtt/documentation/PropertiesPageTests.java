@@ -3,11 +3,14 @@ package io.gobridge.mqtt.documentation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.RunsOn;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +29,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PropertiesPageTests {
 
 	private static final String PREFIX = "gobridge.mqtt.";
+
+	private static final Map<String, String> RESILIENT = resilientPreset();
+
+	private static final Map<String, String> REPLICATED = preset("preset-replicated.txt");
 
 	private static final String HEAD = """
 			# Properties
@@ -41,6 +49,8 @@ class PropertiesPageTests {
 			`subscriptions` is a list with `subscriptions[0].filter` and `subscriptions[0].qos` (1). `on-failure` accepts `default` only
 			on a route. `retired` is a list whose keys are in [end a session](../changes.md#retire-a-session). [Stores](../inbox.md#the-store-directory) and [dead letters](../dead-letters.md) explain `store`, `ledger`,
 			`dead-letter` and `jdbc`, and [MQTT 3.1.1](../mqtt-3.1.1.md) what `session.protocol` changes.
+
+			If a preset has its own default for a key, the table gives it after the plain default. A key that you set wins.
 
 			| key | type | default | meaning |
 			|---|---|---|---|
@@ -105,9 +115,41 @@ class PropertiesPageTests {
 		String description = property.path("description").asString("");
 		assertThat(description).as("description of %s", name(property)).isNotBlank();
 		return "| `%s` | %s | %s | %s |%n"
-			.formatted(name(property), type(property.path("type").asString()),
-					defaultValue(property.path("defaultValue")), cell(description))
+			.formatted(name(property), type(property.path("type").asString()), defaults(property), cell(description))
 			.replace(System.lineSeparator(), "\n");
+	}
+
+	private static String defaults(JsonNode property) {
+		String key = name(property).substring(PREFIX.length());
+		List<String> defaults = new ArrayList<>(List.of(defaultValue(property.path("defaultValue"))));
+		defaults.remove("");
+		String resilient = RESILIENT.get(key);
+		String replicated = REPLICATED.get(key);
+		if (resilient != null) {
+			assertThat(replicated).as("%s with preset=replicated", key).isEqualTo(resilient);
+			defaults.add("`" + resilient + "` with either preset");
+		}
+		else if (replicated != null) {
+			defaults.add("`" + replicated + "` with `replicated`");
+		}
+		return String.join("; ", defaults);
+	}
+
+	/** Reads a preset's released keys, which PresetTests compares with the code. */
+	private static Map<String, String> preset(String file) {
+		return Snippet.read(Path.of("src/test/resources/baseline/1113f8de", file))
+			.lines()
+			.filter((line) -> !line.startsWith("#"))
+			.map((line) -> line.split("=", 2))
+			.collect(Collectors.toMap((pair) -> pair[0], (pair) -> pair[1]));
+	}
+
+	/** The resilient preset does not set the window, but gets it through its inbox. */
+	private static Map<String, String> resilientPreset() {
+		Class<?> mapper = ClassUtils.resolveClassName("io.gobridge.mqtt.autoconfigure.PropertiesMapper", null);
+		Map<String, String> values = new HashMap<>(preset("preset.txt"));
+		values.put("session.receive-maximum", String.valueOf(ReflectionTestUtils.getField(mapper, "WIDE_WINDOW")));
+		return values;
 	}
 
 	private static String type(String type) {
