@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterDirection;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
@@ -127,7 +129,9 @@ class Application {
 				case "status" -> context.getBean(MqttEndpoint.class).session("default") + "";
 				case "inbox" -> "" + inbox(context);
 				case "backlog" -> "" + backlog(inbox(context));
-				case "letters" -> letters(context.getBean(MqttDeadLetters.class));
+				case "letters" -> letters(context.getBean(MqttDeadLetters.class), DeadLetterDirection.IN);
+				case "dead-publishes" -> letters(context.getBean(MqttDeadLetters.class), DeadLetterDirection.OUT);
+				case "publish" -> context.getBean(Publisher.class).publishAndWait();
 				case "quiet" -> context.getBean(Publisher.class).quiet(true);
 				case "loud" -> context.getBean(Publisher.class).quiet(false);
 				case "register" -> context.getBean(Handlers.class).register(words[1]);
@@ -154,12 +158,13 @@ class Application {
 				? inbox.unrouted() + inbox.routes().values().stream().mapToLong(RouteBacklog::messages).sum() : 0;
 	}
 
-	private static String letters(MqttDeadLetters letters) {
+	private static String letters(MqttDeadLetters letters, DeadLetterDirection direction) {
 		StringBuilder numbers = new StringBuilder();
 		String after = null;
 		while (true) {
 			List<DeadLetterMetadata> page = letters.list(DeadLetterFilter.ALL, after, 500);
 			numbers.append(page.stream()
+				.filter((metadata) -> metadata.direction() == direction)
 				.map((metadata) -> letters.find(metadata.id()))
 				.flatMap(Optional::stream)
 				.map(DeadLetter::delivery)
@@ -269,7 +274,8 @@ class Application {
 	}
 
 	/**
-	 * Publishes durably, in a row that its next life continues.
+	 * Publishes durably, in a row that its next life continues. An ordinary publish
+	 * follows each.
 	 */
 	static final class Publisher implements AutoCloseable {
 
@@ -301,6 +307,17 @@ class Application {
 			return "" + quiet;
 		}
 
+		/** Makes 20 ordinary and 20 durable publishes, and throws if one fails. */
+		String publishAndWait() {
+			List<CompletableFuture<?>> publishes = new ArrayList<>();
+			for (int i = 0; i < 20; i++) {
+				publishes.add(this.operations.publish("uncounted", "ordinary"));
+				publishes.add(this.operations.publishDurably("uncounted", "durable").published());
+			}
+			publishes.forEach(CompletableFuture::join);
+			return publishes.size() + " published";
+		}
+
 		private void publish() {
 			if (this.quiet) {
 				return;
@@ -317,6 +334,7 @@ class Application {
 							PublishOptions.builder().qos(Kind.qos(next)).build())
 					.stored()
 					.thenRun(() -> this.stored.add(next));
+				this.operations.publish("uncounted", "ordinary");
 			}
 			catch (RuntimeException ex) {
 				// It is not stored, and nobody counts on it.

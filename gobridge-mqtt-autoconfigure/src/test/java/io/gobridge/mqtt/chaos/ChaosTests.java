@@ -155,6 +155,10 @@ class ChaosTests {
 				world.awaitSettled(count + " faults");
 				injected += count;
 				assertThat(world.reportedDrops()).isEmpty();
+				assertThat(world.application().ask("dead-publishes")).as("durable publishes among the dead letters")
+					.isEmpty();
+				assertThat(world.application().ask("publish")).as("publishes after the faults")
+					.isEqualTo("40 published");
 			}
 			System.out.println(
 					"chaos: %d faults, %d bursts, %s".formatted(injected, world.traffic.bursts(), world.summary()));

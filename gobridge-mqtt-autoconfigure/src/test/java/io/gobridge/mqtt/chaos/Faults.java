@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -34,6 +35,16 @@ final class Faults {
 			lasting(500, 2_000);
 		});
 		add("the line stalls", () -> during(world.tap::stall, world.tap::resume, 500, 9_000));
+		add("the link pauses beyond the ack timeout",
+				() -> during(world.tap::stall, world.tap::resume, 11_000, 25_000));
+		add("the link flaps", () -> {
+			for (int cuts = 3 + random.nextInt(6); cuts > 0; cuts--) {
+				world.tap.cutAll();
+				lasting(1_000, 3_000);
+			}
+		});
+		add("the link to the broker is narrow", () -> narrow(Direction.TO_BROKER));
+		add("the link to the application is narrow", () -> narrow(Direction.TO_CLIENT));
 		add("nothing reaches the broker",
 				() -> during(() -> world.tap.hold(Direction.TO_BROKER), world.tap::resume, 500, 9_000));
 		add("nothing reaches the application",
@@ -49,6 +60,8 @@ final class Faults {
 		add("the broker sends packets twice", () -> world.tap.noise().repeat(1 + random.nextInt(10)));
 		add("the broker restarts", () -> during(world.broker::stop, world.broker::start, 0, 4_000));
 		add("the broker is killed", () -> {
+			// The kill waits for an empty outbox, which a narrow link may never allow.
+			world.tap.slow(0, Duration.ZERO);
 			world.killBroker(random.nextInt(300));
 			lasting(0, 3_000);
 			world.broker.start();
@@ -91,6 +104,12 @@ final class Faults {
 	/** Nothing is broken any more, but the clock may be wrong for good. */
 	void end() {
 		this.world.tap.noise().end();
+		this.world.tap.slow(0, Duration.ZERO);
+	}
+
+	private void narrow(Direction direction) {
+		this.world.tap.narrow(direction, 1_000 + this.random.nextInt(3_000));
+		lasting(2_000, 12_000);
 	}
 
 	private void during(Runnable begin, Runnable end, int shortest, int longest) {

@@ -11,15 +11,17 @@ import java.util.function.Predicate;
 
 import io.gobridge.mqtt.chaos.replicated.History.Delivery;
 import io.gobridge.mqtt.chaos.replicated.History.Failover;
+import io.gobridge.mqtt.chaos.replicated.History.Publish;
+import io.gobridge.mqtt.chaos.replicated.History.Replica;
 import io.gobridge.mqtt.chaos.replicated.History.Request;
 import io.gobridge.mqtt.chaos.replicated.History.Row;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 
 /**
  * Checks the {@link History} of a chaos round for lost, duplicate and reordered messages,
- * false reports, and operator requests without effect. These are rules 1 to 6 of "How
- * this is tested" in docs/delivery.md. A violation is accepted only with an
- * {@link Excuse}, which is a limit that the manual states.
+ * false reports, operator requests without effect, and failed publishes. These are rules
+ * 1 to 6, 8 and 9 of "How this is tested" in docs/delivery.md. A violation is accepted
+ * only with an {@link Excuse}, which is a limit that the manual states.
  */
 final class Checker {
 
@@ -48,7 +50,29 @@ final class Checker {
 		new LossCheck(history, checker.limits, checker.verdict).check(missing);
 		checker.checkRedrives();
 		history.setup().sessionNames().forEach(checker::checkPauses);
+		checker.verdict.reject(8, "durable publishes among the dead letters", history.deadPublishes());
+		checker.checkLatePublishes();
 		return checker.verdict;
+	}
+
+	/**
+	 * Checks that each surviving replica publishes in both ways once it has caught up.
+	 */
+	private void checkLatePublishes() {
+		List<String> failed = new ArrayList<>();
+		List<String> untested = new ArrayList<>();
+		for (Replica replica : this.history.replicas()) {
+			List<Publish> late = replica.publishes().stream().filter(this.history.caughtUp()::precedes).toList();
+			late.stream()
+				.filter((publish) -> !publish.succeeded())
+				.forEach((publish) -> failed.add(replica.name() + " " + publish));
+			boolean bothKinds = late.stream().map(Publish::durable).distinct().count() == 2;
+			if (!bothKinds && replica.life().to() > this.history.caughtUp().healthyAt()) {
+				untested.add(replica.name());
+			}
+		}
+		this.verdict.reject(9, "publishes that failed after the faults", failed);
+		this.verdict.reject(9, "replicas without an ordinary and a durable publish after the faults", untested);
 	}
 
 	/**
@@ -118,7 +142,7 @@ final class Checker {
 		}
 		this.verdict.reject(2, "committed publishes that did not arrive", unsent);
 		this.verdict.reject(2, "publishes out of order", disorder);
-		this.verdict.reject(2, "publishes that did not arrive although published() succeeded",
+		this.verdict.reject(2, "publishes that did not arrive although they succeeded",
 				this.history.replicas()
 					.stream()
 					.flatMap((replica) -> replica.published().stream())

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.gobridge.mqtt.chaos.replicated.History.CaughtUp;
 import io.gobridge.mqtt.chaos.replicated.History.Delivery;
 import io.gobridge.mqtt.chaos.replicated.History.Failover;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseChange;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
+import io.gobridge.mqtt.chaos.replicated.History.Publish;
 import io.gobridge.mqtt.chaos.replicated.History.Replica;
 import io.gobridge.mqtt.chaos.replicated.History.Report;
 import io.gobridge.mqtt.chaos.replicated.History.Request;
@@ -34,6 +36,11 @@ class CheckerTests {
 	private static final int BAD = 211;
 
 	private static final Setup SETUP = new Setup("postgresql", 1, 2, 1, "single", true, 1, true, true);
+
+	private static final CaughtUp CAUGHT_UP = new CaughtUp(40_000, 50_000);
+
+	private static final List<Publish> LATE_PUBLISHES = List.of(new Publish(false, 51_000, Publish.SUCCEEDED),
+			new Publish(true, 51_000, Publish.SUCCEEDED));
 
 	private final Map<Integer, Delivery> deliveries = new HashMap<>();
 
@@ -60,6 +67,10 @@ class CheckerTests {
 	private final List<Request> requests = new ArrayList<>();
 
 	private final List<String> unhealthy = new ArrayList<>();
+
+	private final List<String> deadPublishes = new ArrayList<>();
+
+	private final List<Publish> standbyPublishes = new ArrayList<>(LATE_PUBLISHES);
 
 	@BeforeEach
 	void handleAll() {
@@ -88,10 +99,10 @@ class CheckerTests {
 		return Checker.check(new History(SETUP, this.deliveries.keySet(), this.deliveries, this.rows, this.deadLetters,
 				this.received,
 				List.of(new Replica("leader", "leader", life, List.of(), this.guestStarts, this.published, 0, List.of(),
-						this.warnings),
+						this.warnings, LATE_PUBLISHES),
 						new Replica("standby", "standby", life, this.standbyHindered, this.guestStarts, Set.of(), 0,
-								this.losses, List.of())),
-				this.failovers, this.leases, this.requests, this.unhealthy));
+								this.losses, List.of(), this.standbyPublishes)),
+				this.failovers, this.leases, this.requests, this.unhealthy, this.deadPublishes, CAUGHT_UP));
 	}
 
 	private void assertRejected(String violation) {
@@ -163,6 +174,46 @@ class CheckerTests {
 		loseRow(7);
 		this.deadLetters.put("good", 7);
 		assertRejected("Rule 3");
+	}
+
+	@Test
+	void aDurablePublishAsADeadLetterIsRejectedEvenIfItArrived() {
+		this.deadPublishes.add("t7 PUBLISH_UNCERTAIN");
+		assertRejected("Rule 8");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aPublishMayFailOnlyIfItBeganBeforeTheSessionHadCaughtUp(boolean durable) {
+		long caughtUp = durable ? CAUGHT_UP.drainedAt() : CAUGHT_UP.healthyAt();
+		this.standbyPublishes.add(new Publish(durable, caughtUp - 1, "timed out"));
+		assertThat(check().violations()).isEmpty();
+		this.standbyPublishes.add(new Publish(durable, caughtUp, "timed out"));
+		assertRejected("Rule 9, publishes that failed after the faults: 1");
+	}
+
+	@Test
+	void aPublishAfterTheFaultsThatNeverEndsIsRejected() {
+		this.standbyPublishes.add(new Publish(false, 51_000, Publish.PENDING));
+		assertRejected("Rule 9, publishes that failed");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aReplicaThatMadeOneKindOfPublishOnlyDuringTheFaultsIsRejected(boolean durable) {
+		this.standbyPublishes.removeIf((publish) -> publish.durable() == durable);
+		this.standbyPublishes.add(new Publish(durable, 20_000, Publish.SUCCEEDED));
+		assertRejected("Rule 9, replicas without");
+	}
+
+	@Test
+	void aFailedOrdinaryPublishExplainsOneReportedLossAndAStoredDurablePublishNone() {
+		this.standbyPublishes.add(new Publish(false, 10_000, "timed out"));
+		this.standbyPublishes.add(new Publish(true, 10_000, "timed out"));
+		this.losses.add(new Report(20_000, "default", "PUBLISH_FAILED", 1));
+		assertThat(check().violations()).isEmpty();
+		this.losses.add(new Report(21_000, "default", "PUBLISH_FAILED", 1));
+		assertRejected("Rule 5, untrue losses");
 	}
 
 	@Test

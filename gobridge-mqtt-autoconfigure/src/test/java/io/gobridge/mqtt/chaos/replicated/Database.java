@@ -220,16 +220,22 @@ final class Database implements AutoCloseable {
 	}
 
 	/**
-	 * Maps the identifier of each dead letter to the message number in its payload, or to
-	 * 0 if the payload is no number.
+	 * Maps the identifier of each inbound dead letter to the message number in its
+	 * payload, or to 0 if the payload is no number.
 	 */
 	Map<String, Integer> deadLetters() {
 		Map<String, Integer> letters = new LinkedHashMap<>();
-		jdbc().query("select ID, PAYLOAD from GOBRIDGE_DEAD_LETTER order by ID", (row) -> {
+		jdbc().query("select ID, PAYLOAD from GOBRIDGE_DEAD_LETTER where TOPIC not like 'out/%' order by ID", (row) -> {
 			String payload = new String(row.getBytes(2), StandardCharsets.UTF_8);
 			letters.put(row.getString(1), payload.matches("\\d+") ? Integer.parseInt(payload) : 0);
 		});
 		return letters;
+	}
+
+	/** Returns the token and code of each durable publish that is a dead letter. */
+	List<String> deadPublishes() {
+		return jdbc().query("select PAYLOAD, ERROR_CODE from GOBRIDGE_DEAD_LETTER where TOPIC like 'out/%' order by ID",
+				(row, index) -> new String(row.getBytes(1), StandardCharsets.UTF_8) + " " + row.getString(2));
 	}
 
 	/** The number of edits of the routes that this database has committed and kept. */

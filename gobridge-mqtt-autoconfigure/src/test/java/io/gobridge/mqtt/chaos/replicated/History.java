@@ -11,8 +11,8 @@ import io.gobridge.mqtt.broker.TcpTap;
 
 /**
  * Everything that the test observed of a chaos round, for the {@link Checker}. A message
- * is identified by its number, and a durable publish by a unique token in its payload.
- * Times are milliseconds of the machine's clock, which all its processes share.
+ * is identified by its number, and a publish by a unique token in its payload. Times are
+ * milliseconds of the machine's clock, which all its processes share.
  *
  * @param confirmed the messages that the broker has confirmed to the devices
  * @param deliveries the broker's deliveries to the replicas, by message number
@@ -23,10 +23,47 @@ import io.gobridge.mqtt.broker.TcpTap;
  * @param received the tokens that the independent subscriber got, in order
  * @param leases each change of a lease that the tester saw, in order
  * @param unhealthy the problems that remained a minute after the last fault
+ * @param deadPublishes the token and code of each durable publish that is a dead letter
  */
 record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliveries, List<Row> rows,
 		Map<String, Integer> deadLetters, List<String> received, List<Replica> replicas, List<Failover> failovers,
-		List<LeaseChange> leases, List<Request> requests, List<String> unhealthy) {
+		List<LeaseChange> leases, List<Request> requests, List<String> unhealthy, List<String> deadPublishes,
+		CaughtUp caughtUp) {
+
+	/**
+	 * When the sessions had caught up after the last fault.
+	 *
+	 * @param healthyAt when the replicas were healthy and messages flowed
+	 * @param drainedAt when the inbox and the outbox were empty too
+	 */
+	record CaughtUp(long healthyAt, long drainedAt) {
+
+		/**
+		 * Whether the publish began late enough that it must succeed. An ordinary publish
+		 * takes the second connection, where no backlog of the stores is ahead of it.
+		 */
+		boolean precedes(Publish publish) {
+			return publish.beganAt() >= (publish.durable() ? this.drainedAt : this.healthyAt);
+		}
+
+	}
+
+	/**
+	 * A publish outside a handler.
+	 *
+	 * @param outcome {@link #SUCCEEDED}, {@link #PENDING} or the failure
+	 */
+	record Publish(boolean durable, long beganAt, String outcome) {
+
+		static final String SUCCEEDED = "succeeded";
+
+		static final String PENDING = "pending";
+
+		boolean succeeded() {
+			return this.outcome.equals(SUCCEEDED);
+		}
+
+	}
 
 	/**
 	 * The broker's deliveries of one message, including redeliveries.
@@ -79,13 +116,13 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	 * @param hindered when it was frozen, or its link to a database had a fault
 	 * @param guestStarts when it added the {@link Guest} session, or restarted that
 	 * session with new settings
-	 * @param published the tokens whose {@code published()} has succeeded
+	 * @param published the tokens whose publish has succeeded
 	 * @param unstored how many of its durable publishes outside handlers could not be
 	 * stored
 	 * @param warnings the lines of its log that are warnings or errors
 	 */
 	record Replica(String name, String holder, Span life, List<Span> hindered, List<Long> guestStarts,
-			Set<String> published, int unstored, List<Report> losses, List<String> warnings) {
+			Set<String> published, int unstored, List<Report> losses, List<String> warnings, List<Publish> publishes) {
 
 		/**
 		 * Whether this replica started or restarted the session in the given time, which

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.chaos.replicated;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.broker.TcpTap.Direction;
 import io.gobridge.mqtt.chaos.World;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 import io.gobridge.mqtt.chaos.replicated.Step.Action;
@@ -28,6 +30,8 @@ import org.springframework.dao.DataAccessException;
  * on a thread of its own.
  */
 final class Injector {
+
+	private static final double SECONDS_BETWEEN_FLAPS = 3;
 
 	final List<History.Failover> failovers = new CopyOnWriteArrayList<>();
 
@@ -102,13 +106,17 @@ final class Injector {
 			return false;
 		}
 		this.log.accept(step + ((replica != null) ? " strikes " + replica.name : ""));
-		Link link = (replica != null && step.server() != null) ? replica.links.get(step.server()) : null;
+		Link link = (replica != null) ? replica.links.get(Objects.requireNonNullElse(step.server(), Server.BROKER))
+				: null;
 		switch (step.action()) {
 			case KILL -> kill(replica, step.seconds());
 			case FREEZE -> hinder(step, replica, replica::freeze);
 			case CUT -> hinder(step, replica, (begins) -> cut(link, begins));
 			case SILENCE -> hinder(step, replica, link::silence);
 			case SLOW -> hinder(step, replica, link::slow);
+			case FLAP -> flap(link, step.seconds());
+			case NARROW_UP -> during(step, (begins) -> link.narrow(Direction.TO_BROKER, begins));
+			case NARROW_DOWN -> during(step, (begins) -> link.narrow(Direction.TO_CLIENT, begins));
 			case RESTART, CRASH -> restart(step);
 			case FAILOVER, SILENT_FAILOVER, ZONE -> failOver(step);
 			case BLOCK -> block(step);
@@ -140,6 +148,13 @@ final class Injector {
 		}
 		else {
 			link.welcome();
+		}
+	}
+
+	private static void flap(Link link, double seconds) {
+		for (double left = seconds; left > 0; left -= SECONDS_BETWEEN_FLAPS) {
+			link.reset();
+			last(Math.min(left, SECONDS_BETWEEN_FLAPS));
 		}
 	}
 

@@ -1,14 +1,22 @@
 package io.gobridge.mqtt.chaos.replicated;
 
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TcpTap.Direction;
 
 /**
  * A TCP proxy between one replica and one server, which injects network faults. Faults of
  * one kind may overlap on it. Thread-safe.
  */
 final class Link implements AutoCloseable {
+
+	/** Less than half of what a leader needs in either direction. */
+	private static final int NARROW_BYTES_PER_SECOND = 2_000;
+
+	private final Map<Direction, Integer> narrowings = new EnumMap<>(Direction.class);
 
 	private final TcpTap tap;
 
@@ -68,6 +76,16 @@ final class Link implements AutoCloseable {
 	synchronized void slow(boolean begins) {
 		this.delays += begins ? 1 : -1;
 		this.tap.delay((this.delays > 0) ? this.slowness : Duration.ZERO);
+	}
+
+	synchronized void narrow(Direction direction, boolean begins) {
+		int faults = this.narrowings.merge(direction, begins ? 1 : -1, Integer::sum);
+		this.tap.narrow(direction, (faults > 0) ? NARROW_BYTES_PER_SECOND : 0);
+	}
+
+	/** Ends the open connections, without refusing new ones. */
+	void reset() {
+		this.tap.cutAll();
 	}
 
 	@Override

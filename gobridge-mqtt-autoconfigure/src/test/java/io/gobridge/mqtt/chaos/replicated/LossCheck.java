@@ -32,9 +32,15 @@ record LossCheck(History history, Limits limits, Verdict verdict) {
 				.filter((report) -> !hasCause(report))
 				.forEach((report) -> untrue.add(replica.name() + " " + report));
 			long failed = count(replica.losses().stream(), "PUBLISH_FAILED");
-			if (failed > replica.unstored()) {
+			// A pending publish counts too, since a kill may precede the news of its
+			// failure.
+			long unsuccessful = replica.unstored() + replica.publishes()
+				.stream()
+				.filter((publish) -> !publish.durable() && !publish.succeeded())
+				.count();
+			if (failed > unsuccessful) {
 				untrue.add("%s counts %d failed publishes, but its routes have repeated all except %d"
-					.formatted(replica.name(), failed, replica.unstored()));
+					.formatted(replica.name(), failed, unsuccessful));
 			}
 			replica.warnings()
 				.stream()

@@ -42,27 +42,18 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The application that each replica runs in a chaos round. Each handler call and each
  * simulated user request inserts a row and durably publishes a unique token, in one
- * transaction. Events go to standard output as they happen, since a killed process cannot
- * be queried afterwards.
+ * transaction. The {@link Callers} also make ordinary publishes. Events go to standard
+ * output as they happen, since a killed process cannot be queried afterwards.
  */
 @EnableAutoConfiguration(exclude = { TomcatReactiveWebServerAutoConfiguration.class,
 		TomcatReactiveManagementContextAutoConfiguration.class })
 class MeterApplication {
 
 	private static final PrintStream NEWS = System.out;
-
-	private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(100);
-
-	private static final Duration IN_A_BURST = Duration.ofMillis(5);
-
-	private static volatile Duration betweenRequests = BETWEEN_REQUESTS;
-
-	private static volatile boolean requesting = true;
 
 	public static void main(String... arguments) throws IOException {
 		System.setOut(System.err);
@@ -76,7 +67,9 @@ class MeterApplication {
 			.listeners(new Watch())
 			.run(arguments);
 		NEWS.println("port " + context.getEnvironment().getRequiredProperty("local.server.port"));
-		Thread requests = daemon(() -> request(context));
+		Callers callers = new Callers(context, NEWS);
+		Thread requests = daemon(callers::publishDurably);
+		daemon(callers::publishOrdinarily);
 		BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		for (String order = orders.readLine(); order != null; order = orders.readLine()) {
 			if (order.equals("edit") || order.equals("guest")) {
@@ -84,8 +77,7 @@ class MeterApplication {
 				daemon(order.equals("edit") ? provider::editRoutes : provider::editGuest);
 				continue;
 			}
-			betweenRequests = order.equals("burst") ? IN_A_BURST : BETWEEN_REQUESTS;
-			requesting &= !order.equals("quiet");
+			callers.setPace(order);
 			LockSupport.unpark(requests);
 		}
 		// Standard input is closed, so the test has ended without stopping this process.
@@ -97,21 +89,6 @@ class MeterApplication {
 		thread.setDaemon(true);
 		thread.start();
 		return thread;
-	}
-
-	private static void request(ConfigurableApplicationContext context) {
-		Work work = context.getBean(Work.class);
-		TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
-		while (requesting && context.isRunning()) {
-			try {
-				transaction.executeWithoutResult((status) -> work.request());
-			}
-			catch (RuntimeException ex) {
-				// A request may fail during a fault. A real caller would see the error.
-			}
-			LockSupport.parkNanos(betweenRequests.toNanos());
-		}
-		NEWS.println("quiet");
 	}
 
 	/**
@@ -204,12 +181,14 @@ class MeterApplication {
 			store(session, revision, number, (number < 0) ? "out/redrive" + number : "out/" + Setup.device(number));
 		}
 
-		void request() {
-			store("default", 0, 0, "out/" + this.process).stored().whenComplete((none, failure) -> {
+		DurablePublish request() {
+			DurablePublish publish = store("default", 0, 0, "out/" + this.process);
+			publish.stored().whenComplete((none, failure) -> {
 				if (failure != null) {
 					NEWS.println("unstored");
 				}
 			});
+			return publish;
 		}
 
 		private DurablePublish store(String session, int revision, int number, String topic) {

@@ -27,6 +27,11 @@ final class RandomSchedule {
 			Action.CUT, Action.SILENCE, Action.SILENCE, Action.SLOW, Action.SLOW, Action.RESTART, Action.PAUSE,
 			Action.REDRIVE, Action.REDRIVE);
 
+	/** On a link that flaps and is narrow, publishes are unanswered at each reset. */
+	private static final List<List<Action>> BAD_LINKS = List.of(List.of(Action.SILENCE), List.of(Action.FLAP),
+			List.of(Action.NARROW_UP), List.of(Action.NARROW_DOWN), List.of(Action.FLAP, Action.NARROW_UP),
+			List.of(Action.FLAP, Action.NARROW_DOWN));
+
 	private final SplittableRandom random;
 
 	/**
@@ -65,6 +70,7 @@ final class RandomSchedule {
 		for (int episode = 0; episode < EPISODES; episode++) {
 			at = episode(at, setup.isPostgreSql() && chance(0.45)) + between(1, 6);
 		}
+		badNetwork(at);
 		if (setup.provided()) {
 			List<Step> faults = this.steps.stream().filter((step) -> step.action().isFault()).toList();
 			faults.forEach((fault) -> addEdit(fault, Action.EDIT));
@@ -104,6 +110,18 @@ final class RandomSchedule {
 			addAny(chance(0.5) ? strike + between(-1, 1) : between(begin, end), pick(OVERLAPPING), anyRole(), 7);
 		}
 		return end;
+	}
+
+	/**
+	 * Adds an episode in which the leader's link to the broker is bad for longer than
+	 * {@code publish.ack-timeout}. It comes last, so that no later restart hides its
+	 * effects.
+	 */
+	private void badNetwork(double begin) {
+		double seconds = between(15, 40);
+		pick(BAD_LINKS).forEach((action) -> add(begin, action, Role.LEADER, Server.BROKER, seconds));
+		pick(BAD_LINKS).forEach((action) -> add(begin, action, Role.STANDBY, Server.BROKER, between(15, 30)));
+		addAny(begin + between(0, seconds), pick(OVERLAPPING), anyRole(), 7);
 	}
 
 	private void buildUp(double begin, double strike) {

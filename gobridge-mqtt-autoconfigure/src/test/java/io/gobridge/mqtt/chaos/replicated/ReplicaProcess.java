@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.application.replicas.Machine;
 import io.gobridge.mqtt.application.replicas.Operator;
+import io.gobridge.mqtt.chaos.replicated.History.Publish;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 import io.gobridge.mqtt.chaos.replicated.Step.Server;
 import org.awaitility.Awaitility;
@@ -31,6 +32,11 @@ final class ReplicaProcess implements AutoCloseable {
 
 	private final Set<String> published = ConcurrentHashMap.newKeySet();
 
+	private final Map<String, Publish> publishes = new ConcurrentHashMap<>();
+
+	/** How many threads of the {@link Callers} still publish. */
+	private final AtomicInteger callers = new AtomicInteger(2);
+
 	private final AtomicInteger unstored = new AtomicInteger();
 
 	private final List<History.Report> losses = new CopyOnWriteArrayList<>();
@@ -48,8 +54,6 @@ final class ReplicaProcess implements AutoCloseable {
 	private volatile long readyAt = Long.MAX_VALUE;
 
 	private volatile long endedAt = Long.MAX_VALUE;
-
-	private volatile boolean quiet;
 
 	private volatile int guestKeepAlive;
 
@@ -72,7 +76,13 @@ final class ReplicaProcess implements AutoCloseable {
 				case "ready" -> this.readyAt = System.currentTimeMillis();
 				case "published" -> this.published.add(words[1]);
 				case "unstored" -> this.unstored.incrementAndGet();
-				case "quiet" -> this.quiet = true;
+				case "began" -> this.publishes.put(words[1],
+						new Publish(words[2].equals("durable"), Long.parseLong(words[3]), Publish.PENDING));
+				case "ended" -> {
+					Publish begun = this.publishes.get(words[1]);
+					this.publishes.put(words[1], new Publish(begun.durable(), begun.beganAt(), line.split(" ", 3)[2]));
+				}
+				case "finished" -> this.callers.decrementAndGet();
 				case "guest" -> {
 					this.guestStarts.add(System.currentTimeMillis());
 					this.guestKeepAlive = Integer.parseInt(words[1]);
@@ -127,8 +137,17 @@ final class ReplicaProcess implements AutoCloseable {
 		return this.guestKeepAlive == guest.keepAlive();
 	}
 
-	boolean isQuiet() {
-		return this.quiet;
+	long durablePublishesSince(long time) {
+		return this.publishes.values()
+			.stream()
+			.filter((publish) -> publish.durable() && publish.beganAt() >= time)
+			.count();
+	}
+
+	/** Whether the {@link Callers} have stopped, and all their publishes have ended. */
+	boolean hasFinished() {
+		return this.callers.get() == 0
+				&& this.publishes.values().stream().map(Publish::outcome).noneMatch(Publish.PENDING::equals);
 	}
 
 	/**
@@ -141,8 +160,9 @@ final class ReplicaProcess implements AutoCloseable {
 
 	/**
 	 * Sends the application a command. {@code burst}, {@code steady} and {@code quiet}
-	 * set the rate of its simulated requests, {@code edit} edits its routes, and
-	 * {@code guest} edits the {@link Guest} session.
+	 * set the pace of its simulated requests, and {@code finish} ends both them and its
+	 * ordinary publishes. {@code edit} edits its routes, and {@code guest} edits the
+	 * {@link Guest} session.
 	 */
 	synchronized void order(String order) {
 		if (!wasEnded()) {
@@ -189,7 +209,8 @@ final class ReplicaProcess implements AutoCloseable {
 				this.machine.log()
 					.stream()
 					.filter((line) -> line.contains(" WARN ") || line.contains(" ERROR "))
-					.toList());
+					.toList(),
+				List.copyOf(this.publishes.values()));
 	}
 
 	@Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -37,6 +38,9 @@ import org.springframework.util.Assert;
 public final class Round {
 
 	private static final Duration RECOVERY = Duration.ofMinutes(1);
+
+	/** How many durable publishes each replica makes once the backlog has ended. */
+	private static final int LAST_PUBLISHES = 30;
 
 	private final String name;
 
@@ -130,7 +134,13 @@ public final class Round {
 			this.unsentAtStops = injector.unsentAtStops;
 			Guest guest = Guest.read(cluster.application.jdbc());
 			List<String> unhealthy = awaitRecovery(cluster, injector.requests);
+			long healthyAt = System.currentTimeMillis();
+			log("the recovery has ended");
 			awaitRest(cluster, traffic);
+			History.CaughtUp caughtUp = new History.CaughtUp(healthyAt, System.currentTimeMillis());
+			log("the backlog has ended");
+			makeLastPublishes(cluster, caughtUp.drainedAt());
+			awaitSubscriber(cluster, traffic);
 			Map<Integer, History.Delivery> deliveries = History.Delivery.of(cluster.packets.passed());
 			History history = new History(setup,
 					Guest.sinceSubscription(setup, traffic.promised.keySet(), deliveries.keySet()), deliveries,
@@ -138,7 +148,8 @@ public final class Round {
 					traffic.received().stream().map(TestClient.Received::payload).toList(),
 					cluster.replicas.stream().map(ReplicaProcess::history).toList(),
 					injector.failovers.stream().sorted(Comparator.comparing(History.Failover::cutAt)).toList(),
-					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy);
+					List.copyOf(cluster.leaseChanges), List.copyOf(injector.requests.sent), unhealthy,
+					cluster.inbox.deadPublishes(), caughtUp);
 			Verdict verdict = Checker.check(history);
 			verdict.reject(7, "blocks of writes with too many connections", injector.crowdedBlocks);
 			log(this.name + ": " + totals.add(history, injector.injected, traffic.bursts(),
@@ -253,6 +264,25 @@ public final class Round {
 			work = await(RECOVERY.dividedBy(3), () -> remainingWork(cluster, traffic, steadyFrom));
 		}
 		while (!work.isEmpty() && !work.equals(earlier));
+	}
+
+	/**
+	 * Lets each replica publish durably again, and then waits for the end of all
+	 * publishes. The {@link Checker} reports those that are missing or pending.
+	 */
+	private static void makeLastPublishes(Cluster cluster, long since) {
+		cluster.serving().forEach((replica) -> replica.order("steady"));
+		awaitEach(cluster, (replica) -> replica.durablePublishesSince(since) >= LAST_PUBLISHES);
+		cluster.serving().forEach((replica) -> replica.order("finish"));
+		awaitEach(cluster, ReplicaProcess::hasFinished);
+	}
+
+	private static void awaitEach(Cluster cluster, Predicate<ReplicaProcess> condition) {
+		await(RECOVERY,
+				() -> cluster.serving().stream().filter(condition.negate()).map((replica) -> replica.name).toList());
+	}
+
+	private static void awaitSubscriber(Cluster cluster, Traffic traffic) {
 		// An end marker, which the subscriber receives after everything that the replicas
 		// have published.
 		try (TestClient client = TestClient.connect(cluster.broker.port())) {
@@ -263,7 +293,6 @@ public final class Round {
 	}
 
 	private static List<String> remainingWork(Cluster cluster, Traffic traffic, int from) {
-		boolean quiet = cluster.serving().stream().allMatch(ReplicaProcess::isQuiet);
 		Set<Integer> open = new HashSet<>(traffic.promised.keySet());
 		open.removeIf((number) -> number < from);
 		open.removeAll(cluster.inbox.deadLetters().values());
@@ -271,7 +300,7 @@ public final class Round {
 		rows.stream().map(Row::number).forEach(open::remove);
 		boolean drained = cluster.serving().stream().allMatch(Round::hasEmptyInbox);
 		int unsent = cluster.application.unsentPublishes();
-		return (quiet && open.isEmpty() && drained && unsent == 0) ? List.of()
+		return (open.isEmpty() && drained && unsent == 0) ? List.of()
 				: List.of(rows.stream().filter((row) -> row.number() > 0).count() + " rows", unsent + " unsent");
 	}
 

@@ -30,6 +30,15 @@ class ScheduleTests {
 	}
 
 	@Test
+	void eachFaultOfTheLeadersLinkToTheBrokerCanOutlastTheAckTimeout() {
+		assertThat(
+				LongStream.range(0, 20).mapToObj(RandomSchedule::of).flatMap((schedule) -> schedule.steps().stream()))
+			.filteredOn((step) -> step.seconds() >= 15)
+			.extracting((step) -> step.toString().replaceAll("[0-9.]", "").strip())
+			.contains("silence leader broker", "flap leader", "narrow-up leader", "narrow-down leader");
+	}
+
+	@Test
 	void aProviderOnlyAddsEditsToTheStepsOfASeed() {
 		for (long seed = 0; seed < 20; seed++) {
 			assertThat(RandomSchedule.of(seed, true).steps())

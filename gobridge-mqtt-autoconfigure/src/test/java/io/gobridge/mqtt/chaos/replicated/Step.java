@@ -69,9 +69,19 @@ record Step(double at, Action action, Role replica, Server server, double second
 		/** Resets the replica's connections to the server, and refuses new ones. */
 		CUT(true, true),
 
+		/** Pauses the link to the server, also for new connections, and loses no byte. */
 		SILENCE(true, true),
 
 		SLOW(true, true),
+
+		/** Resets the replica's connections to the broker every few seconds. */
+		FLAP(true, false),
+
+		/** Leaves too little bandwidth from the replica to the broker. */
+		NARROW_UP(true, false),
+
+		/** Leaves too little bandwidth from the broker to the replica. */
+		NARROW_DOWN(true, false),
 
 		RESTART(false, true),
 

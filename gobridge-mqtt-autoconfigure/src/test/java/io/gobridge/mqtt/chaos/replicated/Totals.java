@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.chaos.replicated.History.Publish;
 import io.gobridge.mqtt.chaos.replicated.Step.Action;
 
 /**
@@ -32,6 +33,12 @@ public final class Totals {
 		round.put("messages", (long) history.confirmed().size());
 		round.put("deviceBursts", (long) bursts);
 		round.put("publishes", (long) history.rows().size());
+		List<Publish> publishes = history.replicas()
+			.stream()
+			.flatMap((replica) -> replica.publishes().stream())
+			.toList();
+		round.put("ordinaryPublishes", publishes.stream().filter((publish) -> !publish.durable()).count());
+		round.put("publishesAfterFaults", publishes.stream().filter(history.caughtUp()::precedes).count());
 		verdict.excuses().forEach((excuse, count) -> round.put(excuse.name(), (long) count));
 		round.forEach((name, count) -> this.counts.merge(name, count, Long::sum));
 		return round;
