@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.outbox;
 
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.PacketLimit;
+import io.gobridge.mqtt.transaction.Database;
 import jakarta.validation.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +76,8 @@ public final class JdbcOutbox implements Outbox {
 
 	private static final String SIZES = "SELECT MESSAGE, OCTET_LENGTH(CONTENT) FROM GOBRIDGE_OUTBOX WHERE MESSAGE IN (:ids)";
 
-	private static final String SCAN = "SELECT MESSAGE, TOPIC, ID FROM GOBRIDGE_OUTBOX "
+	/** Without a hint, MariaDB begins each part at the newest row again. */
+	private static final String SCAN = "SELECT MESSAGE, TOPIC, ID FROM GOBRIDGE_OUTBOX{hint} "
 			+ "WHERE OUTBOX = ? AND STATE = 0 AND ID < ? ORDER BY ID DESC LIMIT ?";
 
 	private static final String READ = "SELECT MESSAGE, CONTENT FROM GOBRIDGE_OUTBOX "
@@ -312,7 +315,14 @@ public final class JdbcOutbox implements Outbox {
 				entries(client, keys.subList(first, next)).forEach((entry) -> found.put(entry.key(), entry));
 				bytes = found.values().stream().mapToLong(Entry::bytes).sum();
 			}
-			return keys.stream().filter(found::containsKey).map(found::get).toList();
+			List<Entry> ordered = new ArrayList<>(found.size());
+			for (String key : keys) {
+				Entry entry = found.get(key);
+				if (entry != null) {
+					ordered.add(entry);
+				}
+			}
+			return ordered;
 		});
 	}
 
@@ -330,9 +340,14 @@ public final class JdbcOutbox implements Outbox {
 		return scanBelow(Long.MAX_VALUE, visitor).whenComplete((none, failure) -> this.unread = failure != null);
 	}
 
+	private static String scanQuery(JdbcTemplate template) {
+		return template
+			.execute((Connection connection) -> SCAN.replace("{hint}", Database.of(connection).sql().primaryKeyHint()));
+	}
+
 	/** Takes a transaction for each part, so that a renewal need not wait for all. */
 	private CompletableFuture<Void> scanBelow(long position, Consumer<Listed> visitor) {
-		return this.store.<List<Map.Entry<Long, Listed>>>submit((template) -> template.query(SCAN,
+		return this.store.<List<Map.Entry<Long, Listed>>>submit((template) -> template.query(scanQuery(template),
 				(row, number) -> Map.entry(row.getLong(3), new Listed(row.getString(1), JdbcText.read(row, "TOPIC"))),
 				this.name, position, SCANNED_ROWS))
 			.thenCompose((rows) -> {

@@ -484,9 +484,13 @@ final class OutboxSender {
 	}
 
 	/**
-	 * A message has come back, and can be read again.
+	 * Leaves a message in the outbox until its blocked topic may send it.
 	 */
-	@Nullable Sending release(String key) {
+	void postpone(String key) {
+		release(key);
+	}
+
+	private @Nullable Sending release(String key) {
 		Sending sending = this.taken.remove(key);
 		if (sending != null) {
 			this.takenBytes -= sending.entry.bytes();

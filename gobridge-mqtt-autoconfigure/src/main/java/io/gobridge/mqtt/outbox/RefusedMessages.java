@@ -113,7 +113,7 @@ final class RefusedMessages {
 	void refused(Outbox.Entry entry, int connections, MqttPublishException failure) {
 		if (RefusedTopics.isUnspecific(failure)) {
 			if (this.topics.refused(entry, failure)) {
-				this.sender.release(entry.key());
+				this.sender.postpone(entry.key());
 			}
 			else {
 				giveUp(entry, connections, failure);

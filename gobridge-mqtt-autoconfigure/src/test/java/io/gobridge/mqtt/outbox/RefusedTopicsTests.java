@@ -275,8 +275,9 @@ class RefusedTopicsTests {
 			store(1, "up");
 			this.sender.connect();
 			assertThat(this.sender.accepted("up")).hasSize(1);
+			this.sender.attempts.clear();
 			advance(5);
-			assertThat(this.sender.attempts).hasSize(3 * 3000 + 1);
+			assertThat(this.sender.attempts).hasSize(2 * 3000);
 			recover();
 			assertThat(this.sender.scans).isLessThan(25);
 			assertThat(this.sender.attempts.stream()

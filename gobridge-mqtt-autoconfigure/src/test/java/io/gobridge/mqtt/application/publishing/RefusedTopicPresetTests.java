@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ReceivedPacket;
@@ -86,7 +87,8 @@ class RefusedTopicPresetTests {
 	private ApplicationContextRunner runner(String preset, String outbox) {
 		this.broker.respondWith(Responder.standard().or(this::answer).or(Responder.acknowledging()));
 		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			.withConfiguration(
+					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
 			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.preset=" + preset, "gobridge.mqtt.store.path=" + this.store,
 					"gobridge.mqtt.publish.outbox.store=" + outbox);
