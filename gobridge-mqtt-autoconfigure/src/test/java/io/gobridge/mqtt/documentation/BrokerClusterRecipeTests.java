@@ -203,7 +203,8 @@ class BrokerClusterRecipeTests {
 			String remedy = QUORUM_QUEUES.strip();
 			assertThat(log).doesNotContain(remedy);
 
-			home.kill();
+			// After a kill, the other nodes leave the CONNECT unanswered instead.
+			home.stop();
 
 			patiently("the remedy in the log")
 				.until(() -> log.getAll().lines().anyMatch((line) -> line.contains("0x83") && line.contains(remedy)));
