@@ -42,6 +42,7 @@ import static org.awaitility.Awaitility.await;
  * checks what the page says about classic queues.
  */
 @Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
 @EnabledIfSystemProperty(named = "brokers", matches = "rabbitmq_4",
 		disabledReason = "Runs in the step 'cluster' of .ci/full")
 class BrokerClusterRecipeTests {
@@ -150,7 +151,7 @@ class BrokerClusterRecipeTests {
 		}
 
 		@Test
-		void quorumQueuesLoseNothingAcrossAFreezeAKillAndARollingRestart() {
+		void quorumQueuesLoseNothingAcrossAFreezeAKillAndARollingRestart(CapturedOutput log) {
 			List<TestBroker> nodes = start(cluster, "resilient", "replicated");
 			try (RoamingDevices devices = new RoamingDevices(nodes, DEVICES)) {
 				Future<?> publishing = publisher.scheduleWithFixedDelay(
@@ -159,6 +160,7 @@ class BrokerClusterRecipeTests {
 				awaitTraffic("the start", devices);
 
 				cluster.freezeDuring(0, () -> awaitTraffic("the freeze", devices));
+				assertThat(log).doesNotContain("could not connect to " + nodes.get(0).url());
 				awaitTraffic("the thaw", devices);
 
 				for (TestBroker node : nodesInUse(nodes)) {
@@ -197,7 +199,6 @@ class BrokerClusterRecipeTests {
 
 		@ParameterizedTest
 		@ValueSource(strings = { "resilient", "replicated" })
-		@ExtendWith(OutputCaptureExtension.class)
 		void theLogNamesQuorumQueuesWhileTheNodeWithTheSessionsClassicQueueIsDown(String preset, CapturedOutput log) {
 			TestBroker home = start(cluster, preset).get(0);
 			String remedy = QUORUM_QUEUES.strip();
@@ -210,6 +211,15 @@ class BrokerClusterRecipeTests {
 				.until(() -> log.getAll().lines().anyMatch((line) -> line.contains("0x83") && line.contains(remedy)));
 			home.start();
 			awaitUp();
+		}
+
+		@Test
+		void theLogNamesQuorumQueuesWhenConnectingTimesOutAfterAKill(CapturedOutput log) {
+			start(cluster, "resilient").get(0).kill();
+
+			patiently("the remedy in the log").until(() -> log.getAll()
+				.lines()
+				.anyMatch((line) -> line.contains("No CONNACK") && line.contains(QUORUM_QUEUES.strip())));
 		}
 
 		@Test

@@ -38,10 +38,10 @@ final class AddressRound {
 	}
 
 	/** Begins the round that follows a connection to the current address. */
-	void connectionEnded(Disconnection reason) {
+	void connectionEnded(boolean silent) {
 		String address = current();
 		restart();
-		if (reason.kind() == Disconnection.Kind.KEEP_ALIVE_TIMEOUT) {
+		if (silent) {
 			this.order.remove(address);
 			this.order.add(address);
 		}

@@ -323,7 +323,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		boolean wasUp = this.up;
 		retire(attempt);
 		if (wasUp) {
-			this.addresses.connectionEnded(reason);
+			this.addresses.connectionEnded(epoch != null && epoch.isSilent());
 		}
 		Runnable stopping = this.stopping;
 		if (stopping != null) {

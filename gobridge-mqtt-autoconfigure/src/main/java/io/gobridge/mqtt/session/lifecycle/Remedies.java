@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Remedies {
 
-	private static final String QUEUE_DOWN = "see the broker's log. A RabbitMQ cluster refuses a session while the node "
+	private static final String QUEUE_DOWN = "A RabbitMQ cluster cannot resume a session while the node "
 			+ "with its classic queue is down: start that node. Sessions that RabbitMQ creates with "
 			+ "mqtt.durable_queue_type = quorum survive the loss of a node";
 
@@ -45,14 +45,15 @@ final class Remedies {
 		}
 		String prefix = SessionSettings.prefix(settings.name());
 		return switch (reason.kind()) {
-			case REFUSED -> (reason.reasonCode() == ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR) ? QUEUE_DOWN
+			case REFUSED -> (reason.reasonCode() == ReasonCodes.IMPLEMENTATION_SPECIFIC_ERROR)
+					? "see the broker's log. " + QUEUE_DOWN
 					: ofCode(reason.reasonCode(), prefix, "the CONNECT is larger than the broker accepts: shorten "
 							+ prefix + "session.will.payload or the credentials");
 			case SERVER_DISCONNECT -> ofCode(reason.reasonCode(), prefix,
 					"a packet is larger than the broker accepts, or than a Maximum Packet Size set by a customizer: "
 							+ "raise that limit or send smaller messages");
 			case TLS_FAILED -> ofTls(reason.cause(), prefix);
-			case UNREACHABLE -> ofSocket(reason.cause(), prefix, settings.protocol());
+			case UNREACHABLE -> ofSocket(reason.cause(), prefix, settings);
 			case PROTOCOL_ERROR -> (reason.reasonCode() == ReasonCodes.PACKET_TOO_LARGE)
 					? "raise the Maximum Packet Size if a customizer sets one, otherwise " + prefix
 							+ "session.max-payload-size; what is still larger is cut and becomes a dead letter when it comes again"
@@ -149,7 +150,7 @@ final class Remedies {
 				+ prefix + "ssl.bundle to an SSL bundle with one)";
 	}
 
-	private static @Nullable String ofSocket(@Nullable Throwable cause, String prefix, SessionProtocol protocol) {
+	private static @Nullable String ofSocket(@Nullable Throwable cause, String prefix, SessionSettings settings) {
 		if (isCausedBy(cause, UnknownHostException.class)) {
 			return "check the host name in " + prefix + "url";
 		}
@@ -161,14 +162,14 @@ final class Remedies {
 			return "check that the broker is running, and " + prefix + "url";
 		}
 		if (isCausedBy(cause, EOFException.class) || isCausedBy(cause, SocketException.class)) {
-			ProtocolVersion other = (protocol == SessionProtocol.MQTT_3_1_1) ? ProtocolVersion.MQTT_5
+			ProtocolVersion other = (settings.protocol() == SessionProtocol.MQTT_3_1_1) ? ProtocolVersion.MQTT_5
 					: ProtocolVersion.MQTT_3_1_1;
 			return "the port may need TLS (mqtts in " + prefix + "url), or the broker speaks only " + other + " (set "
 					+ prefix + "session.protocol=" + other.number() + "), or it refuses credentials without an answer";
 		}
 		if (cause == null || isCausedBy(cause, SocketTimeoutException.class)) {
 			return "check " + prefix + "url and the firewalls on the way, or raise " + prefix
-					+ "session.connect-timeout";
+					+ "session.connect-timeout" + ((settings.addresses().size() > 1) ? ". " + QUEUE_DOWN : "");
 		}
 		return null;
 	}
