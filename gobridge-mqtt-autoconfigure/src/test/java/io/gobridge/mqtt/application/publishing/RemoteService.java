@@ -1,0 +1,204 @@
+package io.gobridge.mqtt.application.publishing;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.application.SessionAwait;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.publish.DurablePublish;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.publish.PublishResult;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.router.support.RouterStatistics;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.store.PostgreSql;
+import org.awaitility.core.ConditionFactory;
+
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+import static org.awaitility.Awaitility.await;
+
+/**
+ * An application that reaches Mosquitto over a link that a test can slow, pause and cut.
+ * Its devices, and the receiver of its publishes, have good links.
+ */
+final class RemoteService implements AutoCloseable {
+
+	static final String ORDINARY = "out/ordinary";
+
+	static final String DURABLE = "out/durable";
+
+	/**
+	 * By default, Mosquitto discards all packets beyond 1,000 of a backlog, answers too.
+	 */
+	final MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 100000").start();
+
+	final TcpTap link = TcpTap.unrecorded(this.broker.port());
+
+	final TestClient receiver = TestClient.connect(this.broker.port());
+
+	/** The topics of the handled messages. */
+	final Set<String> handled = ConcurrentHashMap.newKeySet();
+
+	private final List<CompletableFuture<PublishResult>> ordinary = new CopyOnWriteArrayList<>();
+
+	private final List<DurablePublish> durable = new CopyOnWriteArrayList<>();
+
+	private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(3);
+
+	private final PostgreSql database = PostgreSql.start();
+
+	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+	private final String name;
+
+	private int connectionsAtStart;
+
+	RemoteService(String name) {
+		this.name = name;
+	}
+
+	/** Starts the application, and waits until it can receive and publish. */
+	void start(String preset, Path store, String... keys) {
+		boolean replicated = preset.equals("replicated");
+		TestPropertyValues
+			.of("spring.application.name=remote", "gobridge.mqtt.preset=" + preset,
+					"gobridge.mqtt.url=" + this.link.url(), "gobridge.mqtt.store.path=" + store,
+					"gobridge.mqtt.jdbc.initialize-schema=always",
+					"gobridge.mqtt.publish.outbox.store=" + (replicated ? "jdbc" : "embedded"))
+			.and(keys)
+			.applyTo(this.context);
+		if (replicated) {
+			this.context.registerBean(HikariDataSource.class, this::pool);
+			this.context.register(MqttJdbcAutoConfiguration.class);
+		}
+		this.context.registerBean(Handler.class, () -> new Handler(this.handled));
+		this.context.register(GoBridgeMqttAutoConfiguration.class);
+		this.context.refresh();
+		this.receiver.subscribe("out/#", 1);
+		SessionAwait.awaitActive(this.context.getBean(MqttSession.class));
+		mqtt().publish("started", "").join();
+		this.connectionsAtStart = this.link.connectionCount();
+	}
+
+	private HikariDataSource pool() {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setDataSource(this.database.dataSource());
+		return pool;
+	}
+
+	MqttTemplate mqtt() {
+		return this.context.getBean(MqttTemplate.class);
+	}
+
+	int newConnections() {
+		return this.link.connectionCount() - this.connectionsAtStart;
+	}
+
+	/** Repeats an action until {@link #finish()}. */
+	void every(Duration period, Runnable action) {
+		this.timer.scheduleAtFixedRate(action, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+	}
+
+	void publishOrdinary() {
+		this.ordinary.add(mqtt().publish(ORDINARY, Integer.toString(this.ordinary.size())));
+	}
+
+	void publishDurable() {
+		this.durable.add(mqtt().publishDurably(DURABLE, Integer.toString(this.durable.size())));
+	}
+
+	int ordinaryCount() {
+		return this.ordinary.size();
+	}
+
+	int durableCount() {
+		return this.durable.size();
+	}
+
+	/** Ends the repeated actions, and waits until the session has sent all it can. */
+	void finish() {
+		this.timer.shutdown();
+		eventually().until(this.timer::isTerminated);
+		this.durable.forEach((publish) -> publish.stored().join());
+		eventually().until(() -> this.ordinary.stream().allMatch(CompletableFuture::isDone)
+				&& engine().countStoredWork().outboxRecords() == 0);
+		this.receiver.publish("out/end", 1, "");
+		eventually().until(() -> !received("out/end").isEmpty());
+		System.out.printf(
+				"%s. Ordinary: %d made, %d failed, %d arrived. Durable: %d made, %d arrived, in %d messages. "
+						+ "Dead letters: %d. New connections: %d%n",
+				this.name, ordinaryCount(), failures().size(), arrived(ORDINARY), durableCount(), arrived(DURABLE),
+				received(DURABLE).size(), deadLetters(), newConnections());
+	}
+
+	/** Returns the errors of the ordinary publishes. */
+	List<String> failures() {
+		return this.ordinary.stream()
+			.filter(CompletableFuture::isCompletedExceptionally)
+			.map((future) -> future.handle((result, failure) -> failure.getMessage()).join())
+			.toList();
+	}
+
+	List<String> received(String topic) {
+		return this.receiver.messages()
+			.stream()
+			.filter((message) -> message.topic().equals(topic))
+			.map(TestClient.Received::payload)
+			.toList();
+	}
+
+	/** Returns how many publishes have arrived at least once. */
+	long arrived(String topic) {
+		return received(topic).stream().distinct().count();
+	}
+
+	long deadLetters() {
+		return engine().router()
+			.statistics()
+			.deadLetterCount(RouterStatistics.NO_ROUTE, RouterStatistics.DeadLetterOutcome.WRITTEN);
+	}
+
+	private SessionEngine engine() {
+		return this.context.getBean(SessionEngines.class).all().iterator().next();
+	}
+
+	static ConditionFactory eventually() {
+		return await().atMost(Duration.ofMinutes(6)).pollInterval(Duration.ofMillis(100));
+	}
+
+	@Override
+	public void close() {
+		this.timer.shutdownNow();
+		try (this.database; this.broker; this.link; this.receiver) {
+			this.context.close();
+		}
+	}
+
+	record Handler(Set<String> handled) {
+
+		@MqttRoute(id = "in", topic = "in/#")
+		void handle(MqttDelivery delivery) {
+			this.handled.add(delivery.topic());
+		}
+
+	}
+
+}
