@@ -32,6 +32,8 @@ final class AnswerWait {
 
 	private int seconds;
 
+	private int secondsSincePing;
+
 	private int silentSeconds;
 
 	private boolean laterPacketAnswered;
@@ -60,9 +62,16 @@ final class AnswerWait {
 		if (this.laterPacketAnswered) {
 			return Verdict.WAITING;
 		}
-		if (this.ping == null) {
-			this.ping = isTimeout(2L * this.seconds) ? connection.ping() : null;
-			return Verdict.WAITING;
+		if (isTimeout(2L * ++this.secondsSincePing)) {
+			// Mosquitto discards answers when too many packets wait for the socket, so
+			// the
+			// PINGREQ is repeated. Each PINGRESP completes the oldest ping.
+			this.secondsSincePing = 0;
+			CompletableFuture<Void> sent = connection.ping();
+			if (this.ping == null) {
+				this.ping = sent;
+				return Verdict.WAITING;
+			}
 		}
 		return isTimeout(this.silentSeconds - this.pending.bytes / MIN_BYTES_PER_SECOND) ? Verdict.SILENT
 				: Verdict.WAITING;

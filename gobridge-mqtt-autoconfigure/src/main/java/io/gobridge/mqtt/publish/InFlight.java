@@ -6,7 +6,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -167,20 +166,16 @@ final class InFlight {
 	}
 
 	/**
-	 * The session is new, or comes from another instance: no exchange continues.
-	 * @param complete receives the messages that the broker had confirmed with PUBREC,
-	 * and so has accepted
-	 * @return all others, in the old order and without identifiers
+	 * The session is new, or comes from another instance: no exchange continues. A PUBREC
+	 * is no proof of delivery, since Mosquitto forwards a message only at its PUBREL.
+	 * @return the unfinished messages, without identifiers; those with a PUBREC come
+	 * first
 	 */
-	List<PendingPublish> restart(ConnAck broker, Consumer<PendingPublish> complete) {
+	List<PendingPublish> restart(ConnAck broker) {
 		begin(broker.receiveMaximum());
-		this.received.values().forEach((pending) -> {
-			release(pending);
-			complete.accept(pending);
-		});
-		this.received.clear();
-		List<PendingPublish> unfinished = new ArrayList<>(this.sent.values());
+		List<PendingPublish> unfinished = stream().toList();
 		unfinished.forEach(this::release);
+		this.received.clear();
 		this.sent.clear();
 		this.bytes = 0;
 		this.open.forget();

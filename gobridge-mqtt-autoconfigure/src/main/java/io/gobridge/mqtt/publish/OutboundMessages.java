@@ -45,9 +45,8 @@ import org.springframework.util.ClassUtils;
  * Every message goes through the queue, even if it can be sent at once. On a new
  * connection the unfinished ones go first. With Session Present = 1 they keep their
  * packet identifiers and carry DUP, and those with a PUBREC continue with PUBREL. With
- * Session Present = 0 those with a PUBREC have arrived and succeed, and the others are
- * new messages. A message for which the broker ends each connection is given up
- * ({@link Suspects}).
+ * Session Present = 0 all of them are new messages. A message for which the broker ends
+ * each connection is given up ({@link Suspects}).
  * <p>
  * A timeout only completes the future: the packet identifier and the place in the window
  * stay taken until the broker answers or the session is new, since the broker still holds

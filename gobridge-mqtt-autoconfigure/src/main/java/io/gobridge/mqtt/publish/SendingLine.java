@@ -61,8 +61,7 @@ final class SendingLine {
 				.forEach(this.results::unanswered);
 		}
 		else {
-			requeue(this.inFlight.restart(epoch.connAck(),
-					(pending) -> this.results.succeed(pending, pending.receivedCode, pending.receivedReason)));
+			requeue(this.inFlight.restart(epoch.connAck()));
 		}
 		this.birth.announce(this.queue, this.clock.nanoTime());
 		drain();

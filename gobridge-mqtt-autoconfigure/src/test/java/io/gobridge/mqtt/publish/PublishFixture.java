@@ -106,7 +106,11 @@ final class PublishFixture {
 
 	/** The broker sends a DISCONNECT. */
 	void disconnect(int reasonCode) {
-		this.epoch.endedBy(new Disconnection(Disconnection.Kind.SERVER_DISCONNECT, reasonCode, "disconnected", null));
+		disconnect(Disconnection.Kind.SERVER_DISCONNECT, reasonCode);
+	}
+
+	void disconnect(Disconnection.Kind kind, int reasonCode) {
+		this.epoch.endedBy(new Disconnection(kind, reasonCode, "disconnected", null));
 		disconnect();
 	}
 

@@ -122,7 +122,7 @@ class ResendTests {
 	}
 
 	@Test
-	void aNewSessionGetsNewMessagesAndWhatHadAPubRecHasArrived() {
+	void aNewSessionGetsAllUnfinishedMessagesEvenThoseWithAPubRec() {
 		this.fixture.connect(false, 10);
 		CompletableFuture<PublishResult> one = this.fixture.publish("one", 1);
 		CompletableFuture<PublishResult> received = this.fixture.publish("received", 2);
@@ -131,12 +131,12 @@ class ResendTests {
 		this.fixture.disconnect();
 		this.fixture.publish("late", 1);
 		this.fixture.connect(false, 10);
-		assertThat(received).isCompletedWithValue(new PublishResult("received", 2, 0, null));
+		assertThat(received).isNotDone();
 		assertThat(one).isNotDone();
 		assertThat(two).isNotDone();
-		assertThat(this.fixture.connection.sent()).containsExactly("PUBLISH one q1 #4", "PUBLISH two q2 #5",
-				"PUBLISH late q1 #6");
-		assertThat(this.fixture.identifiers.inUse()).isEqualTo(3);
+		assertThat(this.fixture.connection.sent()).containsExactly("PUBLISH received q2 #4", "PUBLISH one q1 #5",
+				"PUBLISH two q2 #6", "PUBLISH late q1 #7");
+		assertThat(this.fixture.identifiers.inUse()).isEqualTo(4);
 	}
 
 	@Test

@@ -41,7 +41,8 @@ public final class PublishProperties {
 
 	/**
 	 * How long the broker may leave a message unanswered before the session reconnects
-	 * and resends it. 0 for no limit. Seconds if no unit is given.
+	 * and resends it. The session waits longer while data is ahead of the answer. 0 for
+	 * no limit. Seconds if no unit is given.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration ackTimeout = Duration.ofSeconds(10);
