@@ -95,7 +95,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Another client seems to use the client identifier of session {{ $labels.session }} of {{ $labels.instance }}"
+          summary: "Another client seems to use the client identifier of session {{ $labels.session }} of {{ $labels.instance }}, or the network keeps cutting its connection"
           runbook_url: docs/operations/runbooks.md#takeover
 
       - alert: MqttQuotaExceeded

@@ -73,8 +73,11 @@ final class AnswerWait {
 				return Verdict.WAITING;
 			}
 		}
-		return isTimeout(this.silentSeconds - this.pending.bytes / MIN_BYTES_PER_SECOND) ? Verdict.SILENT
-				: Verdict.WAITING;
+		return isTimeout(this.silentSeconds - secondsToSend(this.pending)) ? Verdict.SILENT : Verdict.WAITING;
+	}
+
+	static long secondsToSend(PendingPublish pending) {
+		return pending.bytes / MIN_BYTES_PER_SECOND;
 	}
 
 	private boolean isTimeout(long elapsedSeconds) {

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.publish;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -168,12 +169,12 @@ final class InFlight {
 	/**
 	 * The session is new, or comes from another instance: no exchange continues. A PUBREC
 	 * is no proof of delivery, since Mosquitto forwards a message only at its PUBREL.
-	 * @return the unfinished messages, without identifiers; those with a PUBREC come
-	 * first
+	 * @return the unfinished messages, in the old order and without identifiers
 	 */
 	List<PendingPublish> restart(ConnAck broker) {
 		begin(broker.receiveMaximum());
-		List<PendingPublish> unfinished = stream().toList();
+		List<PendingPublish> unfinished = stream().sorted(Comparator.comparingLong((pending) -> pending.firstSequence))
+			.toList();
 		unfinished.forEach(this::release);
 		this.received.clear();
 		this.sent.clear();
@@ -197,7 +198,10 @@ final class InFlight {
 	 */
 	void disconnected(ConnectionEpoch epoch, boolean lost) {
 		if (lost) {
-			this.sent.values().stream().filter((pending) -> pending.onWire).forEach(this.suspects::lostWith);
+			// A message can explain a keep-alive timeout only if it takes long to send.
+			stream().filter((pending) -> pending.onWire || awaitsCompletion(pending.packetId))
+				.filter((pending) -> !epoch.isSilent() || AnswerWait.secondsToSend(pending) > 0)
+				.forEach(this.suspects::lostWith);
 		}
 		this.usedByOthers |= epoch.disconnectCode() == ReasonCodes.SESSION_TAKEN_OVER;
 		if (epoch.disconnectCode() == ReasonCodes.RECEIVE_MAXIMUM_EXCEEDED && epoch.connAck().maximumQos() == 2) {
@@ -343,6 +347,7 @@ final class InFlight {
 		}
 		else {
 			this.sent.put(packetId, pending);
+			pending.firstSequence = this.lastSent;
 			this.bytes += pending.bytes;
 		}
 		this.suspects.sent(pending, this.unanswered);
@@ -379,6 +384,7 @@ final class InFlight {
 		PendingPublish pending = onWire(packetId, qos);
 		if (pending != null) {
 			answered(pending);
+			this.suspects.answered(pending);
 			this.bytes -= pending.bytes;
 			release(pending);
 		}
@@ -400,6 +406,7 @@ final class InFlight {
 	 * Handles a PUBREC that may have meant another message, by sending this one anew.
 	 */
 	void sendAnew(PendingPublish pending, BrokerConnection connection) {
+		this.suspects.answered(pending);
 		takeOffWire(pending);
 		startOver(pending);
 		this.resend.clear();
@@ -428,6 +435,7 @@ final class InFlight {
 		this.open.answered(packetId);
 		PendingPublish pending = this.received.remove(packetId);
 		if (pending != null) {
+			this.suspects.answered(pending);
 			this.bytes -= pending.bytes;
 			release(pending);
 		}
@@ -457,7 +465,7 @@ final class InFlight {
 		}
 		this.answers++;
 		this.lastAnswered = Math.max(this.lastAnswered, pending.sequence);
-		this.suspects.answered(pending);
+
 	}
 
 	private void release(PendingPublish pending) {

@@ -512,7 +512,7 @@ public final class OutboundMessages implements OutboundFlow {
 	@RunsOn(RunsOn.Kind.SESSION)
 	public void retired(ConnectionEpoch epoch) {
 		locked(() -> {
-			boolean lost = !epoch.wasEndedByThisSide();
+			boolean lost = !epoch.wasClosedByThisSide();
 			if (this.watchdog != null) {
 				lost &= !this.watchdog.isReconnecting();
 				this.watchdog.disconnected();

@@ -73,6 +73,9 @@ final class PendingPublish {
 	/** Its position among all PUBLISH packets sent. */
 	long sequence;
 
+	/** Orders it among the messages in flight, and stays the same when it is resent. */
+	long firstSequence;
+
 	/** Set while it is the oldest unanswered message. */
 	@Nullable AnswerWait answerWait;
 

@@ -97,7 +97,7 @@ final class PublishWatchdog {
 		// be unread, and a needless reconnect would lose the messages of a session that
 		// ends with its connection.
 		boolean paused = this.readerPaused.getAsBoolean();
-		this.incomingAhead = paused;
+		this.incomingAhead = paused || (this.incomingAhead && arriving && this.inFlight.size() > 0);
 		if (!paused && !releasing && !this.reconnecting) {
 			checkOldest(epoch, arriving, moved);
 		}
@@ -113,7 +113,7 @@ final class PublishWatchdog {
 			}
 			late = true;
 			Verdict verdict = wait.tick(epoch.connection(), moved, this.inFlight.isOvertaken(oldest));
-			this.incomingAhead |= arriving && !wait.isLaterPacketAnswered();
+			this.incomingAhead = arriving && !wait.isLaterPacketAnswered();
 			if (verdict == Verdict.IGNORED) {
 				onIgnored(oldest, wait);
 				return;
@@ -140,6 +140,9 @@ final class PublishWatchdog {
 					this.session, this.limiter.rate());
 		}
 
+		// The connection has survived, and a suspect that stayed alone would block all
+		// others.
+		this.inFlight.stream().forEach((pending) -> pending.lostConnections = 0);
 		resend(oldest, wait, "If the broker discards messages above a rate, set " + SessionSettings.prefix(this.session)
 				+ "publish.rate-limit");
 	}

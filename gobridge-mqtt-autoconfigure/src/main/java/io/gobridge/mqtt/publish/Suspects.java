@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.publish;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.Nullable;
@@ -20,14 +22,15 @@ final class Suspects {
 
 	private final Runnable resume;
 
+	/** The suspects that were sent, until their exchange has ended. */
+	private final Set<PendingPublish> open = new HashSet<>();
+
 	private @Nullable CompletableFuture<Void> ping;
 
 	/** The suspect for which the PINGREQ was sent. */
 	private @Nullable PendingPublish first;
 
 	private @Nullable PendingPublish alone;
-
-	private int onWire;
 
 	private int answered;
 
@@ -45,11 +48,11 @@ final class Suspects {
 	 */
 	boolean admits(PendingPublish pending, int unanswered, BrokerConnection connection) {
 		if (!isSuspect(pending)) {
-			return this.onWire == 0;
+			return this.open.isEmpty();
 		}
 		// Each answered suspect lets one more be sent at a time. A flapping link can make
 		// thousands of suspects, and a round trip for each would outlast the fault.
-		if (unanswered > this.answered) {
+		if (Math.max(unanswered, this.open.size()) > this.answered) {
 			return false;
 		}
 		if (this.ping == null) {
@@ -68,15 +71,16 @@ final class Suspects {
 	void sent(PendingPublish pending, int unanswered) {
 		if (isSuspect(pending)) {
 			this.first = null;
-			this.alone = (unanswered == 0) ? pending : null;
-			this.onWire++;
+			this.alone = (unanswered == 0 && this.open.isEmpty()) ? pending : null;
+			this.open.add(pending);
 		}
 	}
 
+	/** Notes the last answer of an exchange. */
 	void answered(PendingPublish pending) {
-		if (isSuspect(pending)) {
+		if (!this.open.isEmpty() && this.open.remove(pending)) {
 			this.alone = null;
-			this.onWire--;
+
 			this.answered++;
 		}
 	}
@@ -95,7 +99,7 @@ final class Suspects {
 
 	/** Whether a QoS 2 suspect was sent alone, and is unanswered. */
 	boolean isQos2Alone() {
-		return this.alone != null && this.alone.qos() == 2;
+		return this.alone != null && this.alone.onWire && this.alone.qos() == 2;
 	}
 
 	private static boolean isSuspect(PendingPublish pending) {

@@ -138,9 +138,9 @@ public final class ConnectionEpoch {
 		return this.silent;
 	}
 
-	/** Whether this side has closed the connection, or has given it up as silent. */
-	public boolean wasEndedByThisSide() {
-		return this.closedByThisSide || this.silent;
+	/** Whether this side has closed the connection. */
+	public boolean wasClosedByThisSide() {
+		return this.closedByThisSide;
 	}
 
 	/**

@@ -134,7 +134,7 @@ class ResendTests {
 		assertThat(received).isNotDone();
 		assertThat(one).isNotDone();
 		assertThat(two).isNotDone();
-		assertThat(this.fixture.connection.sent()).containsExactly("PUBLISH received q2 #4", "PUBLISH one q1 #5",
+		assertThat(this.fixture.connection.sent()).containsExactly("PUBLISH one q1 #4", "PUBLISH received q2 #5",
 				"PUBLISH two q2 #6", "PUBLISH late q1 #7");
 		assertThat(this.fixture.identifiers.inUse()).isEqualTo(4);
 	}

@@ -106,7 +106,9 @@ class UnansweredPublishTests {
 	@Test
 	void aTimeoutNamesTheSecondConnectionOnlyBehindIncomingData() {
 		CompletableFuture<PublishResult> behindData = this.fixture.publish("a", 1);
-		pass(31, this.link::read);
+		pass(28, this.link::read);
+		this.fixture.pubAck(2);
+		pass(3, this.link::read);
 		CompletableFuture<PublishResult> inSilence = this.fixture.publish("b", 1);
 		pass(31, SILENCE);
 		assertThat(PublishFixture.failure(behindData)).hasMessageContaining("publish.own-connection");
@@ -151,13 +153,47 @@ class UnansweredPublishTests {
 	 */
 	@ParameterizedTest
 	@EnumSource(names = { "KEEP_ALIVE_TIMEOUT", "CLOSED" })
-	void connectionsThatThisSideEndsCountNothing(Disconnection.Kind end) {
+	void connectionsThatThisSideEndsCountNothingAgainstASmallMessage(Disconnection.Kind end) {
 		for (int i = 0; i < 10; i++) {
 			pass(1, this.link::answerPings);
 			this.fixture.disconnect(end, -1);
 			connect();
 		}
 		assertThat(this.unanswered).isNotDone();
+	}
+
+	@Test
+	void aPayloadThatAlwaysOutlastsTheKeepAliveIsGivenUp() {
+		this.fixture.pubAck(2);
+		CompletableFuture<PublishResult> large = this.fixture.template().publish("large", new byte[1_000_000]);
+		for (int i = 0; i < 5; i++) {
+			pass(1, this.link::answerPings);
+			this.fixture.disconnect(Disconnection.Kind.KEEP_ALIVE_TIMEOUT, -1);
+			connect();
+		}
+		assertThat(PublishFixture.failure(large).getKind()).isEqualTo(MqttPublishException.Kind.UNCERTAIN);
+	}
+
+	@Test
+	void aMessageWhosePubrelEndsEachSessionIsGivenUp() {
+		this.fixture.pubAck(2);
+		CompletableFuture<PublishResult> result = this.fixture.publish("two", 2);
+		for (int packetId = 3; packetId < 8; packetId++) {
+			this.fixture.pubRec(packetId);
+			this.fixture.disconnect();
+			this.fixture.connect(false, 10);
+		}
+		assertThat(PublishFixture.failure(result).getKind()).isEqualTo(MqttPublishException.Kind.UNCERTAIN);
+	}
+
+	@Test
+	void aSuspectThatTheBrokerIgnoresNoLongerBlocksOtherMessages() {
+		this.fixture.publish("behind", 1);
+		cut();
+		cut();
+		secondsUntilReconnect(this.link::answerPings);
+		cut();
+		assertThat(this.link.sent()).containsExactly("PUBLISH open q1 #2 DUP", "PUBLISH behind q1 #3 DUP");
 	}
 
 	@Test

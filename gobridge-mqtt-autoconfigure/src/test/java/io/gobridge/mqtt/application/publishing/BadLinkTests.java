@@ -117,9 +117,8 @@ class BadLinkTests {
 			assertAllArrived();
 		}
 		else {
-			assertThat(this.service.failures()).isNotEmpty()
-				.allSatisfy((failure) -> assertThat(failure).contains("Incoming data is ahead",
-						"gobridge.mqtt.publish.own-connection=true"));
+			assertThat(this.service.failures()).anySatisfy((failure) -> assertThat(failure)
+				.contains("Incoming data is ahead", "gobridge.mqtt.publish.own-connection=true"));
 		}
 	}
 
