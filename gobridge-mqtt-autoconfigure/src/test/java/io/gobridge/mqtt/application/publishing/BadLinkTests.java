@@ -80,6 +80,7 @@ class BadLinkTests {
 		long resumed = System.nanoTime();
 		eventually().until(() -> this.service.arrived(ORDINARY) >= 30 * 30);
 		System.out.printf("Caught up after %d ms%n", Duration.ofNanos(System.nanoTime() - resumed).toMillis());
+		assertThat(this.service.mqtt()).extracting("messages.rateLimit").isEqualTo(Integer.MAX_VALUE);
 		eventually().until(() -> this.service.ordinaryCount() >= 70 * 30);
 		this.service.finish();
 		assertAllArrived();
@@ -125,7 +126,8 @@ class BadLinkTests {
 	@Test
 	void cutsDuringABacklogMakeNoDeadLetter() {
 		startOnSlowLink();
-		this.service.every(Duration.ofSeconds(25), this.service.link::cutAll);
+		// Often enough that a publish meets more than five cuts behind the backlog.
+		this.service.every(Duration.ofSeconds(10), this.service.link::cutAll);
 		receiveBacklog();
 		assertThat(this.service.deadLetters()).isZero();
 		assertThat(this.service.arrived(DURABLE)).isEqualTo(this.service.durableCount());
@@ -189,7 +191,8 @@ class BadLinkTests {
 						(device, number) -> new Fleet.Message("in/" + device + "/" + number, 1, false, payload))
 				.join();
 		}
-		eventually().untilAsserted(() -> assertThat(this.service.handled.size()).isEqualTo(BACKLOG));
+		eventually().failFast("a publish became a dead letter", () -> this.service.deadLetters() > 0)
+			.untilAsserted(() -> assertThat(this.service.handled.size()).isEqualTo(BACKLOG));
 		this.service.finish();
 	}
 
