@@ -4,15 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +82,9 @@ class BadLinkTests {
 		long resumed = System.nanoTime();
 		eventually().until(() -> this.service.arrived(ORDINARY) >= 30 * 30);
 		System.out.printf("Caught up after %d ms%n", Duration.ofNanos(System.nanoTime() - resumed).toMillis());
-		assertThat(this.service.mqtt()).extracting("messages.rateLimit").isEqualTo(Integer.MAX_VALUE);
+		assertThat(this.service.mqtt()).extracting("messages", InstanceOfAssertFactories.type(OutboundMessages.class))
+			.extracting(OutboundMessages::rateLimit)
+			.isEqualTo(Integer.MAX_VALUE);
 		eventually().until(() -> this.service.ordinaryCount() >= 70 * 30);
 		this.service.finish();
 		assertAllArrived();
@@ -89,13 +93,14 @@ class BadLinkTests {
 	@Test
 	void largeIncomingPayloadsCauseNoReconnectFailureOrCopy() {
 		startOnSlowLink("gobridge.mqtt.session.max-payload-size=5MB");
-		AtomicInteger images = new AtomicInteger();
-		Runnable image = () -> this.service.receiver.publish("in/" + images.incrementAndGet(), 1,
-				new byte[LARGE_PAYLOAD]);
-		image.run();
-		this.service.every(Duration.ofSeconds(25), image);
-		eventually().until(() -> this.service.handled.size() >= 2 || this.service.newConnections() > 0);
-		assertThat(this.service.newConnections()).isZero();
+		for (String topic : List.of("in/1", "in/2")) {
+			this.service.receiver.publish(topic, 1, new byte[LARGE_PAYLOAD]);
+			eventually().until(() -> this.service.handled.contains(topic) || this.service.newConnections() > 0);
+			assertThat(this.service.newConnections()).isZero();
+			// A payload takes 16 s, so the next one comes about 25 s after it.
+			int made = this.service.ordinaryCount();
+			eventually().until(() -> this.service.ordinaryCount() >= made + 9);
+		}
 		this.service.finish();
 		assertAllArrived();
 		assertNoCopies();
