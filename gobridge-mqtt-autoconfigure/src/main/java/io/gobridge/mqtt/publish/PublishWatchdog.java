@@ -120,7 +120,7 @@ final class PublishWatchdog {
 			}
 			if (verdict == Verdict.SILENT) {
 				epoch.wentSilent();
-				resend(oldest, wait, "Nothing else has arrived either, so check the network and the broker");
+				resend(oldest, wait, "The connection has gone silent, so check the network and the broker");
 				return;
 			}
 		}
