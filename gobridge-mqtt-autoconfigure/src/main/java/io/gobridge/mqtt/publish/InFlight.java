@@ -40,7 +40,7 @@ final class InFlight {
 	 */
 	static final int MAX_UNANSWERED_QOS_2 = 99;
 
-	/** A message is given up after this many lost connections, or times skipped. */
+	/** A message is given up after this many lost connections, or counted timeouts. */
 	static final int GIVE_UP_AFTER = 5;
 
 	private final PacketIdentifiers identifiers;
@@ -465,7 +465,6 @@ final class InFlight {
 		}
 		this.answers++;
 		this.lastAnswered = Math.max(this.lastAnswered, pending.sequence);
-
 	}
 
 	private void release(PendingPublish pending) {
