@@ -134,6 +134,7 @@ public final class ProvidedSessions implements SessionTarget {
 				catch (RuntimeException ex) {
 					release(version.settings());
 					viable.remove(name);
+					// For operators only, since the failure may name a store.
 					refused.put(name, SessionAdmission.cause(name, ex));
 				}
 			}

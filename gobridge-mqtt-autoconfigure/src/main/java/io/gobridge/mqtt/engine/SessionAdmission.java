@@ -62,13 +62,17 @@ public final class SessionAdmission {
 		Map<String, Cause> refused = new HashMap<>();
 		entries.forEach((name, keys) -> {
 			Version known = previous.get(name);
-			String unfit = (known != null) ? null : refusalOfNew(name, wanted.size());
+			Cause unfit = (known != null) ? null : refusalOfNew(name, wanted.size());
 			if (unfit != null) {
-				refused.put(name, new Cause(unfit, null));
+				refused.put(name, unfit);
 			}
 			else if (known == null || !known.keys.equals(keys)) {
 				try {
 					wanted.put(name, new Version(keys, this.settings.apply(name, keys)));
+				}
+				catch (MqttConfigurationException ex) {
+					// The entry is at fault: inherited keys were checked at the start.
+					refused.put(name, Cause.own(cause(name, ex).summary()));
 				}
 				catch (RuntimeException ex) {
 					refused.put(name, cause(name, ex));
@@ -85,16 +89,19 @@ public final class SessionAdmission {
 		return new Result(wanted, refused);
 	}
 
-	private @Nullable String refusalOfNew(String name, int sessions) {
+	private @Nullable Cause refusalOfNew(String name, int sessions) {
 		if (!FIT_NAME.matcher(name).matches()) {
-			return "its name is unfit. Use up to 64 ASCII letters, digits, underscores, dots and dashes, "
-					+ "with no dot or dash at the beginning, and no name of a Windows device";
+			return Cause.own("its name is unfit. Use up to 64 ASCII letters, digits, underscores, dots and dashes, "
+					+ "with no dot or dash at the beginning, and no name of a Windows device");
 		}
 		if (this.reservedName.test(name)) {
-			return "its name is reserved for a configured session, whatever the case and punctuation. Choose another";
+			return Cause.own(
+					"its name is reserved for a configured session, whatever the case and punctuation. Choose another");
 		}
-		return (sessions < this.maxSessions) ? null : "there are " + this.maxSessions
-				+ " provided sessions already. Remove one, or raise gobridge.mqtt.topology.max-sessions";
+		return (sessions < this.maxSessions) ? null
+				: new Cause("there are " + this.maxSessions
+						+ " provided sessions already. Remove one, or raise gobridge.mqtt.topology.max-sessions", null,
+						"the application has reached gobridge.mqtt.topology.max-sessions");
 	}
 
 	private Map<String, Cause> clashes(Map<String, Version> previous, Map<String, Version> wanted) {
@@ -112,7 +119,7 @@ public final class SessionAdmission {
 				Stream.concat(configured.stream(), rivals)
 					.flatMap((other) -> Stream.ofNullable(clash(version.settings, other)))
 					.findFirst()
-					.ifPresent((reason) -> clashes.put(name, new Cause(reason, null)));
+					.ifPresent((cause) -> clashes.put(name, cause));
 			}
 		});
 		return clashes;
@@ -132,16 +139,22 @@ public final class SessionAdmission {
 	}
 
 	/** Says why a session cannot run beside another, or returns {@code null}. */
-	static @Nullable String clash(EngineSettings one, EngineSettings other) {
+	static @Nullable Cause clash(EngineSettings one, EngineSettings other) {
 		String rival = other.session().name();
 		if (one.session().name().equalsIgnoreCase(rival)) {
-			return "its name differs only in case from that of the session '" + rival + "'. Choose another";
+			return naming(rival, "its name differs only in case from that of {}. Choose another");
 		}
 		if (isSameClient(one, other)) {
-			return "the session '" + rival + "' has the same client-id at the same broker, and the two would "
-					+ "end each other's connections. Give it a client-id of its own";
+			return naming(rival, "{} has the same client-id at the same broker, and the two would "
+					+ "end each other's connections. Give it a client-id of its own");
 		}
 		return null;
+	}
+
+	/** Puts the rival in place of the braces. Only operators learn its name. */
+	private static Cause naming(String rival, String text) {
+		return new Cause(text.replace("{}", "the session '" + rival + "'"), null,
+				text.replace("{}", "another session"));
 	}
 
 	static boolean isSameClient(EngineSettings one, EngineSettings other) {

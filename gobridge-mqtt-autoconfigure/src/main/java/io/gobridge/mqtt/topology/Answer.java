@@ -95,12 +95,12 @@ final class Answer {
 
 		private void add(String id, T entry, @Nullable Cause failure) {
 			if (id.isBlank()) {
-				this.invalid.put(id, new Cause("it has no " + this.key, null));
+				this.invalid.put(id, Cause.own("it has no " + this.key));
 			}
 			else if (this.valid.remove(id) != null || this.invalid.containsKey(id)) {
 				// Both duplicates are refused, since the order of rows may differ between
 				// instances.
-				this.invalid.put(id, new Cause("the providers declare its " + this.key + " more than once", null));
+				this.invalid.put(id, Cause.own("the providers declare its " + this.key + " more than once"));
 			}
 			else if (failure != null) {
 				this.invalid.put(id, failure);

@@ -72,7 +72,7 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 				.filter((entry) -> StatusShares.isSession(entry) && entry.id().equals(name))
 				.findFirst()
 				.map((entry) -> new IllegalArgumentException(
-						LogText.escaped("The session '" + name + "' is refused: " + entry.cause().summary())))
+						LogText.escaped("The session '" + name + "' is refused: " + entry.cause().forCustomer())))
 				.orElse(ex);
 		}
 	}

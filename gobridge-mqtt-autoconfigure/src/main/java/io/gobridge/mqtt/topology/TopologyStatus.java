@@ -54,26 +54,43 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 	/**
 	 * Why a provider or an entry has failed.
 	 *
-	 * @param summary a description that is safe to show to any user
+	 * @param summary a description without secrets, for anybody who may see health
 	 * @param text the exception's message, which may quote sensitive values; or
 	 * {@code null}
+	 * @param forCustomer what the application may show to the customer whose entry it is.
+	 * Names nothing of another session, and no path or database
 	 */
-	public record Cause(String summary, @Nullable String text) {
+	public record Cause(String summary, @Nullable String text, String forCustomer) {
 
 		private static final int LONGEST_TEXT = 1000;
 
+		/** Creates a cause that only operators get to read. */
+		public Cause(String summary, @Nullable String text) {
+			this(summary, text, "the application cannot run it. Its operator can see why");
+		}
+
+		/**
+		 * Creates a cause from a text that concerns only the entry itself, and so may be
+		 * shown to its customer.
+		 */
+		public static Cause own(String text) {
+			String summary = open(text).summary();
+			return new Cause(summary, null, summary);
+		}
+
 		/**
 		 * Creates the cause for an exception. The starter's own exceptions for an invalid
-		 * route contain no sensitive values, so their text goes into the summary, which
-		 * any user may see.
+		 * route contain no sensitive values, so their text goes into the summary.
 		 */
 		public static Cause of(String action, Throwable failure) {
 			String message = failure.getMessage();
 			if (failure instanceof InvalidRouteException invalid) {
-				return open(invalid.reason() + ". " + invalid.remedy());
+				return own(invalid.reason() + ". " + invalid.remedy());
 			}
-			if (failure instanceof DuplicateRouteException || failure instanceof UnknownSessionException
-					|| failure instanceof ConflictingDemandsException) {
+			if (failure instanceof ConflictingDemandsException) {
+				return own(String.valueOf(message));
+			}
+			if (failure instanceof DuplicateRouteException || failure instanceof UnknownSessionException) {
 				return open(String.valueOf(message));
 			}
 			return thrown(action, failure);
@@ -86,10 +103,7 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 					: new Cause(summary, (message != null) ? StringUtils.truncate(message, LONGEST_TEXT) : null);
 		}
 
-		/**
-		 * Creates a cause from a text that contains no secret, and so may be shown to any
-		 * user.
-		 */
+		/** Creates a cause for operators from a text that contains no secret. */
 		public static Cause open(String text) {
 			return new Cause(StringUtils.truncate(StringUtils.trimTrailingCharacter(text, '.'), LONGEST_TEXT), null);
 		}
