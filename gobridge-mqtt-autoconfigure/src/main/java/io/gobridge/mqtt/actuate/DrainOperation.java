@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Empties an instance before it is scaled in: unsubscribes the session, and reports the
+ * Empties an instance before it is removed: unsubscribes the session, and reports the
  * remaining work. The request is idempotent, so a script can repeat it.
  */
 record DrainOperation(MqttSessionParts parts) {
@@ -26,14 +26,15 @@ record DrainOperation(MqttSessionParts parts) {
 
 	private static final String DRAINED = "DRAINED";
 
-	WebEndpointResponse<Object> begin(@Nullable String confirm) {
+	WebEndpointResponse<Object> begin(@Nullable String confirm, boolean lastReplica) {
 		if (this.parts.session().settings().mode() == SessionMode.EXCLUSIVE) {
 			return Responses.conflict("An exclusive session belongs to all instances, and the next leader continues "
 					+ "it. Stop this instance without draining it");
 		}
-		if (this.parts.replica() != null) {
-			return Responses.conflict("The session belongs to all replicas, and the next leader continues it. Stop "
-					+ "this replica without draining it");
+		if (this.parts.replica() != null && !lastReplica) {
+			return Responses.conflict("The session belongs to all replicas, and the next leader would subscribe again. "
+					+ "To remove the whole service, stop all other replicas, and add \"lastReplica\": true to this "
+					+ "request. A replica needs no drain if others keep running");
 		}
 		return Responses.withStore(this.parts, () -> unsubscribe(confirm));
 	}

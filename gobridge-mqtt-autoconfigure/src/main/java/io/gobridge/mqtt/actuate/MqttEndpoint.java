@@ -287,6 +287,21 @@ public final class MqttEndpoint {
 	}
 
 	/**
+	 * Calls {@link #confirm(String, String, String, String, Boolean, Boolean)} without
+	 * {@code lastReplica}.
+	 * @param session the name of the session
+	 * @param action {@code purge} or {@code drain}
+	 * @param confirm the client identifier of the session to be ended or drained
+	 * @param broker the address of its broker, if it is not that of the named session
+	 * @param discardMessages whether the messages that wait in it may be thrown away
+	 * @return the response of that method
+	 */
+	public WebEndpointResponse<Object> confirm(String session, String action, @Nullable String confirm,
+			@Nullable String broker, @Nullable Boolean discardMessages) {
+		return confirm(session, action, confirm, broker, discardMessages, null);
+	}
+
+	/**
 	 * Ends a session at its broker, or drains one whose filters are not all shared. Also
 	 * takes what needs no confirmation. It is an operation of its own because one with
 	 * parameters refuses requests without a body.
@@ -295,12 +310,14 @@ public final class MqttEndpoint {
 	 * @param confirm the client identifier of the session to be ended or drained
 	 * @param broker the address of its broker, if it is not that of the named session
 	 * @param discardMessages whether the messages that wait in it may be thrown away
+	 * @param lastReplica confirms for a drain that all other replicas are stopped
 	 * @return 202, 400 if it is not confirmed, 409 if it is not possible, 404 if there is
 	 * no such session or action
 	 */
 	@WriteOperation
 	public WebEndpointResponse<Object> confirm(@Selector String session, @Selector String action,
-			@Nullable String confirm, @Nullable String broker, @Nullable Boolean discardMessages) {
+			@Nullable String confirm, @Nullable String broker, @Nullable Boolean discardMessages,
+			@Nullable Boolean lastReplica) {
 		MqttSessionParts parts = this.sessions.find(session);
 		if (parts == null) {
 			return Responses.notFound();
@@ -315,7 +332,7 @@ public final class MqttEndpoint {
 		}
 		return switch (action) {
 			case "reconcile" -> Responses.onLeader(parts, () -> reconcile(parts));
-			case "drain" -> new DrainOperation(parts).begin(confirm);
+			case "drain" -> new DrainOperation(parts).begin(confirm, Boolean.TRUE.equals(lastReplica));
 			case "resume" -> new DrainOperation(parts).cancel();
 			default -> Responses.notFound();
 		};
