@@ -69,6 +69,7 @@ public final class FilterReconciler implements Reconciler {
 		this.wakeUp = new SessionTimer(ports.loop());
 		if (ports.history() != null) {
 			ports.history().readBy(this.upkeep::found);
+			ports.history().plannedBy(() -> this.plan);
 		}
 	}
 

@@ -20,7 +20,10 @@ import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.ledger.UnknownHistoryException;
+import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.SessionTimer;
 import io.gobridge.mqtt.session.ConnAck;
@@ -67,6 +70,11 @@ public final class RecordedHistory implements SessionHistory {
 
 	/** Every attempt to connect asks again. */
 	private boolean cleanStartLogged;
+
+	/** Whether the broker has a session that is to be adopted, and not recorded yet. */
+	private boolean adopting;
+
+	private Supplier<SubscriptionPlan> plan = SubscriptionPlan::empty;
 
 	private @Nullable LastSeen lastSeen;
 
@@ -120,6 +128,7 @@ public final class RecordedHistory implements SessionHistory {
 	public void renew() {
 		this.renewOthers.run();
 		this.cleanStartLogged = false;
+		this.adopting = false;
 		this.knowledge = Knowledge.UNKNOWN;
 	}
 
@@ -130,7 +139,11 @@ public final class RecordedHistory implements SessionHistory {
 		if (this.knowledge != Knowledge.UNKNOWN) {
 			return this.loadOthers.get();
 		}
-		return inLoop(this.ledger.read(this.identity, this.earlier).thenCompose(this::withBaseline))
+		SubscriptionPlan adopted = this.adopting ? this.plan.get() : null;
+		return inLoop(this.ledger.read(this.identity, this.earlier)
+			.thenCompose(this::withBaseline)
+			.thenCompose((history) -> (adopted != null && history.isEmpty()) ? adopt(adopted)
+					: CompletableFuture.completedFuture(history)))
 			.thenAccept(this::loaded)
 			.thenCompose((done) -> this.loadOthers.get());
 	}
@@ -142,12 +155,26 @@ public final class RecordedHistory implements SessionHistory {
 				: this.ledger.remember(this.identity, missing).thenCompose((done) -> this.ledger.read(this.identity));
 	}
 
+	/** Records the wanted filters as the baseline, before any message is taken. */
+	private CompletableFuture<Optional<LedgerHistory>> adopt(SubscriptionPlan wanted) {
+		List<TopicFilter> filters = wanted.subscriptions().stream().map(WantedSubscription::filter).toList();
+		List<LedgerEntry> entries = filters.stream().map(LedgerEntry::of).toList();
+		return this.ledger.remember(this.identity, entries).thenApply((done) -> {
+			logger.warn(
+					"Session '{}' adopts the broker's session with the filters {}, as ledger.unknown-history is "
+							+ "adopt. Messages of other filters are dropped as orphans",
+					this.settings.session(), LogText.escaped(LogText.some(filters)));
+			return Optional.of(LedgerHistory.of(entries));
+		});
+	}
+
 	private void loaded(Optional<LedgerHistory> history) {
 		if (this.knowledge != Knowledge.UNKNOWN) {
 			// Another attempt to connect did not wait for this one, and has read it
 			// already.
 			return;
 		}
+		this.adopting = false;
 		LedgerHistory known = history.orElse(LedgerHistory.of(List.of()));
 		this.knowledge = history.isPresent() ? Knowledge.RECORDED : Knowledge.UNKNOWN;
 		// The filters of a baseline were subscribed by someone else, or maybe never; lost
@@ -165,6 +192,29 @@ public final class RecordedHistory implements SessionHistory {
 
 	void readBy(Consumer<LedgerHistory> reader) {
 		this.reader = reader;
+	}
+
+	void plannedBy(Supplier<SubscriptionPlan> plan) {
+		this.plan = plan;
+	}
+
+	@Override
+	public boolean requestAdoption() {
+		this.adopting = this.unknownHistory == UnknownHistory.ADOPT;
+		String reason = reasonToWait();
+		if (reason != null) {
+			logger.info("Session '{}' stays disconnected: {}", this.settings.session(), reason);
+		}
+		return this.adopting;
+	}
+
+	@Override
+	public @Nullable String reasonToWait() {
+		// The queued messages of a missing route would be dropped as orphans.
+		return (this.adopting && this.plan.get().awaited().any())
+				? "the broker's session is adopted once the providers have answered, and each refused route is "
+						+ "corrected or removed"
+				: null;
 	}
 
 	@Override

@@ -13,6 +13,14 @@ public enum UnknownHistory {
 	/**
 	 * One clean start discards the broker's session. Messages waiting in it are lost.
 	 */
-	CLEAN
+	CLEAN,
+
+	/**
+	 * The filters that are wanted now become the baseline, and their queued messages are
+	 * kept. Messages of other filters are dropped as orphans. The session first waits for
+	 * its provided routes. Use it only if the application chooses the client identifier,
+	 * since it takes whatever queue that identifier has.
+	 */
+	ADOPT
 
 }

@@ -85,6 +85,25 @@ public interface SessionHistory {
 	@Nullable MigrationRequired objection(ConnAck ack);
 
 	/**
+	 * Asks the next {@link #load()} to resolve an {@link #objection} by adopting the
+	 * broker's session.
+	 * @return {@code false} if an operator has to decide instead
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	default boolean requestAdoption() {
+		return false;
+	}
+
+	/**
+	 * Says why {@link #load()} must not be called yet.
+	 * @return the reason, or {@code null} if there is nothing to wait for
+	 */
+	@RunsOn(RunsOn.Kind.SESSION)
+	default @Nullable String reasonToWait() {
+		return null;
+	}
+
+	/**
 	 * What the session speaks for as long as filters are recorded that were subscribed in
 	 * it: brokers differ in what becomes of a session that continues in another protocol.
 	 * @return the protocol, or {@code null} if it may speak any

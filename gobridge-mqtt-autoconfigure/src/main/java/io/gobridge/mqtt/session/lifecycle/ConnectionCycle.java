@@ -49,6 +49,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 	/** How soon a replica notices that its lease is confirmed again. */
 	private static final Duration LEASE_CHECK = Duration.ofMillis(50);
 
+	private static final Duration HISTORY_CHECK = Duration.ofMillis(200);
+
 	private final SessionHandle handle;
 
 	private final SessionSettings settings;
@@ -162,6 +164,12 @@ final class ConnectionCycle implements Attempt.Handlers {
 	/** Reads the history and dials, before returning if there is nothing to wait for. */
 	private void dial() {
 		this.timer.cancel();
+		String reasonToWait = this.history.reasonToWait();
+		if (reasonToWait != null) {
+			this.timer.set(this::dial, HISTORY_CHECK);
+			this.status.waiting(reasonToWait);
+			return;
+		}
 		CompletableFuture<Void> reading = readHistory();
 		this.reading = reading;
 		reading.whenComplete((done, failure) -> {
@@ -334,7 +342,10 @@ final class ConnectionCycle implements Attempt.Handlers {
 			return;
 		}
 		MigrationRequired objection = attempt.objection();
-		if (objection != null) {
+		if (objection != null && this.history.requestAdoption()) {
+			dialAfter(Duration.ZERO);
+		}
+		else if (objection != null) {
 			requireMigration(objection);
 		}
 		else if (this.migration != null) {

@@ -270,6 +270,14 @@ final class SessionStatus {
 		}
 	}
 
+	/** Shows why the session does not dial yet. */
+	void waiting(String reason) {
+		if (!reason.equals(this.lastError)) {
+			recordError(reason);
+			this.snapshot = newSnapshot();
+		}
+	}
+
 	/** Whether waiting alone is unlikely to help. */
 	private static boolean isHopeless(Disconnection reason) {
 		return switch (reason.kind()) {

@@ -43,10 +43,6 @@ final class Checker {
 		checker.verdict.reject(3, "good messages among the dead letters",
 				history.deadLetters().values().stream().filter((number) -> !history.setup().isBad(number)).toList());
 		checker.verdict.reject(4, "problems after a minute", history.unhealthy());
-		history.requests()
-			.stream()
-			.filter((request) -> request.action().equals("baseline"))
-			.forEach((request) -> checker.verdict.accept(Excuse.FIRST_CONNECTION_UNRECORDED));
 		new LossCheck(history, checker.limits, checker.verdict).check(missing);
 		checker.checkRedrives();
 		history.setup().sessionNames().forEach(checker::checkPauses);

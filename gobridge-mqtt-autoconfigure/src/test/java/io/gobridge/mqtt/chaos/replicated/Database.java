@@ -243,11 +243,6 @@ final class Database implements AutoCloseable {
 		return jdbc().queryForObject("select max(revision) from route", Integer.class);
 	}
 
-	boolean hasLedgerOfGuest() {
-		return jdbc().queryForObject("select count(*) from GOBRIDGE_LEDGER_FILTER where FILTER like 'in/guest/%'",
-				Integer.class) > 0;
-	}
-
 	int unsentPublishes() {
 		return jdbc().queryForObject("select count(*) from GOBRIDGE_OUTBOX where STATE = 0", Integer.class);
 	}

@@ -77,6 +77,7 @@ final class EditedRoutes implements MqttTopologyProvider {
 				keys.put("url", this.brokerUrl);
 				keys.put("client-id", Setup.clientId(Guest.NAME));
 				keys.put("cluster-id", "broker");
+				keys.put("ledger.unknown-history", "adopt");
 				keys.put("session.broker-type", "mosquitto");
 				keys.put("session.keep-alive", guest.keepAlive() + "s");
 			});

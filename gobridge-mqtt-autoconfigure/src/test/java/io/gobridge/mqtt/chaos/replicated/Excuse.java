@@ -46,14 +46,6 @@ enum Excuse {
 	 * A database failover has undone an operator's request (replicas.md). Counted in
 	 * requests.
 	 */
-	REQUEST_COMMIT_LOST,
-
-	/**
-	 * The first connection of the {@link Guest} session was not recorded, so its
-	 * subscriptions at the broker are unknown. An operator must then post a baseline, a
-	 * list of its topic filters (provided-sessions.md). This excuses no missing message.
-	 * Counted in baselines.
-	 */
-	FIRST_CONNECTION_UNRECORDED
+	REQUEST_COMMIT_LOST
 
 }

@@ -180,8 +180,8 @@ record History(Setup setup, Set<Integer> confirmed, Map<Integer, Delivery> deliv
 	/**
 	 * An operator's request.
 	 *
-	 * @param action {@code pause}, {@code resume}, {@code redrive} or {@code baseline};
-	 * or {@code paused} when the tester has found the route paused at the end
+	 * @param action {@code pause}, {@code resume} or {@code redrive}; or {@code paused}
+	 * when the tester has found the route paused at the end
 	 * @param subject the route, or the identifier of the dead letter
 	 * @param number the message number of that dead letter
 	 */

@@ -122,13 +122,7 @@ final class Injector {
 			case BLOCK -> block(step);
 			case BURST -> during(step, (begins) -> replica.order(begins ? "burst" : "steady"));
 			case EDIT -> replica.order("edit");
-			case GUEST -> {
-				replica.order("guest");
-				// A fault may keep the new session's subscriptions from being recorded.
-				// The session then stays suspended, and untested, until an operator posts
-				// its topic filters (a baseline).
-				later(3, () -> this.requests.offerBaseline(this.cluster));
-			}
+			case GUEST -> replica.order("guest");
 			case DEPLOY -> {
 				return deploy(replica);
 			}

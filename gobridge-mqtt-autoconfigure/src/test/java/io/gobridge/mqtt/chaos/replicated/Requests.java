@@ -11,14 +11,9 @@ import io.gobridge.mqtt.application.replicas.Operator;
 import io.gobridge.mqtt.chaos.replicated.History.Request;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 
-import org.springframework.dao.DataAccessException;
-
 /**
  * Sends an operator's HTTP requests during a chaos round, and records whether each was
  * confirmed. Thread-safe.
- * <p>
- * The ledger is a session's stored list of subscriptions. If it is missing, an operator
- * supplies the topic filters as a baseline.
  */
 final class Requests {
 
@@ -56,35 +51,6 @@ final class Requests {
 		if (view.status() == 200 && view.json().at("/routes/0/state").asString("").equals("PAUSED")) {
 			this.sent.add(new Request("paused", route, 0, new Span(now, now), true));
 			change(through, route, "resume");
-		}
-	}
-
-	/**
-	 * Posts a ledger baseline for the provided session ({@link Guest}), if the ledger has
-	 * no record of that session. Without a baseline, the session would stay suspended.
-	 */
-	void offerBaseline(Cluster cluster) {
-		try {
-			if (!cluster.inbox.hasLedgerOfGuest()) {
-				cluster.serving().forEach(this::offerBaseline);
-			}
-		}
-		catch (DataAccessException | UncheckedIOException ex) {
-			// The database is down, or the replica has ended. The caller tries again
-			// later.
-		}
-	}
-
-	/**
-	 * Posts every filter that the provided session may have had. Only a suspended session
-	 * accepts a baseline.
-	 */
-	private void offerBaseline(ReplicaProcess through) {
-		long now = System.currentTimeMillis();
-		if (through.operator()
-			.post("mqtt/guest/ledger/baseline", "{'filters': ['in/guest/+', 'in/guest/#', 'spare/guest']}")
-			.status() == 202) {
-			this.sent.add(new Request("baseline", Guest.NAME, 0, new Span(now, System.currentTimeMillis()), true));
 		}
 	}
 

@@ -179,7 +179,6 @@ public final class Round {
 				// handled. This is repeated at each poll, since a removal that a fault
 				// has delayed may still commit.
 				Guest.bringBack(cluster.application.jdbc());
-				requests.offerBaseline(cluster);
 				problems.addAll(outdatedGuests(cluster));
 			}
 			return problems.isEmpty() ? silentDevices(cluster, cluster.setup.sessionNames(), ended) : problems;
