@@ -1,19 +1,26 @@
 package io.gobridge.mqtt.deadletter;
 
+import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import io.gobridge.mqtt.store.BrokerSchema;
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.PacketLimit;
+import io.gobridge.mqtt.transaction.Database;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -27,6 +34,11 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	private static final String INSERT = "INSERT INTO GOBRIDGE_DEAD_LETTER (" + JdbcDeadLetterTable.METADATA
 			+ ", PAYLOAD, PROPERTIES%s) " + "VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?%s)";
+
+	/** Copies a row. The parameters are the copy's ID and the original's. */
+	private static final String COPY = "INSERT INTO GOBRIDGE_DEAD_LETTER (" + JdbcDeadLetterTable.METADATA
+			+ ", PAYLOAD, PROPERTIES) SELECT " + JdbcDeadLetterTable.METADATA.replaceFirst("ID", "?")
+			+ ", PAYLOAD, PROPERTIES FROM GOBRIDGE_DEAD_LETTER WHERE ID = ?";
 
 	private static final String FIND = "SELECT " + JdbcDeadLetterTable.METADATA + ", PAYLOAD, PROPERTIES";
 
@@ -81,6 +93,18 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 
 	@Override
 	public CompletableFuture<Void> write(DeadLetter deadLetter) {
+		String id = deadLetter.id();
+		return write(deadLetter,
+				(template) -> JdbcStatements.rewrite(template, "GOBRIDGE_DEAD_LETTER", "QOS", "ID", id))
+			.exceptionallyCompose((thrown) -> {
+				SQLException cause = JdbcFailures.sqlException(thrown);
+				return (cause != null && BrokerSchema.isMissingOrForbidden(cause))
+						? write(deadLetter, (template) -> confirmWithoutUpdate(template, id))
+						: CompletableFuture.failedFuture(thrown);
+			});
+	}
+
+	private CompletableFuture<Void> write(DeadLetter deadLetter, Consumer<JdbcTemplate> confirmExisting) {
 		return this.store.update((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			// An earlier attempt may have been committed even though it failed.
@@ -88,17 +112,33 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 				insert(template, deadLetter, this.table.recordsApplication(template));
 			}
 			else {
-				JdbcStatements.rewrite(template, "GOBRIDGE_DEAD_LETTER", "QOS", "ID", deadLetter.id());
+				confirmExisting.accept(template);
 			}
 		});
 	}
 
 	/**
-	 * Deletes a record that does not exist, which needs everything that a write needs.
+	 * Makes the commit wait for the database's standby, by writing and removing a copy of
+	 * a row. The row itself stays, with what a redrive has recorded in it.
+	 */
+	private static void confirmWithoutUpdate(JdbcTemplate template, String id) {
+		String copy = UUID.randomUUID().toString();
+		ConnectionCallback<Boolean> semiSync = (connection) -> Database.of(connection).sql().semiSyncWaits() != null;
+		if (Boolean.TRUE.equals(template.execute(semiSync))) {
+			template.update(COPY, copy, id);
+			template.update("DELETE FROM GOBRIDGE_DEAD_LETTER WHERE ID = ?", copy);
+		}
+		else {
+			JdbcStatements.writeAndUndo(template, COPY, copy, id);
+		}
+	}
+
+	/**
+	 * Copies a record that does not exist, which needs just what a write needs.
 	 */
 	@Override
 	public CompletableFuture<Void> probe() {
-		return this.store.update((template) -> delete(template, List.of("")));
+		return this.store.update((template) -> template.update(COPY, "", ""));
 	}
 
 	private void insert(JdbcTemplate template, DeadLetter deadLetter, boolean owned) {

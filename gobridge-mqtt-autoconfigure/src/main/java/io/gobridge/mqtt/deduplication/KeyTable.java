@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,12 +57,12 @@ final class KeyTable {
 	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
 	/**
-	 * Asks PostgreSQL whether it has a synchronous standby, and whether the user may lock
-	 * rows. Locking needs the UPDATE privilege, which de-duplication can otherwise do
-	 * without.
+	 * Asks PostgreSQL whether the user may lock rows, and gives NULL without a
+	 * synchronous standby. Locking needs the UPDATE privilege, which de-duplication can
+	 * otherwise do without.
 	 */
-	private static final String CAN_AWAIT_STANDBY = "SELECT current_setting('synchronous_standby_names', true) <> '' "
-			+ "AND has_any_column_privilege('gobridge_message_key', 'UPDATE')";
+	private static final String MAY_LOCK = "SELECT CASE WHEN current_setting('synchronous_standby_names', true) <> '' "
+			+ "THEN has_any_column_privilege('gobridge_message_key', 'UPDATE') END";
 
 	private final JdbcTemplate jdbc;
 
@@ -188,11 +189,18 @@ final class KeyTable {
 	 * Makes a PostgreSQL transaction that has inserted no key wait for the synchronous
 	 * standby at its commit. An existing key may not be replicated yet, if its own commit
 	 * was cancelled. PostgreSQL waits only after a write, so this takes the weakest row
-	 * lock, which counts as a write and blocks no other copy of the message.
+	 * lock, which counts as a write and blocks no other copy of the message. A user who
+	 * may not lock inserts a random key instead.
 	 */
 	void awaitStandbyFor(StoredKey known) {
-		if (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS
-				&& Boolean.TRUE.equals(this.jdbc.queryForObject(CAN_AWAIT_STANDBY, Boolean.class))) {
+		Boolean mayLock = (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS)
+				? this.jdbc.queryForObject(MAY_LOCK, Boolean.class) : null;
+		if (Boolean.FALSE.equals(mayLock)) {
+			byte[] random = new byte[known.value().length];
+			ThreadLocalRandom.current().nextBytes(random);
+			JdbcStatements.writeAndUndo(this.jdbc, "INSERT" + INTO + "VALUES " + ROW, random, known.payload(), 0, 0);
+		}
+		else if (mayLock != null) {
 			// The key is a literal, since the cached plan of a prepared statement may
 			// scan the table.
 			this.jdbc.execute(COLUMNS + "KEY_DIGEST = DECODE('" + HexFormat.of().formatHex(known.value())

@@ -78,6 +78,16 @@ public final class JdbcStatements {
 		template.update(change, -1, key);
 	}
 
+	/**
+	 * Runs a write and rolls it back. PostgreSQL's commit then waits for the synchronous
+	 * standby, as after {@link #rewrite}. That of MySQL and MariaDB does not.
+	 */
+	public static void writeAndUndo(JdbcTemplate template, String write, Object... arguments) {
+		template.execute("SAVEPOINT GOBRIDGE_UNDO");
+		template.update(write, arguments);
+		template.execute("ROLLBACK TO SAVEPOINT GOBRIDGE_UNDO");
+	}
+
 	/** An IN list of this many parameters. */
 	public static String in(int count) {
 		return "IN (?" + ", ?".repeat(count - 1) + ")";

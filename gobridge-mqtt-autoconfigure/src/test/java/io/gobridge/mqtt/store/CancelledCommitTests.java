@@ -42,8 +42,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -75,14 +79,22 @@ class CancelledCommitTests {
 	@BeforeAll
 	static void start() {
 		server = PostgreSql.start();
+		new JdbcTemplate(server.dataSource()).batchUpdate("CREATE USER inserter",
+				"ALTER DEFAULT PRIVILEGES GRANT SELECT, INSERT ON TABLES TO inserter");
+		new ResourceDatabasePopulator(new ClassPathResource(
+				"io/gobridge/mqtt/store/jdbc/deduplication/postgresql/R__gobridge_deduplication_001.sql"))
+			.execute(server.dataSource());
 		TestDatabase.create(server.dataSource(), "postgresql");
 	}
 
-	@Test
-	void aDeadLetterCountsAsWrittenOnlyOnceTheStandbyHasIt() throws Exception {
+	@ParameterizedTest
+	@ValueSource(strings = { "app", "inserter" })
+	void aDeadLetterCountsAsWrittenOnlyOnceTheStandbyHasIt(String user) throws Exception {
+		((PGSimpleDataSource) this.database).setUser(user);
 		JdbcDeadLetterStore letters = new JdbcDeadLetterStore(this.store, System::nanoTime);
+		long before = letters.count();
 		assertFailsAndRetryWaits(() -> letters.write(this.letter).join());
-		assertThat(letters.count()).isOne();
+		assertThat(letters.count()).isEqualTo(before + 1);
 	}
 
 	@Test
@@ -99,8 +111,10 @@ class CancelledCommitTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "false,false", "false,true", "true,true" })
-	void aMessageCountsAsADuplicateOnlyOnceTheStandbyHasItsKey(boolean shared, boolean tracked) throws Exception {
+	@CsvSource({ "false,false,app", "false,true,app", "true,true,app", "false,true,inserter", "true,true,inserter" })
+	void aMessageCountsAsADuplicateOnlyOnceTheStandbyHasItsKey(boolean shared, boolean tracked, String user)
+			throws Exception {
+		((PGSimpleDataSource) this.database).setUser(user);
 		if (tracked) {
 			TransactionTracker.track(this.manager);
 		}
@@ -110,7 +124,7 @@ class CancelledCommitTests {
 				(connection) -> true, SessionClock.SYSTEM, () -> null)) {
 			MessageKeys keys = deduplication.open("default", null);
 			List<MessageKeys.Key> key = List.of(new MessageKeys.Key(
-					MessageKeys.Key.digest((shared + " " + tracked).getBytes(StandardCharsets.UTF_8)),
+					MessageKeys.Key.digest((shared + " " + tracked + user).getBytes(StandardCharsets.UTF_8)),
 					MessageKeys.Key.digest()));
 			assertThat(assertFailsAndRetryWaits(
 					() -> shared ? keys.transactShared(key, List::copyOf) : keys.transact(key, false, List::copyOf)))
@@ -172,7 +186,7 @@ class CancelledCommitTests {
 
 	private Object assertFailsAndRetryWaits(Callable<?> write, Callable<?> retry) throws Exception {
 		Future<?> second;
-		try (WriteBlock block = WriteBlock.byAbsentStandby(this.database)) {
+		try (WriteBlock block = WriteBlock.byAbsentStandby(server.dataSource())) {
 			Future<?> first = inBackground(write);
 			cancelCommit(block, first);
 			assertThatExceptionOfType(ExecutionException.class).isThrownBy(first::get);
