@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.store.CancelRequests;
 import io.gobridge.mqtt.transaction.StatementCancel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +56,7 @@ final class ConnectionAbort {
 			// socket, which a statement that waits in the server does not notice.
 			StatementCancel cancel = StatementCancel.of(connection);
 			if (cancel != null && cancel.outlivesConnection()) {
-				cancel.send();
+				CancelRequests.send(cancel);
 			}
 			connection.abort(Runnable::run);
 		}

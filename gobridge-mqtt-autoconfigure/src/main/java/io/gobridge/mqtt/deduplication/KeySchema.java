@@ -14,6 +14,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.transaction.CannotCreateTransactionException;
 
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcSchemaMigrator;
 import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
@@ -45,6 +46,8 @@ final class KeySchema {
 
 	private volatile boolean ready;
 
+	private volatile String schemaAdvice = "";
+
 	KeySchema(DataSource dataSource, Predicate<Connection> creates, KeyCensus census) {
 		this.dataSource = dataSource;
 		this.creates = creates;
@@ -73,6 +76,7 @@ final class KeySchema {
 		// transaction.
 		try (Connection connection = this.dataSource.getConnection()) {
 			prepare(connection);
+			this.schemaAdvice = "";
 			this.ready = true;
 		}
 		catch (SQLException ex) {
@@ -91,7 +95,7 @@ final class KeySchema {
 	}
 
 	String remedy() {
-		return "Set gobridge.mqtt.jdbc.initialize-schema=always, or run the script in " + SCRIPTS
+		return this.schemaAdvice + "Set gobridge.mqtt.jdbc.initialize-schema=always, or run the script in " + SCRIPTS
 				+ this.database.platform() + " (there are scripts for " + Database.names("and") + "). "
 				+ "The database user must be allowed to select, insert, update and delete its rows.";
 	}
@@ -112,6 +116,7 @@ final class KeySchema {
 			if (DatabaseFailures.isUnavailable(ex) || !connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
 				throw ex;
 			}
+			this.schemaAdvice = JdbcFailures.schemaAdvice(connection);
 			throw refused(ex);
 		}
 		finally {

@@ -59,7 +59,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	 */
 	private static final SessionClock CLOCK = SessionClock.SYSTEM;
 
-	final DataSource source;
+	private final DataSource source;
 
 	private final Semaphore lendable = new Semaphore(LENT_PER_SESSION[0], true);
 
@@ -106,6 +106,11 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	/** Wraps a data source, unless it already is a {@code SharedConnections}. */
 	public static SharedConnections of(DataSource source) {
 		return (source instanceof SharedConnections shared) ? shared : new SharedConnections(source);
+	}
+
+	/** Returns the data source that opens these connections. */
+	public DataSource source() {
+		return this.source;
 	}
 
 	/** Registers a session, which may raise the number of connections. */

@@ -109,9 +109,9 @@ public final class StatementRunner implements AutoCloseable {
 
 	private <T> T execute(PhysicalConnection own, String sql, @Nullable Object[] arguments, boolean writes,
 			Reader<PreparedStatement, T> execution) throws SQLException {
-		try (StatementDeadline deadline = new StatementDeadline(own.jdbc, this.connections.source)) {
+		try (StatementDeadline deadline = new StatementDeadline(own.jdbc, this.connections)) {
 			return JdbcStatements.prepare(own.jdbc, sql, arguments, (statement) -> {
-				deadline.start(statement);
+				deadline.start(statement, writes);
 				T result;
 				try {
 					result = execution.read(statement);

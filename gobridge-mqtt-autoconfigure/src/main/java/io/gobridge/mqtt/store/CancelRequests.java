@@ -1,10 +1,13 @@
 package io.gobridge.mqtt.store;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.transaction.StatementCancel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,13 +15,16 @@ import org.slf4j.LoggerFactory;
  * Bounds the open requests to cancel a statement. Each holds a thread and a socket while
  * the server is silent. A request that cannot be sent at once is dropped, since a
  * restarted MariaDB may later give the connection's id to another client. Thread-safe.
+ * Internal.
  */
-final class CancelRequests {
+public final class CancelRequests {
 
 	private static final Logger logger = LoggerFactory.getLogger(CancelRequests.class);
 
 	/** The bound is a third of the 100 clients that PgBouncer accepts by default. */
 	static final CancelRequests SHARED = new CancelRequests(32, Threads::start);
+
+	private static final int ANSWER_SECONDS = 3;
 
 	private final Semaphore permits;
 
@@ -31,6 +37,19 @@ final class CancelRequests {
 	CancelRequests(int bound, Consumer<Thread> starter) {
 		this.permits = new Semaphore(bound);
 		this.starter = starter;
+	}
+
+	/**
+	 * Sends a cancel within the bound, and waits briefly for its answer, since PgBouncer
+	 * ignores the cancel of a client that has disconnected.
+	 */
+	public static void send(StatementCancel cancel) {
+		CompletableFuture<Boolean> answered = new CompletableFuture<>();
+		SHARED.offer(() -> {
+			cancel.send();
+			answered.complete(true);
+		});
+		answered.completeOnTimeout(false, ANSWER_SECONDS, TimeUnit.SECONDS).join();
 	}
 
 	/** Runs a request on a thread of its own, or drops it. Never blocks. */

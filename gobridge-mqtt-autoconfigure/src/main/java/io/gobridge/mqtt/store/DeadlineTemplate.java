@@ -23,7 +23,7 @@ final class DeadlineTemplate extends JdbcTemplate implements TransactionSynchron
 	 * Creates the template without a round trip to the database.
 	 * @param bound the data source that the transaction is bound to, which may have only
 	 * this connection
-	 * @param dataSource supplies further connections to the same database
+	 * @param dataSource where the connection came from
 	 */
 	DeadlineTemplate(DataSource bound, Connection connection, DataSource dataSource) {
 		super(bound, true);
@@ -38,12 +38,12 @@ final class DeadlineTemplate extends JdbcTemplate implements TransactionSynchron
 	@Override
 	protected void applyStatementSettings(Statement statement) throws SQLException {
 		super.applyStatementSettings(statement);
-		this.deadline.startInTransaction(statement);
+		this.deadline.replaceQueryTimeout(statement, false);
 	}
 
 	@Override
 	public void beforeCommit(boolean readOnly) {
-		this.deadline.start(null);
+		this.deadline.start(null, true);
 	}
 
 	@Override

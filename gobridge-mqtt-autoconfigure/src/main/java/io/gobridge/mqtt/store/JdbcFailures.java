@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.store;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -41,24 +42,44 @@ public final class JdbcFailures {
 
 	private volatile @Nullable String url;
 
+	private volatile String schemaAdvice = "";
+
 	JdbcFailures(DataSource dataSource) {
 		this.dataSource = dataSource;
 		this.readOnly = new ReadOnlyConnections(() -> List.of(dataSource), SessionClock.SYSTEM);
 	}
 
-	void connected(@Nullable String url) {
-		this.url = url;
+	void connected(Connection connection) throws SQLException {
+		this.url = connection.getMetaData().getURL();
+		this.schemaAdvice = schemaAdvice(connection);
+	}
+
+	/**
+	 * Says where a connection looks for tables, to precede the advice to create them.
+	 * @return sentences that end with a space, or nothing if the driver does not tell
+	 */
+	public static String schemaAdvice(Connection connection) {
+		try {
+			// MySQL and MariaDB report their schema as the catalog.
+			String schema = connection.getMetaData().supportsSchemasInTableDefinitions() ? connection.getSchema()
+					: connection.getCatalog();
+			return "The connection looks for tables in "
+					+ ((schema != null) ? "the schema '" + schema + "'" : "no schema that it may use")
+					+ ". If they are in another, such as Flyway's default-schema, name that one in the JDBC URL. ";
+		}
+		catch (SQLException | RuntimeException | AbstractMethodError ex) {
+			return "";
+		}
 	}
 
 	StoreException of(NestedRuntimeException ex) {
 		SQLException sql = sqlException(ex);
 		String state = (sql != null) ? " (SQLState " + sql.getSQLState() + ", " + sql.getErrorCode() + ")" : "";
 		if (isBadStatement(ex)) {
-			return failure(Kind.UNAVAILABLE, "refused a statement" + state,
-					"If tables or columns are missing, set gobridge.mqtt.jdbc.initialize-schema=always, or run "
-							+ "the scripts in io/gobridge/mqtt/store/jdbc/migration in order (they supersede upgrade-gobridge-*.sql). "
-							+ "Otherwise check the user's privileges, and that the database is " + Database.names("or")
-							+ ".",
+			return failure(Kind.UNAVAILABLE, "refused a statement" + state, this.schemaAdvice
+					+ "If tables or columns are missing, set gobridge.mqtt.jdbc.initialize-schema=always, or run "
+					+ "the scripts in io/gobridge/mqtt/store/jdbc/migration in order (they supersede upgrade-gobridge-*.sql). "
+					+ "Otherwise check the user's privileges, and that the database is " + Database.names("or") + ".",
 					ex);
 		}
 		if (isTooLarge(ex, sql)) {

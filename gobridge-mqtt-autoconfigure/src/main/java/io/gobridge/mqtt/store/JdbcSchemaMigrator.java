@@ -106,7 +106,7 @@ public final class JdbcSchemaMigrator {
 			else if (cancel != null && cancel.outlivesConnection()) {
 				// After a socket timeout, the statement still waits in the server, so
 				// cancel it.
-				cancel.send();
+				CancelRequests.send(cancel);
 			}
 		}
 	}

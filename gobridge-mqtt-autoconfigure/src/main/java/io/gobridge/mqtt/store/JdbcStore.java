@@ -1,8 +1,5 @@
 package io.gobridge.mqtt.store;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,8 +10,6 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.transaction.BlockedStatementException;
-import io.gobridge.mqtt.transaction.CancelledCommits;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +38,9 @@ public final class JdbcStore {
 
 	private static final int ATTEMPTS = 8;
 
-	private static final int STATEMENT_SECONDS = 5;
-
 	private final JdbcTransactions transactions;
 
-	private final JdbcTemplate single;
+	private final DataSource dataSource;
 
 	private final BooleanSupplier selfCommitting;
 
@@ -73,18 +66,7 @@ public final class JdbcStore {
 	 */
 	public JdbcStore(DataSource dataSource, Executor executor, BooleanSupplier selfCommitting) {
 		this.selfCommitting = selfCommitting;
-		this.single = new JdbcTemplate(dataSource, true) {
-
-			/** The query timeout also cancels a statement's wait for the standby. */
-			@Override
-			protected void handleWarnings(Statement statement) throws SQLException {
-				if (CancelledCommits.isReportedBy(statement.getWarnings())) {
-					throw new BlockedStatementException(null);
-				}
-			}
-
-		};
-		this.single.setQueryTimeout(STATEMENT_SECONDS);
+		this.dataSource = dataSource;
 		this.transactions = new JdbcTransactions(dataSource);
 		this.executor = executor;
 		this.failures = new JdbcFailures(dataSource);
@@ -108,7 +90,8 @@ public final class JdbcStore {
 	public <T extends @Nullable Object> CompletableFuture<T> submitStatements(Function<JdbcTemplate, T> statement) {
 		return onExecutor(() -> {
 			try {
-				return this.selfCommitting.getAsBoolean() ? statement.apply(this.single) : call(statement);
+				return this.selfCommitting.getAsBoolean() ? AutoCommitTemplate.run(this.dataSource, statement)
+						: call(statement);
 			}
 			catch (DataAccessException ex) {
 				throw this.failures.of(ex);
@@ -203,15 +186,17 @@ public final class JdbcStore {
 	}
 
 	/**
-	 * Asks for the URL once, early: after a failure there may be no connection to ask.
+	 * Asks for the URL and the schema once, early: after a failure there may be no
+	 * connection to ask.
 	 */
 	private void learnLocation(JdbcTemplate template) {
 		if (!this.reached) {
 			this.reached = true;
 			try {
-				this.failures.connected(template
-					.execute((ConnectionCallback<@Nullable String>) (Connection connection) -> connection.getMetaData()
-						.getURL()));
+				template.execute((ConnectionCallback<Boolean>) (connection) -> {
+					this.failures.connected(connection);
+					return true;
+				});
 			}
 			catch (NestedRuntimeException ex) {
 				// Messages are less specific without it.

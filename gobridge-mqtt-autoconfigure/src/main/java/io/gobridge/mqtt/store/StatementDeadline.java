@@ -14,13 +14,12 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.transaction.BlockedStatementException;
 import io.gobridge.mqtt.transaction.CancelledCommits;
 import io.gobridge.mqtt.transaction.Database;
+import io.gobridge.mqtt.transaction.PoolBypass;
 import io.gobridge.mqtt.transaction.SqlError;
 import io.gobridge.mqtt.transaction.StatementCancel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Cancels a statement or commit shortly before its connection's network timeout. That
@@ -61,9 +60,11 @@ public final class StatementDeadline implements AutoCloseable {
 
 	private boolean expired;
 
+	private volatile boolean closed;
+
 	/**
 	 * Creates the deadline without a round trip to the database, and starts no timer.
-	 * @param source supplies further connections to the same database
+	 * @param source where the connection came from. A cancel never borrows from it
 	 */
 	public StatementDeadline(Connection connection, DataSource source) throws SQLException {
 		this(connection, source, CancelRequests.SHARED);
@@ -87,26 +88,37 @@ public final class StatementDeadline implements AutoCloseable {
 		}
 	}
 
-	/** Starts the timer for a statement or, with {@code null}, for the commit. */
-	public void start(@Nullable Statement statement) {
-		start(statement, true);
+	/**
+	 * Starts the timer for a statement or, with {@code null}, for the commit.
+	 * @param commits whether it may commit a write, and so wait for the database's
+	 * standby
+	 */
+	public void start(@Nullable Statement statement, boolean commits) {
+		start(statement, commits, Long.MAX_VALUE);
 	}
 
 	/**
-	 * Starts the timer for a statement that does not commit, and so never waits for the
-	 * database's standby.
+	 * Starts the timer for a statement that has a query timeout. On PostgreSQL, the timer
+	 * takes its place: that driver would keep the caller, and the query timeouts of the
+	 * whole application, waiting for the answer to its cancel.
 	 */
-	void startInTransaction(Statement statement) {
-		start(statement, false);
+	void replaceQueryTimeout(Statement statement, boolean commits) throws SQLException {
+		long limit = Long.MAX_VALUE;
+		if (this.timeoutMillis > 0 && this.cancel != null && this.cancel.outlivesConnection()
+				&& statement.getQueryTimeout() > 0) {
+			limit = TimeUnit.SECONDS.toMillis(statement.getQueryTimeout());
+			statement.setQueryTimeout(0);
+		}
+		start(statement, commits, limit);
 	}
 
-	private void start(@Nullable Statement statement, boolean commits) {
+	private void start(@Nullable Statement statement, boolean commits, long limitMillis) {
 		stop();
 		if (this.timeoutMillis > 0) {
-			long millis = Math.max(this.timeoutMillis - LEAD_MILLIS, this.timeoutMillis / 2);
+			long millis = Math.min(limitMillis, Math.max(this.timeoutMillis - LEAD_MILLIS, this.timeoutMillis / 2));
 			this.timer = new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
 			this.timer.thenAccept((due) -> {
-				if (due) {
+				if (due && (this.cancel != null || statement != null)) {
 					cancelInBackground(statement, commits);
 				}
 			});
@@ -143,14 +155,25 @@ public final class StatementDeadline implements AutoCloseable {
 	 * Whether this commit may have waited longest for a semi-synchronous standby, and so
 	 * must not be cancelled. MySQL and MariaDB continue without their standby only once a
 	 * commit reaches their own timeout. If every wait were cancelled earlier, writes
-	 * would stay blocked.
+	 * would stay blocked. The server is asked outside the pool, which blocked commits may
+	 * have exhausted. If that is impossible, the commit is cancelled.
 	 */
 	private boolean mayBeOldestSemiSyncWait() {
-		if (this.semiSyncWaits == null) {
+		DataSource unpooled = (this.semiSyncWaits != null) ? PoolBypass.of(this.source) : null;
+		if (this.semiSyncWaits == null || unpooled == null) {
 			return false;
 		}
 		long askedAt = SessionClock.SYSTEM.nanoTime();
-		List<Long> ages = new JdbcTemplate(this.source).query(this.semiSyncWaits, (row, number) -> row.getLong(1));
+		List<Long> ages;
+		try (Connection other = unpooled.getConnection()) {
+			ages = JdbcStatements.query(other, this.semiSyncWaits, (row) -> row.getLong(1));
+		}
+		catch (SQLException ex) {
+			logger.debug("The waits for a standby cannot be listed: SQLState {}", ex.getSQLState());
+			// After a silence, a restarted server may have given the id to another
+			// client.
+			return this.closed;
+		}
 		long ownAge = this.timeoutMillis + TimeUnit.NANOSECONDS.toMillis(SessionClock.SYSTEM.nanoTime() - askedAt);
 		return !ages.isEmpty() && Collections.max(ages) <= ownAge;
 	}
@@ -182,6 +205,7 @@ public final class StatementDeadline implements AutoCloseable {
 	/** Stops the timer. Has to be called before the connection goes to its next user. */
 	@Override
 	public void close() {
+		this.closed = true;
 		boolean cancelled = stop();
 		try {
 			if (this.connection.isClosed()) {

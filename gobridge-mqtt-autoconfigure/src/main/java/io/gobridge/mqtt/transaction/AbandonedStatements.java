@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -79,7 +80,13 @@ final class AbandonedStatements {
 	 * Blocks until the call's statements have ended, or their database no longer answers.
 	 */
 	void await(String route, List<DataSource> pools) throws InterruptedException {
-		for (Map.Entry<DataSource, Map<Long, Long>> pool : findInAll(pools).entrySet()) {
+		Map<DataSource, Map<Long, Long>> found = new HashMap<>(findInAll(pools));
+		// A pool that has not answered may be exhausted by other blocked statements.
+		found.putAll(findInAll(pools.stream()
+			.filter((pool) -> !found.containsKey(pool))
+			.flatMap((pool) -> Stream.ofNullable(PoolBypass.of(pool)))
+			.toList()));
+		for (Map.Entry<DataSource, Map<Long, Long>> pool : found.entrySet()) {
 			Map<Long, Long> waiting = pool.getValue();
 			if (!waiting.isEmpty()) {
 				logger.warn("MQTT route '{}': a statement has exceeded the socket timeout, but still runs in the "

@@ -65,7 +65,7 @@ class CancelRequestsTests {
 				// Only the deadline is to pass, so that the statement succeeds.
 				connection.setNetworkTimeout(Runnable::run, 0);
 				await().untilAsserted(() -> {
-					deadline.start(statement);
+					deadline.start(statement, true);
 					statement.execute("SELECT pg_sleep(0.1)");
 					assertThatExceptionOfType(BlockedStatementException.class)
 						.isThrownBy(() -> deadline.confirmCommit(statement));

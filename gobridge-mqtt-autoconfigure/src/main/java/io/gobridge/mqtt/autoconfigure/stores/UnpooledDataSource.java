@@ -15,6 +15,7 @@ import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import com.zaxxer.hikari.util.DriverDataSource;
+import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.store.ConnectTimeout;
 import io.gobridge.mqtt.store.JdbcStatements;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +48,11 @@ public final class UnpooledDataSource extends AbstractDataSource {
 
 	private final Connector connector;
 
-	private final Runnable whenConnected;
+	private final Preparation preparation;
 
-	private UnpooledDataSource(Connector connector, Runnable whenConnected) {
+	private UnpooledDataSource(Connector connector, Preparation preparation) {
 		this.connector = connector;
-		this.whenConnected = whenConnected;
+		this.preparation = preparation;
 	}
 
 	/**
@@ -61,10 +62,35 @@ public final class UnpooledDataSource extends AbstractDataSource {
 	 */
 	public static @Nullable DataSource of(DataSource original, Runnable whenConnected) {
 		Connector connector = connector(original);
-		return (connector != null) ? new UnpooledDataSource(connector, whenConnected) : null;
+		return (connector == null) ? null : new UnpooledDataSource(connector, (connection) -> {
+			connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+			whenConnected.run();
+		});
+	}
+
+	/**
+	 * Derives a data source for looking at a pool's blocked statements. It keeps the
+	 * pool's network timeout, and runs no migration, which would borrow from the pool.
+	 */
+	static @Nullable DataSource bypassing(DataSource pool) {
+		// The stores' threads select no target of a routing data source.
+		DataSource target = (pool instanceof AbstractRoutingDataSource routing) ? routing.getResolvedDefaultDataSource()
+				: pool;
+		Connector connector = (target != null) ? connector(target) : null;
+		return (connector == null) ? null : new UnpooledDataSource(connector, (connection) -> {
+			if (connection.getNetworkTimeout() == 0) {
+				connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
+			}
+		});
 	}
 
 	private static @Nullable Connector connector(DataSource source) {
+		if (source instanceof SharedConnections shared) {
+			return connector(shared.source());
+		}
+		if (source instanceof UnpooledDataSource unpooled) {
+			return unpooled.connector;
+		}
 		if (source instanceof AbstractRoutingDataSource || source instanceof SingleConnectionDataSource) {
 			return null;
 		}
@@ -116,8 +142,7 @@ public final class UnpooledDataSource extends AbstractDataSource {
 	public Connection getConnection() throws SQLException {
 		Connection connection = ConnectTimeout.open(this.connector::connect);
 		try {
-			connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
-			this.whenConnected.run();
+			this.preparation.apply(connection);
 			return connection;
 		}
 		catch (SQLException | RuntimeException ex) {
@@ -129,6 +154,12 @@ public final class UnpooledDataSource extends AbstractDataSource {
 	@Override
 	public Connection getConnection(String username, String password) throws SQLException {
 		throw new SQLFeatureNotSupportedException("The credentials are those of the original DataSource");
+	}
+
+	private interface Preparation {
+
+		void apply(Connection connection) throws SQLException;
+
 	}
 
 	private interface Connector {
