@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
+import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.inbound.ScaleInDrain;
 import io.gobridge.mqtt.session.SessionMode;
@@ -20,7 +21,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * Empties an instance before it is removed: unsubscribes the session, and reports the
  * remaining work. The request is idempotent, so a script can repeat it.
  */
-record DrainOperation(MqttSessionParts parts) {
+record DrainOperation(MqttSessionParts parts, @Nullable Retirements retirements) {
 
 	private static final Logger logger = LoggerFactory.getLogger(DrainOperation.class);
 
@@ -100,9 +101,16 @@ record DrainOperation(MqttSessionParts parts) {
 		long retries = router.embeddedRetries();
 		OutboxStatistics outbox = this.parts.outbox();
 		long unsent = (outbox != null) ? outbox.records() : 0;
+		boolean empty = quiet && backlog == 0 && retries == 0 && unsent == 0;
+		if (empty && outbox != null && this.retirements != null) {
+			// The outbox's gauge lags, and may lack the publishes of the last handlers.
+			Long stored = this.retirements.countStoredWork(this.parts.name()).outboxRecords();
+			unsent = (stored != null) ? stored : 0;
+			empty = stored != null && stored == 0;
+		}
 		String state = "RECEIVING";
 		if (drain().isRequested()) {
-			state = (quiet && backlog == 0 && retries == 0 && unsent == 0) ? DRAINED : "DRAINING";
+			state = empty ? DRAINED : "DRAINING";
 		}
 		Map<String, Object> body = new LinkedHashMap<>();
 		body.put("session", this.parts.name());

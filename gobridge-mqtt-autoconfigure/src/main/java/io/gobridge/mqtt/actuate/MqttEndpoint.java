@@ -167,7 +167,7 @@ public final class MqttEndpoint {
 	 */
 	public @Nullable Object progress(String session, String action) {
 		MqttSessionParts parts = this.sessions.find(session);
-		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts).show() : null;
+		return (parts != null && "drain".equals(action)) ? new DrainOperation(parts, this.retirements).show() : null;
 	}
 
 	/**
@@ -332,8 +332,9 @@ public final class MqttEndpoint {
 		}
 		return switch (action) {
 			case "reconcile" -> Responses.onLeader(parts, () -> reconcile(parts));
-			case "drain" -> new DrainOperation(parts).begin(confirm, Boolean.TRUE.equals(lastReplica));
-			case "resume" -> new DrainOperation(parts).cancel();
+			case "drain" ->
+				new DrainOperation(parts, this.retirements).begin(confirm, Boolean.TRUE.equals(lastReplica));
+			case "resume" -> new DrainOperation(parts, this.retirements).cancel();
 			default -> Responses.notFound();
 		};
 	}

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -125,6 +126,22 @@ class ReplicaSwitchBackTests {
 		assertIsReceiving(start(SessionState.ACTIVE));
 	}
 
+	@Test
+	void aDrainWaitsForADurablePublishThatWasOnlyJustStored() {
+		try (TcpTap tap = TcpTap.to(this.broker.port());
+				RecipeService leader = start(SessionState.ACTIVE, "gobridge.mqtt.url=" + tap.url())) {
+			drain(leader);
+			tap.stall();
+
+			leader.bean(MqttTemplate.class).publishDurably("results", "last").stored().join();
+			HttpAnswer progress = post(leader, DRAIN, CONFIRMED);
+			tap.resume();
+
+			assertThat(progress.body()).contains("DRAINING", "\"outbox\":1");
+			drain(leader);
+		}
+	}
+
 	private static void drain(RecipeService replica) {
 		eventually().untilAsserted(() -> assertThat(post(replica, DRAIN, CONFIRMED).body()).contains("DRAINED"));
 	}
@@ -140,12 +157,12 @@ class ReplicaSwitchBackTests {
 				() -> assertThat(client.messages()).extracting(TestClient.Received::payload).containsExactly(payloads));
 	}
 
-	private RecipeService start(SessionState expected) {
-		RecipeService replica = RecipeService.start(
-				RecipeService.replicated(this.database, Readings.class)
-					.initializers(TestPropertyValues.of("gobridge.mqtt.publish.outbox.store=jdbc",
-							"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")::applyTo),
-				this.broker, this.folder);
+	private RecipeService start(SessionState expected, String... keys) {
+		RecipeService replica = RecipeService.start(RecipeService.replicated(this.database, Readings.class)
+			.initializers(TestPropertyValues
+				.of("gobridge.mqtt.publish.outbox.store=jdbc",
+						"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
+				.and(keys)::applyTo), this.broker, this.folder);
 		this.replicas.add(replica);
 		awaitState(replica, expected);
 		return replica;
