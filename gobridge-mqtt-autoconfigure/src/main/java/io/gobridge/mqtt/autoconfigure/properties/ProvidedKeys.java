@@ -21,7 +21,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -66,13 +67,17 @@ public final class ProvidedKeys {
 	public static ConnectionProperties bind(Map<String, String> keys, Environment environment) {
 		Map<String, String> prefixed = new LinkedHashMap<>();
 		keys.forEach((key, value) -> prefixed.put(PREFIX + checked(key), value));
-		Binder own = new Binder(new MapConfigurationPropertySource(prefixed));
+		// Spring Boot indexes an immutable source. With any other, a long list of
+		// subscriptions takes quadratic time, while all other sessions' changes wait.
+		Binder own = new Binder(
+				ConfigurationPropertySources.from(new OriginTrackedMapPropertySource("provided", prefixed, true)));
 		ConnectionProperties properties = SessionInheritance.inherited(Binder.get(environment),
 				own.bind(PREFIX + "proxy.url", String.class).isBound());
 		// Never fail fast: one end user's unreachable broker must not fail the whole
 		// application.
 		properties.getSession().setFailFast(false);
 		boolean exclusive = properties.getSession().getMode() == SessionMode.EXCLUSIVE;
+		Duration commonDelay = properties.getReconnect().getInitialDelay();
 		try {
 			own.bind(KnownKeys.ROOT, Bindable.ofInstance(properties), new EmptyValues()
 				.apply(new BareZero().apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT))));
@@ -85,6 +90,7 @@ public final class ProvidedKeys {
 					"can be 'exclusive' only for all provided sessions, since it needs other stores",
 					"Remove it, or set it directly under gobridge.mqtt.");
 		}
+		ProvidedTimes.limit(properties, commonDelay);
 		return properties;
 	}
 
