@@ -15,7 +15,8 @@ public enum Loss implements TagValue {
 			"Remove session.clean-start to keep them at the next start.", Runbook.MESSAGES_DROPPED),
 
 	BROKER_DROPPED(
-			"Messages that the broker has dropped because its queue was full or they had expired (a lower bound)",
+			"Messages that the broker has dropped because its queue was full or they had expired, "
+					+ "counting each matching filter's copy (a lower bound)",
 			"Recover the messages from their source. Raise Mosquitto's max_queued_messages and any "
 					+ "max_queued_bytes, or the publishers' message expiry.",
 			Runbook.BROKER_DROPPED),

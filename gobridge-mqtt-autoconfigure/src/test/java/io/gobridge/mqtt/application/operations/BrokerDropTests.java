@@ -117,6 +117,20 @@ class BrokerDropTests {
 		}
 	}
 
+	@Test
+	void theReportSaysThatAMessageCountsForEachFilterThatItMatches() {
+		String[] keys = { "preset=resilient", "subscriptions[0].filter=+/+" };
+		start(keys).close();
+		awaitDisconnect();
+		send("readings", 3000);
+		try (OperatedApplication application = start(keys)) {
+			await().until(() -> application.handled.size() >= QUEUE / 2);
+			send("readings", 1);
+			assertDropped(application, 5000);
+			assertThat(application.loss("BROKER_DROPPED").toString()).contains("each matching filter's copy");
+		}
+	}
+
 	private void assertDowntimeIsReported(int qos, CapturedOutput log, String... keys) {
 		start(keys).close();
 		awaitDisconnect();
