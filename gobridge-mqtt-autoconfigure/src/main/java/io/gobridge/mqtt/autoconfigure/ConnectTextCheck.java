@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
@@ -17,15 +18,16 @@ import org.springframework.util.StringUtils;
 
 /**
  * Finds control characters in credentials and client identifiers, such as the line feed
- * that {@code echo} appends to a secret. A value that cannot be sent is refused, and a
- * value that a broker may accept causes one warning. Messages name the character, but
- * never quote the value. Thread-safe.
+ * that {@code echo} appends to a secret, and any other {@link Garbling}. A value that
+ * cannot be sent is refused, and a value that a broker may accept causes one warning.
+ * Messages name the character, but never quote the value. Thread-safe.
  */
 final class ConnectTextCheck {
 
 	private static final Logger logger = LoggerFactory.getLogger(ConnectTextCheck.class);
 
-	private static final String REMEDY = "Remove it; write a secret with printf or echo -n.";
+	private static final String REMEDY = "Remove it; write a secret with printf or echo -n, "
+			+ "save a .env file with LF line ends, and double each backslash in a properties file.";
 
 	private final String prefix;
 
@@ -65,7 +67,7 @@ final class ConnectTextCheck {
 
 	void checkCredentials(MqttCredentials credentials) {
 		checkText("username", credentials.username());
-		warnOfLineBreak(this.prefix + "password", credentials.password());
+		warnOfSecret(this.prefix + "password", credentials.password());
 	}
 
 	/**
@@ -73,47 +75,57 @@ final class ConnectTextCheck {
 	 * @throws InvalidSettingException if it cannot be sent
 	 */
 	void checkText(String key, @Nullable String value) {
-		String problem = findControlCharacter(value);
-		if (problem == null) {
-			return;
+		Finding finding = diagnose(value, findControlCharacter(value));
+		if (finding != null && cannotBeSent(value)) {
+			throw new InvalidSettingException(key, finding.problem() + ", which cannot be sent to a broker",
+					finding.remedy());
 		}
-		if (refusesControlCharacters()) {
-			throw new InvalidSettingException(key, problem + ", which cannot be sent to a broker", REMEDY);
-		}
-		warn(this.prefix + key, problem);
+		warn(this.prefix + key, finding);
 	}
 
 	void checkProxy(@Nullable ProxySettings proxy) {
 		if (proxy != null) {
-			warnOfLineBreak(this.prefix + "proxy.username", proxy.username());
-			warnOfLineBreak(this.prefix + "proxy.password", proxy.password());
+			warnOfSecret(this.prefix + "proxy.username", proxy.username());
+			warnOfSecret(this.prefix + "proxy.password", proxy.password());
 		}
 	}
 
 	/**
-	 * Whether a CONNECT with control characters cannot be encoded. Paho's encoder for
+	 * Whether control characters keep a CONNECT from being encoded. Paho's encoder for
 	 * MQTT 5 refuses them, whereas our encoder for MQTT 3.1.1 leaves the decision to the
 	 * broker.
 	 */
-	private boolean refusesControlCharacters() {
-		return this.protocol == SessionProtocol.MQTT_5;
+	private boolean cannotBeSent(@Nullable String value) {
+		return this.protocol == SessionProtocol.MQTT_5 && findControlCharacter(value) != null;
 	}
 
 	/**
-	 * Warns of a trailing line break. Other control characters pass, since a password may
-	 * be binary data.
+	 * Warns of a garbled value or a trailing line break. Other control characters pass,
+	 * since a password may be binary data.
 	 */
-	private void warnOfLineBreak(String subject, @Nullable String value) {
+	private void warnOfSecret(String subject, @Nullable String value) {
+		String lineBreak = null;
 		if (value != null && (value.endsWith("\n") || value.endsWith("\r"))) {
-			warn(subject, "ends in " + (value.endsWith("\r\n") ? "a carriage return and line feed (U+000D U+000A)"
-					: describe(value.charAt(value.length() - 1))));
+			lineBreak = "ends in " + (value.endsWith("\r\n") ? "a carriage return and line feed (U+000D U+000A)"
+					: describe(value.charAt(value.length() - 1)));
+		}
+		warn(subject, diagnose(value, lineBreak));
+	}
+
+	private void warn(String subject, @Nullable Finding finding) {
+		if (finding != null && this.warned.add(subject)) {
+			logger.warn("{} {}, which is likely to fail the connection. {}", subject, finding.problem(),
+					finding.remedy());
 		}
 	}
 
-	private void warn(String subject, String problem) {
-		if (this.warned.add(subject)) {
-			logger.warn("{} {}, which is likely to fail the connection. {}", subject, problem, REMEDY);
+	/** A control character comes first, unless a wrong encoding explains it. */
+	private static @Nullable Finding diagnose(@Nullable String value, @Nullable String controlCharacter) {
+		Garbling garbling = Garbling.ofLogin(value);
+		if (controlCharacter != null && garbling != Garbling.LATIN_1) {
+			return new Finding(controlCharacter, REMEDY);
 		}
+		return (garbling != null) ? new Finding(garbling.problem(), garbling.remedy()) : null;
 	}
 
 	private static @Nullable String findControlCharacter(@Nullable String value) {
@@ -138,6 +150,9 @@ final class ConnectTextCheck {
 		return String.format(Locale.ROOT, "%s (U+%04X)", name, (int) character);
 	}
 
+	private record Finding(String problem, String remedy) {
+	}
+
 	/** Applies the rules for fixed credentials to those of the application's provider. */
 	private final class CheckedProvider implements MqttCredentialsProvider {
 
@@ -154,15 +169,15 @@ final class ConnectTextCheck {
 				return MqttCredentials.NONE;
 			}
 			String origin = " from the MqttCredentialsProvider that replaces " + ConnectTextCheck.this.prefix;
-			warnOfLineBreak("The password" + origin + "password", credentials.password());
-			String problem = findControlCharacter(credentials.username());
-			if (problem != null) {
-				warn("The user name" + origin + "username", problem);
+			warnOfSecret("The password" + origin + "password", credentials.password());
+			Finding finding = diagnose(credentials.username(), findControlCharacter(credentials.username()));
+			if (finding != null) {
+				warn("The user name" + origin + "username", finding);
 				// Throw here, so that the failed connection attempt is blamed on the
 				// credentials, not on the broker. Only a provider whose mayBlock() is
 				// true is allowed to throw.
-				if (refusesControlCharacters() && mayBlock()) {
-					throw new InvalidSettingException("username", problem, REMEDY);
+				if (cannotBeSent(credentials.username()) && mayBlock()) {
+					throw new InvalidSettingException("username", finding.problem(), finding.remedy());
 				}
 			}
 			return credentials;

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.topic.InvalidTopicFilterException;
 import io.gobridge.mqtt.topic.InvalidTopicNameException;
@@ -32,7 +33,7 @@ final class PropertyValues {
 		}
 		catch (InvalidTopicNameException ex) {
 			throw new InvalidSettingException(key, "is '" + topic + "': " + ex.getReason(),
-					"Set a topic name without wildcards.");
+					Garbling.explain(topic, "Set a topic name without wildcards."));
 		}
 	}
 
@@ -41,7 +42,8 @@ final class PropertyValues {
 			return TopicFilter.of(filter);
 		}
 		catch (InvalidTopicFilterException ex) {
-			throw new InvalidSettingException(key, "is '" + filter + "': " + ex.getReason(), remedy);
+			throw new InvalidSettingException(key, "is '" + filter + "': " + ex.getReason(),
+					Garbling.explain(filter, remedy));
 		}
 	}
 

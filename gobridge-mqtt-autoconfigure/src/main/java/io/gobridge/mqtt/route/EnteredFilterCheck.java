@@ -2,6 +2,7 @@ package io.gobridge.mqtt.route;
 
 import java.util.Locale;
 
+import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.topic.CodePoints;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -26,7 +27,7 @@ final class EnteredFilterCheck {
 		for (TopicFilter filter : route.filters()) {
 			filter.value().codePoints().filter(CodePoints::isDisallowed).findFirst().ifPresent((character) -> {
 				throw refusal(route, filter, String.format(Locale.ROOT, "the invisible character U+%04X", character),
-						"Remove that character.");
+						Garbling.explain(filter.value(), "Remove that character."));
 			});
 			if (StringUtils.countOccurrencesOf(filter.value(), "/") >= MAX_LEVELS) {
 				throw refusal(route, filter, "more than " + MAX_LEVELS + " levels", "Use fewer levels.");

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadRemedies;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.payload.RouteWarnings;
+import io.gobridge.mqtt.runtime.Garbling;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -645,7 +646,8 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 			return TopicTemplate.of("$share/" + this.group + "/" + topic);
 		}
 		catch (IllegalArgumentException ex) {
-			throw invalid(String.valueOf(ex.getMessage()), ex);
+			throw new InvalidRouteException(describe(), String.valueOf(ex.getMessage()),
+					Garbling.explain(topic, "Correct the declaration of the route."), ex);
 		}
 	}
 

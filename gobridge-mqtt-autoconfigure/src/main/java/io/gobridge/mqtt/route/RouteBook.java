@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.runtime.Garbling;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ final class RouteBook {
 					route.definition().description());
 		}
 		checkAndEnter(route);
+		warnOfGarbledTopics(route);
 	}
 
 	/** Gives routes new versions, all or none. The routes keep their order. */
@@ -66,6 +68,16 @@ final class RouteBook {
 			before.forEach(this::enter);
 			throw ex;
 		}
+		versions.forEach(RouteBook::warnOfGarbledTopics);
+	}
+
+	/**
+	 * Only for accepted routes, since a provider offers a refused one again and again.
+	 */
+	private static void warnOfGarbledTopics(RouteRegistration route) {
+		MqttRouteDefinition definition = route.definition();
+		definition.topics()
+			.forEach((topic) -> Garbling.warnOfTopic("A topic of MQTT route " + definition.description(), topic));
 	}
 
 	void remove(RouteRegistration route) {
