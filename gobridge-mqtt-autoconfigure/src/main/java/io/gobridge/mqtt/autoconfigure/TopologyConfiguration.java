@@ -2,22 +2,28 @@ package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.engine.ConnectionTrials;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.topology.DefaultMqttTopologyManager;
 import io.gobridge.mqtt.topology.LocalChangeWarning;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import io.gobridge.mqtt.topology.ProviderPoll;
+import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /** The beans that ask the application's {@link MqttTopologyProvider providers}. */
 @Configuration(proxyBeanMethods = false)
@@ -37,6 +43,18 @@ class TopologyConfiguration {
 			poll.enable();
 		}
 		return poll;
+	}
+
+	@Bean
+	ConnectionTrials mqttConnectionTrials(MqttSessionNames mqttSessionNames, MqttProperties properties,
+			Environment environment, ConfigurableListableBeanFactory beanFactory,
+			ObjectProvider<MqttSessionCustomizer> sessionCustomizers,
+			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers,
+			ObjectProvider<BrokerConnector> connector) {
+		SettingsFactory settings = new SettingsFactory(mqttSessionNames, properties, environment, beanFactory,
+				sessionCustomizers.orderedStream().toList());
+		return new ConnectionTrials(settings::provided, optionsCustomizers.orderedStream().toList(),
+				connector.getIfAvailable());
 	}
 
 	@Bean

@@ -43,6 +43,15 @@ final class Answer {
 		}
 	}
 
+	/** Calls the callback that puts a session's keys, and returns them as text. */
+	static Map<String, String> textOf(Consumer<Map<String, @Nullable Object>> keys) {
+		Map<String, @Nullable Object> values = new LinkedHashMap<>();
+		keys.accept(values);
+		Map<String, String> text = new TreeMap<>();
+		values.forEach((key, value) -> putText(text, key, value));
+		return text;
+	}
+
 	/** Copies values as text, so that two answers compare by content. */
 	private static void putText(Map<String, String> keys, String key, @Nullable Object value) {
 		if (value instanceof Optional<?> optional) {
@@ -134,11 +143,8 @@ final class Answer {
 		@Override
 		public void session(@Nullable String name, Consumer<Map<String, @Nullable Object>> keys) {
 			Map<String, String> text = new TreeMap<>();
-			add(Answer.this.sessions, Objects.requireNonNullElse(name, ""), text, attempt(() -> {
-				Map<String, @Nullable Object> values = new LinkedHashMap<>();
-				keys.accept(values);
-				values.forEach((key, value) -> putText(text, key, value));
-			}));
+			add(Answer.this.sessions, Objects.requireNonNullElse(name, ""), text,
+					attempt(() -> text.putAll(textOf(keys))));
 		}
 
 		private static @Nullable Cause attempt(Runnable callback) {

@@ -1,9 +1,14 @@
 package io.gobridge.mqtt.topology;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionConnectException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bean that asks the {@link MqttTopologyProvider providers} on demand, and finds
@@ -55,5 +60,35 @@ public interface MqttTopologyManager {
 	 * @throws IllegalArgumentException if there is no such session
 	 */
 	MqttTemplate template(String name);
+
+	/**
+	 * Tests whether a provided session with these keys could connect, without blocking.
+	 * The test adds a random suffix to the client identifier. It subscribes, stores and
+	 * acknowledges nothing, and sends no will or birth message. <b>The application must
+	 * check which addresses its users may enter.</b>
+	 * <p>
+	 * The keys are checked as for a provided session, but not against other sessions.
+	 * Credentials providers, authenticators and customizers apply if they opt in to the
+	 * session name {@code connection-test}; a customizer of Paho's options still has the
+	 * last word on Clean Start, the expiry and the will. The connect timeouts of all
+	 * addresses together are cut to a minute. Up to 16 tests run at once, and calls with
+	 * equal keys share a test that has not ended.
+	 * <p>
+	 * A broker that takes the client identifier from the login gives the test that
+	 * login's session. Its client is disconnected, and has to reconnect. The session
+	 * keeps its subscriptions and its messages of QoS 1 and 2, and has the broker's
+	 * longest expiry until then. A session that the test has begun is ended, unless the
+	 * connection breaks first.
+	 * @param keys puts the keys, as for {@link MqttTopology#session}; called at once
+	 * @return completes when one address has accepted the connection; its callbacks may
+	 * block. Fails with what {@code keys} throws, or with a message that the user may
+	 * see: an {@link IllegalArgumentException} for invalid keys, a
+	 * {@link SessionConnectException} if the connection fails, a
+	 * {@link RejectedExecutionException} if 256 tests are pending, or an
+	 * {@link IllegalStateException} if the context is closed
+	 */
+	default CompletableFuture<Void> testConnection(Consumer<Map<String, @Nullable Object>> keys) {
+		return CompletableFuture.failedFuture(new UnsupportedOperationException("This manager tests no connections"));
+	}
 
 }

@@ -44,9 +44,14 @@ public final class ClientIdProbe {
 	 * @param wanted asked just before CONNECT is sent; {@code false} cancels the probe
 	 */
 	ClientIdProbe(BrokerConnector connector, SessionSettings session, ConnectRequest second, BooleanSupplier wanted) {
+		this(connector, variant(second, identifier(session, suffix()), !session.mode().isDurable(),
+				session.expirySeconds(), second.connectTimeout()), wanted);
+	}
+
+	/** Begins to connect with exactly this request. */
+	ClientIdProbe(BrokerConnector connector, ConnectRequest request, BooleanSupplier wanted) {
 		this.connector = connector;
-		this.request = variant(second, identifier(session, suffix()), !session.mode().isDurable(),
-				session.expirySeconds());
+		this.request = request;
 		this.tracked = TrackedConnection.dial(connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF,
 				wanted);
 	}
@@ -67,9 +72,10 @@ public final class ClientIdProbe {
 		return session.clientId().isEmpty() ? "" : session.clientId() + "-" + suffix;
 	}
 
-	private static ConnectRequest variant(ConnectRequest of, String identifier, boolean clean, long expiry) {
-		return new ConnectRequest(of.uri(), of.protocol(), identifier, clean, expiry, of.keepAlive(),
-				of.connectTimeout(), of.receiveMaximum(), of.maxPayloadSize(), of.credentials(), of.authenticator(),
+	/** Copies a request, without its will. */
+	static ConnectRequest variant(ConnectRequest of, String identifier, boolean clean, long expiry, Duration timeout) {
+		return new ConnectRequest(of.uri(), of.protocol(), identifier, clean, expiry, of.keepAlive(), timeout,
+				of.receiveMaximum(), of.maxPayloadSize(), of.credentials(), of.authenticator(),
 				of.allowPlaintextCredentials(), null, of.sslSocketFactory(), of.verifyHostname());
 	}
 
@@ -137,8 +143,8 @@ public final class ClientIdProbe {
 			// In MQTT 3.1.1, only a clean session ends the probe's session. While the
 			// probe is connected, no other client can have that session.
 			TrackedConnection clean = TrackedConnection.dial(this.connector,
-					variant(this.request, this.request.clientId(), true, 0), new PacketIdentifiers(),
-					ForwardingListener.DEAF, this.tracked::isUp);
+					variant(this.request, this.request.clientId(), true, 0, this.request.connectTimeout()),
+					new PacketIdentifiers(), ForwardingListener.DEAF, this.tracked::isUp);
 			clean.awaitConnAck();
 			clean.disconnect(0);
 		}

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * What the reader of a log can do when a connection has ended, with the keys of the
  * session.
  */
-final class Remedies {
+public final class Remedies {
 
 	private static final String QUEUE_DOWN = "A RabbitMQ cluster cannot resume a session while the node "
 			+ "with its classic queue is down: start that node. Sessions that RabbitMQ creates with "
@@ -39,7 +39,7 @@ final class Remedies {
 	 * @param connected whether there had been a CONNACK
 	 * @return a part of a sentence, or {@code null} if nothing is to be done
 	 */
-	static @Nullable String of(Disconnection reason, SessionSettings settings, boolean connected) {
+	public static @Nullable String of(Disconnection reason, SessionSettings settings, boolean connected) {
 		if (reason.cause() instanceof InvalidSettingException setting) {
 			return setting.remedy();
 		}

@@ -1,0 +1,131 @@
+package io.gobridge.mqtt.engine;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
+
+import io.gobridge.mqtt.engine.election.ConnectionTrial;
+import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
+import io.gobridge.mqtt.transport.PahoBrokerConnector;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.Assert;
+
+/**
+ * Checks keys as for a provided session, and runs a {@link ConnectionTrial} with them on
+ * a bounded pool. Thread-safe.
+ */
+public final class ConnectionTrials implements AutoCloseable {
+
+	/** The session name that the application's beans see during a trial. */
+	private static final String NAME = "connection-test";
+
+	private static final int MAX_RUNNING = 16;
+
+	private static final int MAX_PENDING = 256;
+
+	private final BiFunction<String, Map<String, String>, EngineSettings> settings;
+
+	private final List<MqttConnectionOptionsCustomizer> customizers;
+
+	private final @Nullable BrokerConnector connector;
+
+	private final Executor threads;
+
+	/**
+	 * The running and waiting trials, by their keys. A double click shares one trial: on
+	 * a broker that ignores client identifiers, a second trial would find the session of
+	 * the first, and neither could end it.
+	 */
+	private final Map<Map<String, String>, CompletableFuture<Void>> pending = new HashMap<>();
+
+	private volatile boolean closed;
+
+	/**
+	 * Starts no thread before the first trial.
+	 * @param settings builds a provided session's settings from its name and keys
+	 * @param connector replaces the network connector, or {@code null}
+	 */
+	public ConnectionTrials(BiFunction<String, Map<String, String>, EngineSettings> settings,
+			List<MqttConnectionOptionsCustomizer> customizers, @Nullable BrokerConnector connector) {
+		this.settings = settings;
+		this.customizers = customizers;
+		this.connector = connector;
+		ClassLoader loader = Thread.currentThread().getContextClassLoader();
+		this.threads = Threads.pool(MAX_RUNNING, Duration.ofSeconds(1),
+				(task) -> Threads.daemon("gobridge-mqtt-" + NAME, loader, task));
+	}
+
+	/** Begins a trial, or throws if the keys are invalid or no trial can begin. */
+	public CompletableFuture<Void> begin(Map<String, String> keys) {
+		assertOpen();
+		CompletableFuture<Void> result = new CompletableFuture<>();
+		// A callback that blocks must not hold up other trials.
+		enqueue(keys, check(keys)).whenCompleteAsync((none, failure) -> {
+			if (failure != null) {
+				result.completeExceptionally(Futures.unwrap(failure));
+			}
+			else {
+				result.complete(null);
+			}
+		}, CallerThreads.SHARED);
+		return result;
+	}
+
+	private EngineSettings check(Map<String, String> keys) {
+		try {
+			return this.settings.apply(NAME, keys);
+		}
+		catch (RuntimeException ex) {
+			throw new IllegalArgumentException(
+					LogText.escaped("The session would be refused: " + SessionAdmission.cause(NAME, ex).summary()));
+		}
+	}
+
+	private synchronized CompletableFuture<Void> enqueue(Map<String, String> keys, EngineSettings checked) {
+		return this.pending.computeIfAbsent(keys, (absent) -> {
+			if (this.pending.size() >= MAX_PENDING) {
+				throw new RejectedExecutionException("Too many connections are being tested. Try again later");
+			}
+			return CompletableFuture.runAsync(() -> run(keys, checked), this.threads);
+		});
+	}
+
+	private void run(Map<String, String> keys, EngineSettings checked) {
+		try (PahoBrokerConnector network = new PahoBrokerConnector(NAME, SessionClock.SYSTEM, checked.network(),
+				this.customizers.stream().filter((bean) -> bean.appliesToProvidedSession(NAME)).toList())) {
+			assertOpen();
+			new ConnectionTrial(Objects.requireNonNullElse(this.connector, network), checked.session(),
+					checked.needOfMqtt5())
+				.run();
+		}
+		finally {
+			synchronized (this) {
+				this.pending.remove(keys);
+			}
+		}
+	}
+
+	private void assertOpen() {
+		Assert.state(!this.closed, "The connection was not tested, since the application is shutting down");
+	}
+
+	/** Begins no further trial. Running trials continue, to end their sessions. */
+	@Override
+	public void close() {
+		this.closed = true;
+	}
+
+}
