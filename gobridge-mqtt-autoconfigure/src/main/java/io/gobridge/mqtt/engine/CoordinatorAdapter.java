@@ -1,13 +1,18 @@
 package io.gobridge.mqtt.engine;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 
 import io.gobridge.mqtt.engine.election.ReplicaRole;
 import io.gobridge.mqtt.engine.election.SessionPort;
+import io.gobridge.mqtt.replica.request.RequestRelay;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exposes a session's state and controls to the logic that coordinates its second
@@ -33,6 +38,21 @@ record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 	@Override
 	public Degradations degradations() {
 		return this.owner.handle.degradations();
+	}
+
+	@Override
+	public void explainStandby(@Nullable String cause, boolean superseded) {
+		this.owner.session.explainStandby(cause, superseded);
+	}
+
+	@Override
+	public @Nullable String askLeaderForError() {
+		try (InputStream answer = Objects.requireNonNull(this.owner.leadership).askLeader(false, new byte[0])) {
+			return RequestRelay.readError(answer);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 	@Override

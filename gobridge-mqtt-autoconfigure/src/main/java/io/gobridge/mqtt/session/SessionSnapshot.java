@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param reconnects how many connections came after the first
  * @param sessionsLost how often the broker had lost a session that it should have kept
  * @param takeovers how often another client took the session over
- * @param lastError why the last connection or attempt ended, or {@code null}
+ * @param lastError why the last connection or attempt ended, or {@code null}. On a
+ * standby, that may be the second connection or the leader's
  * @param errors why the last connections and attempts ended, the newest first
  * @param migration what an operator has to decide, or {@code null}
  * @param degradations what parts of the session cannot do, whatever the state

@@ -45,11 +45,12 @@ enum ConnectionProblem {
 						+ " uses " + leader.broker() + ", so nobody receives the messages of this replica's broker";
 			}
 			case DOWN -> "the connection for publishing is down, so publishes wait: " + facts.failure();
-			case REFUSED -> "the broker refuses the connection for publishing, so "
-					+ (provided ? "" : "a new instance is not ready, and ") + "a replica does not stay the leader: "
+			case REFUSED -> (provided ? "new connections to the broker fail: "
+					: "the broker refuses the connection for publishing, so "
+							+ "a new instance is not ready, and a replica does not stay the leader: ")
 					+ facts.failure();
-			case UNREACHED -> "the broker has never accepted this replica, so it "
-					+ (provided ? "does not lead this session" : "is not ready, and replaces no leader");
+			case UNREACHED -> "the broker has never accepted this replica"
+					+ (provided ? "" : ", so it is not ready, and replaces no leader");
 		};
 	}
 

@@ -37,6 +37,8 @@ public final class ElectionCoordinator implements AutoCloseable {
 
 	private final SessionPort port;
 
+	private final StandbyError standbyError;
+
 	private final SessionClock clock;
 
 	private final ThreadPoolExecutor thread;
@@ -56,6 +58,7 @@ public final class ElectionCoordinator implements AutoCloseable {
 			SessionClock clock) {
 		this.session = session;
 		this.port = port;
+		this.standbyError = new StandbyError(port);
 		this.clock = clock;
 		this.facts = ElectionFacts.initial(connector != null, clock.nanoTime());
 		this.thread = Threads.pool(1, Duration.ofSeconds(10),
@@ -84,6 +87,10 @@ public final class ElectionCoordinator implements AutoCloseable {
 
 	long nanoTime() {
 		return this.clock.nanoTime();
+	}
+
+	boolean isProvided() {
+		return this.port.isProvided();
 	}
 
 	boolean isLeader() {
@@ -154,6 +161,7 @@ public final class ElectionCoordinator implements AutoCloseable {
 		ElectionFacts before = this.facts;
 		ElectionFacts after = event.apply(before.withObservation(observe(this.clock.nanoTime())));
 		this.facts = after;
+		this.standbyError.update(after);
 		if (this.second != null) {
 			this.second.factsChanged(before, after);
 		}

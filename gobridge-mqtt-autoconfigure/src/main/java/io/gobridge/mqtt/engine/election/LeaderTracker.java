@@ -45,7 +45,7 @@ public final class LeaderTracker {
 
 	/**
 	 * The longer pauses between reads while the broker row is unlikely to change: the
-	 * leader has written no row, or the broker allows no second connection.
+	 * leader has written no row, or there is no second connection.
 	 */
 	private final Backoff whileUnlikely = new Backoff(LeaseCandidate.LOOK_INTERVAL, Duration.ofMinutes(1));
 
@@ -124,15 +124,22 @@ public final class LeaderTracker {
 			this.whileUnlikely.reset();
 		}
 		this.leaderSince = (changed || this.outdated) ? now : this.leaderSince;
-		if (!this.outdated && (leader == null || !awaiting || now - this.nextRead < 0)) {
+		// StandbyError has to notice when a provided session's leader fails or recovers.
+		boolean followed = this.coordinator.isProvided()
+				&& !(this.coordinator.isSecondConnected() && facts.lease().leaderIs(Connection.CONNECTED));
+		if (!this.outdated && (leader == null || !(awaiting || followed) || now - this.nextRead < 0)) {
 			return facts.lease().brokerRow();
 		}
 		BrokerRow row = this.table.isMissing() ? null : this.table.read();
 		this.outdated = false;
-		boolean unlikely = row == null || !row.holder().equals(leader) || row.verdict().closes();
-		this.nextRead = now
-				+ ((unlikely || facts.verdict().closes()) ? this.whileUnlikely : this.whileAwaited).next().toNanos();
+		boolean unlikely = row == null || !row.holder().equals(leader)
+				|| (withoutSecond(facts, row) && (!followed || row.connection() == Connection.CONNECTED));
+		this.nextRead = now + (unlikely ? this.whileUnlikely : this.whileAwaited).next().toNanos();
 		return row;
+	}
+
+	private static boolean withoutSecond(ElectionFacts facts, BrokerRow row) {
+		return !facts.has(ElectionFlag.SECOND_ENABLED) || facts.verdict().closes() || row.verdict().closes();
 	}
 
 	/**

@@ -4,11 +4,12 @@ import java.time.Duration;
 
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the election access to a durable session and to its second connection, which is
- * only for publishing. Any thread may call the methods, and none blocks. The last four
- * are only called if there is a second connection.
+ * only for publishing. Any thread may call the methods, and none blocks unless it says
+ * so. The last four are only called if there is a second connection.
  */
 public interface SessionPort {
 
@@ -27,6 +28,17 @@ public interface SessionPort {
 
 	/** The problems of the durable session. */
 	Degradations degradations();
+
+	/** See {@code ManagedSession.explainStandby}. */
+	default void explainStandby(@Nullable String cause, boolean superseded) {
+	}
+
+	/**
+	 * Asks the leading replica for its last error. Blocks, and throws without an answer.
+	 */
+	default @Nullable String askLeaderForError() {
+		return null;
+	}
 
 	boolean isSecondConnected();
 

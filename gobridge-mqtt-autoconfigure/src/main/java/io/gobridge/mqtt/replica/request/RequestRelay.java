@@ -1,8 +1,12 @@
 package io.gobridge.mqtt.replica.request;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
@@ -18,7 +22,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestRelay {
 
+	/**
+	 * Begins the answer to an empty request, which asks for the leader's last error.
+	 * Earlier releases answer that request with JSON.
+	 */
+	private static final String ERROR = "error:";
+
 	private final LeaseCandidate candidate;
+
+	private volatile Supplier<@Nullable String> lastError = () -> null;
 
 	/** The last leader that was found to take requests. */
 	private volatile @Nullable String answering;
@@ -33,7 +45,30 @@ public final class RequestRelay {
 	 */
 	public void answerWith(Function<byte[], InputStream> operations) {
 		BrokerSchema schema = this.candidate.brokerSchema();
-		this.candidate.watchRequestsWith((lease) -> new RequestResponder(lease, schema, operations));
+		this.candidate.watchRequestsWith((lease) -> new RequestResponder(lease, schema,
+				(request) -> (request.length > 0) ? operations.apply(request) : writeError()));
+	}
+
+	/**
+	 * Tells standbys this replica's last error, even if the application has no endpoint
+	 * that takes other requests. Called before {@link #answerWith}.
+	 */
+	public void shareLastError(Supplier<@Nullable String> lastError) {
+		this.lastError = lastError;
+		answerWith((request) -> {
+			throw new IllegalStateException("This replica has no web endpoints");
+		});
+	}
+
+	private InputStream writeError() {
+		String error = this.lastError.get();
+		return new ByteArrayInputStream(((error != null) ? ERROR + error : "").getBytes(StandardCharsets.UTF_8));
+	}
+
+	/** Reads the leader's answer to an empty request. */
+	public static @Nullable String readError(InputStream answer) throws IOException {
+		String text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+		return text.startsWith(ERROR) ? text.substring(ERROR.length()) : null;
 	}
 
 	/**

@@ -184,6 +184,16 @@ public final class ManagedSession implements MqttSession {
 		return this.status.snapshot(this.degradations.current(), this.inbound.needsAttention(), this.loop.failure());
 	}
 
+	/**
+	 * Sets the last error that the snapshot shows while the session stands by, and during
+	 * its first attempt.
+	 * @param cause why another connection for this session fails, or {@code null}
+	 * @param superseded whether another instance has connected since this one's own error
+	 */
+	public void explainStandby(@Nullable String cause, boolean superseded) {
+		this.status.explainStandby(cause, superseded);
+	}
+
 	/** A live view of the counters. */
 	public SessionStatistics statistics() {
 		return this.statistics;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -95,6 +96,10 @@ final class SessionStatus {
 	private volatile BiConsumer<Disconnection, Boolean> failedRounds = (reason, hopeless) -> {
 	};
 
+	private volatile @Nullable String standbyCause;
+
+	private volatile boolean superseded;
+
 	private volatile SessionSnapshot snapshot;
 
 	SessionStatus(MqttSession session, SessionSettings settings, SessionClock clock, SessionStatistics statistics,
@@ -119,11 +124,11 @@ final class SessionStatus {
 	 */
 	SessionSnapshot snapshot(List<Degradation> degradations, boolean attention, @Nullable Error failure) {
 		SessionSnapshot base = this.snapshot;
-		if (degradations.isEmpty() && !attention && failure == null) {
+		String error = shownError(base);
+		if (degradations.isEmpty() && !attention && failure == null && Objects.equals(error, base.lastError())) {
 			return base;
 		}
 		SessionState state = (base.state() == SessionState.ACTIVE) ? SessionState.DEGRADED : base.state();
-		String error = base.lastError();
 		if (failure != null && state != SessionState.STOPPED) {
 			state = SessionState.FAILED;
 			error = "A task of the session thread was aborted by " + failure.getClass().getName()
@@ -132,6 +137,21 @@ final class SessionStatus {
 		return new SessionSnapshot(base.name(), state, base.mode(), base.clientId(), base.broker(), base.since(),
 				base.epoch(), base.connectedAt(), base.connAck(), base.reconnects(), base.sessionsLost(),
 				base.takeovers(), error, base.errors(), base.migration(), degradations);
+	}
+
+	private @Nullable String shownError(SessionSnapshot base) {
+		String cause = this.standbyCause;
+		return switch (base.state()) {
+			case STANDBY -> (cause != null || this.superseded) ? cause : base.lastError();
+			case CONNECTING -> (base.lastError() != null) ? base.lastError() : cause;
+			default -> base.lastError();
+		};
+	}
+
+	/** See {@link ManagedSession#explainStandby}. Any thread. */
+	void explainStandby(@Nullable String cause, boolean superseded) {
+		this.standbyCause = cause;
+		this.superseded = superseded;
 	}
 
 	/** See {@link ManagedSession#onOutage}. Any thread. */

@@ -1,0 +1,78 @@
+package io.gobridge.mqtt.engine.election;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
+import io.gobridge.mqtt.runtime.Backoff;
+import io.gobridge.mqtt.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the last error for a session that stands by, and so makes no attempt of its own.
+ * That is the failure of its second connection. If that connection cannot tell why the
+ * leader of a provided session is disconnected, the leader is asked, since the session's
+ * user may reach any replica. Thread-safe.
+ */
+final class StandbyError {
+
+	private static final Logger logger = LoggerFactory.getLogger(StandbyError.class);
+
+	/** Shared, since an outage may hit all sessions. Each queues one question at most. */
+	private static final Executor QUESTIONS = Threads.pool(4, Duration.ofSeconds(1),
+			(task) -> Threads.daemon("gobridge-mqtt-leader-error", StandbyError.class.getClassLoader(), task));
+
+	private final SessionPort port;
+
+	private final Backoff pauses = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
+
+	/** When the leader may be asked again, or {@code null} for at once. */
+	private @Nullable Long due;
+
+	private boolean asking;
+
+	private @Nullable String ofLeader;
+
+	/** Whether another replica has connected since this one last led. */
+	private boolean superseded;
+
+	StandbyError(SessionPort port) {
+		this.port = port;
+	}
+
+	/** Called after each event, including each read of the lease. Does not wait. */
+	synchronized void update(ElectionFacts facts) {
+		boolean watching = facts.has(ElectionFlag.WATCHING_LEASE);
+		boolean leaderConnected = watching && facts.lease().leaderIs(Connection.CONNECTED);
+		boolean knowsCause = facts.has(ElectionFlag.SESSION_BACKING_OFF)
+				|| (facts.failure() != null && !facts.lease().leaderForbidsProbes());
+		long now = facts.observed().now();
+		if (leaderConnected || facts.observed().connected() || knowsCause) {
+			this.ofLeader = null;
+			this.due = null;
+			this.pauses.reset();
+		}
+		else if (watching && facts.lease().leaderIs(Connection.DISCONNECTED) && this.port.isProvided() && !this.asking
+				&& (this.due == null || now - this.due >= 0)) {
+			this.asking = true;
+			this.due = now + this.pauses.next().toNanos();
+			CompletableFuture.supplyAsync(this.port::askLeaderForError, QUESTIONS).whenComplete(this::answered);
+		}
+		this.superseded = leaderConnected || (watching && this.superseded);
+		this.port.explainStandby((this.ofLeader != null) ? this.ofLeader : facts.failure(), this.superseded);
+	}
+
+	private synchronized void answered(@Nullable String error, @Nullable Throwable failure) {
+		this.asking = false;
+		if (failure != null) {
+			logger.debug("The leader has not told its last error", failure);
+		}
+		else {
+			this.ofLeader = error;
+		}
+	}
+
+}
