@@ -36,6 +36,8 @@ import org.testcontainers.containers.GenericContainer;
 
 import org.springframework.beans.factory.annotation.*;
 import org.springframework.boot.*;
+import org.springframework.boot.ssl.*;
+import org.springframework.boot.ssl.pem.*;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 import org.springframework.context.*;
