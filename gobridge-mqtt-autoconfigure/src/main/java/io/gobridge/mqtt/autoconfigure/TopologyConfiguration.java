@@ -58,11 +58,12 @@ class TopologyConfiguration {
 	}
 
 	@Bean
-	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines) {
+	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
+			ConnectionTrials mqttConnectionTrials) {
 		// Look sessions up by their exact name: a name that an end user has chosen must
 		// not find a similarly spelled session from the properties.
 		return new DefaultMqttTopologyManager(mqttProviderPoll, mqttSessionEngines::session,
-				mqttSessionEngines::template);
+				mqttSessionEngines::template, mqttConnectionTrials::begin);
 	}
 
 	@Bean

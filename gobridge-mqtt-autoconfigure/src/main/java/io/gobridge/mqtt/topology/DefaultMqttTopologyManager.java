@@ -1,6 +1,8 @@
 package io.gobridge.mqtt.topology;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -23,14 +25,18 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 
 	private final Function<String, MqttTemplate> templates;
 
+	private final Function<Map<String, String>, CompletableFuture<Void>> trials;
+
 	/**
-	 * Creates the manager with the functions that find a session and a template by name.
+	 * Creates the manager with the functions that find a session and a template by name,
+	 * and that test a connection.
 	 */
 	public DefaultMqttTopologyManager(ProviderPoll poll, Function<String, MqttSession> sessions,
-			Function<String, MqttTemplate> templates) {
+			Function<String, MqttTemplate> templates, Function<Map<String, String>, CompletableFuture<Void>> trials) {
 		this.poll = poll;
 		this.sessions = sessions;
 		this.templates = templates;
+		this.trials = trials;
 	}
 
 	@Override
@@ -54,6 +60,16 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 	@Override
 	public MqttTemplate template(String name) {
 		return find(this.templates, name);
+	}
+
+	@Override
+	public CompletableFuture<Void> testConnection(Consumer<Map<String, @Nullable Object>> keys) {
+		try {
+			return this.trials.apply(Answer.textOf(keys));
+		}
+		catch (Exception ex) {
+			return CompletableFuture.failedFuture(ex);
+		}
 	}
 
 	/**
