@@ -106,7 +106,7 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 		description.put("message",
 				"Nothing was done. " + next
 						+ ((named != null && !named.equals(broker))
-								? ". There is none to be ended at the broker " + named + ", only those named here" : "")
+								? ". There is none to be ended at that broker, only those named here" : "")
 						+ (stored.isNone() ? "" : ". " + stored.advice()));
 		description.put("clientId", clientId);
 		description.put("broker", broker);

@@ -55,7 +55,7 @@ public record BrokerAddress(boolean tls, boolean webSocket, String host, int por
 			case "ws" -> of(uri, authority, false, true, 80);
 			case "wss" -> of(uri, authority, true, true, 443);
 			case "" -> throw refused(uri, "has no scheme");
-			default -> throw refused(uri, "has the unknown scheme '" + scheme + "'");
+			default -> throw refused(uri, "has an unknown scheme");
 		};
 	}
 

@@ -141,7 +141,18 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 					"Set at least one address, for example mqtt://localhost:1883.");
 		}
 		for (String address : addresses) {
-			BrokerAddress.parse(address);
+			try {
+				BrokerAddress.parse(address);
+			}
+			catch (InvalidSettingException ex) {
+				// A comma in a query or password makes a piece of it an address.
+				if (addresses.size() > 1 && String.join(",", addresses).matches("(?s).*[?@].*")) {
+					throw new InvalidSettingException("url",
+							"is a list whose address number " + (addresses.indexOf(address) + 1) + " is invalid",
+							"Write a comma within an address as %2C, and credentials in the keys username and password.");
+				}
+				throw ex;
+			}
 		}
 	}
 

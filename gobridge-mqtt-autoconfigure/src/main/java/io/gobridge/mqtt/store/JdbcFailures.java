@@ -34,7 +34,12 @@ public final class JdbcFailures {
 	/** String data, right truncation. */
 	private static final String DATA_TRUNCATED = "22001";
 
-	private static final Pattern USER_INFO = Pattern.compile("//[^/@]*@");
+	/** The rest of a URL from its properties on, which MySQL also takes with a host. */
+	private static final Pattern PROPERTIES = Pattern
+		.compile("(?is)(?:[?;]|[(,:]\\s*(?:user|\\w*password\\d?)\\s*=).*");
+
+	/** All between the driver's name and the last "@". */
+	private static final Pattern USER_INFO = Pattern.compile("(?s)^([^/@]*//|jdbc:oracle:\\w+:).*@");
 
 	private final DataSource dataSource;
 
@@ -156,7 +161,7 @@ public final class JdbcFailures {
 	 */
 	private String location() {
 		String known = (this.url != null) ? this.url : configuredUrl();
-		return (known != null) ? USER_INFO.matcher(known.split("[?;]", 2)[0]).replaceFirst("//")
+		return (known != null) ? USER_INFO.matcher(PROPERTIES.matcher(known).replaceFirst("")).replaceFirst("$1")
 				: "of the " + ClassNames.ofInstance(this.dataSource);
 	}
 

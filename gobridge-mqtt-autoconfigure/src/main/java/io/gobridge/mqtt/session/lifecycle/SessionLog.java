@@ -11,6 +11,7 @@ import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ConnectionEpoch;
@@ -88,7 +89,7 @@ final class SessionLog {
 	}
 
 	void dialling(String address) {
-		logger.debug("Session '{}' dials {}", this.name, address);
+		logger.debug("Session '{}' dials {}", this.name, BrokerAddress.shown(address));
 	}
 
 	void connected(String broker, String clientId, ConnectionEpoch epoch) {

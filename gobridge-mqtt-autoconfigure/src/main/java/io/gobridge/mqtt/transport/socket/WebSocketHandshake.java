@@ -64,8 +64,10 @@ final class WebSocketHandshake {
 	private static void check(String[] lines, String key) throws IOException {
 		String[] status = lines[0].split(" ", 3);
 		if (status.length < 2 || !status[0].startsWith("HTTP/1.") || !"101".equals(status[1])) {
+			// A server may repeat the request, whose query can hold a token.
+			String answer = BrokerAddress.shown(lines[0]);
 			throw new IOException("WebSocket handshake: the server answered '"
-					+ LogText.escaped(lines[0].substring(0, Math.min(lines[0].length(), 80))) + "'");
+					+ LogText.escaped(answer.substring(0, Math.min(answer.length(), 80))) + "'");
 		}
 		Map<String, String> fields = new HashMap<>();
 		for (String line : Arrays.asList(lines).subList(1, lines.length)) {
