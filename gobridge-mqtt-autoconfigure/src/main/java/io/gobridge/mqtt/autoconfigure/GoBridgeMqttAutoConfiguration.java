@@ -216,7 +216,8 @@ public final class GoBridgeMqttAutoConfiguration {
 			SessionAdmission admission = new SessionAdmission(settings::provided, mqttSessionNames::covers,
 					() -> mqttSessionStores.assignments().stream().map(StoreAssignment::settings).toList(),
 					properties.getTopology().getMaxSessions());
-			mqttProviderPoll.giveSessionsTo(all.provide(blueprint, admission, factory, mqttRouteRegistry.provided()));
+			mqttProviderPoll.giveSessionsTo(all.provide(blueprint, admission, factory, mqttRouteRegistry.provided(),
+					mqttProviderPoll::freshAnswer));
 		}
 		mqttSessionStores.share(all, new StoreOwners(properties, environment)::of);
 		mqttLocalChangeWarning.sharedIf((name) -> all.get(name).mayRunElsewhere());

@@ -108,9 +108,9 @@ final class StoreInventoryConfiguration {
 
 	@Bean(PROVIDED_DATA)
 	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, ApplicationParts mqttApplicationParts,
-			SessionEngines mqttSessionEngines, ReplicaImports mqttReplicaImports) {
+			SessionEngines mqttSessionEngines, ReplicaImports mqttReplicaImports, MqttProperties properties) {
 		return new ProvidedData(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.problems(),
-				mqttReplicaImports::areRunning, SessionClock.SYSTEM);
+				mqttReplicaImports::areRunning, properties.getTopology().getRefreshInterval(), SessionClock.SYSTEM);
 	}
 
 	/**

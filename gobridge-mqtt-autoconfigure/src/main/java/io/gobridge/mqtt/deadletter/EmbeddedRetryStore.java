@@ -51,6 +51,12 @@ public final class EmbeddedRetryStore implements RetryStore {
 		return transaction.sizes(SCHEDULE);
 	}
 
+	/** Deletes all messages of this owner. */
+	public void erase(StoreTransaction transaction) {
+		transaction.clear(this.schedule);
+		transaction.clear(this.messages);
+	}
+
 	@Override
 	public CompletableFuture<Void> add(DeadLetter message, Instant due) {
 		byte[] content = DeadLetterCodec.encode(message);

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ public final class InboxMarks {
 
 	/** Sets or removes a mark. The returned future never fails. */
 	public CompletableFuture<Void> update(String session, boolean marked) {
-		Path file = this.settings.path().resolve(this.settings.inbox(session).getFileName() + SUFFIX);
+		Path file = file(session);
 		try {
 			if (!marked) {
 				Files.deleteIfExists(file);
@@ -98,6 +99,25 @@ public final class InboxMarks {
 				warn(session, failure);
 			}
 		}).exceptionally((failure) -> null);
+	}
+
+	/**
+	 * Removes a mark and waits for that. Unlike {@link #update}, it throws if it fails.
+	 */
+	public void erase(String session) {
+		if (this.embedded != null) {
+			Futures.join(this.embedded.updateIfPresent((transaction) -> transaction.remove(TABLE, session)));
+		}
+		try {
+			Files.deleteIfExists(file(session));
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	private Path file(String session) {
+		return this.settings.path().resolve(this.settings.inbox(session).getFileName() + SUFFIX);
 	}
 
 	private void warn(String session, Throwable failure) {

@@ -30,7 +30,7 @@ public final class InboxName {
 		return settings.provided() ? ofProvided(settings.session().name()) : settings.session().name();
 	}
 
-	static String ofProvided(String session) {
+	public static String ofProvided(String session) {
 		return PROVIDED + TO_ESCAPE.matcher(session).replaceAll("_$0").toLowerCase(Locale.ROOT);
 	}
 

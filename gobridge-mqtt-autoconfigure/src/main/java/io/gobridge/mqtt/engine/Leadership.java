@@ -14,6 +14,7 @@ import io.gobridge.mqtt.actuate.ReplicaStatus;
 import io.gobridge.mqtt.engine.election.ElectionFacts;
 import io.gobridge.mqtt.engine.election.LeaderTracker;
 import io.gobridge.mqtt.engine.election.ReplicaRole;
+import io.gobridge.mqtt.replica.lease.ErasureGuard;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
@@ -32,6 +33,8 @@ import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import static org.awaitility.Awaitility.await;
 
 /**
  * Competes for the leadership of one replicated session. The leader is the replica that
@@ -106,6 +109,10 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	 */
 	void continueFrom(Leadership previous) {
 		this.candidate.continueFrom(previous.candidate);
+	}
+
+	ErasureGuard guard() {
+		return this.candidate.guard();
 	}
 
 	@Override
@@ -196,13 +203,16 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			LeaseRow row = standby.look(() -> this.assembly.parts.losses().addAndLog(Loss.LEASE_WENT_BACK, null));
 			LeaseRow before = this.seen;
 			this.seen = row;
+			if (standby.isInDoubt()) {
+				return null;
+			}
 			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
 			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(),
 					this.precondition.allows(row));
-			Lease won = fit ? standby.take(this::renewed) : null;
+			Lease won = guard().allowsTaking(row, fit) ? standby.take(this::renewed) : null;
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			if (won != null) {
 				report(standby.takeLostRenewals());

@@ -6,17 +6,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.engine.SessionAdmission.Version;
 import io.gobridge.mqtt.route.ProvidedRoutes;
+import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.topology.SessionTarget;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +49,13 @@ public final class ProvidedSessions implements SessionTarget {
 
 	private final ProvidedRoutes routes;
 
+	/** Asks the providers, and completes when their answer is applied. */
+	private final Supplier<CompletableFuture<Void>> freshAnswer;
+
+	private final Rivals rivals = new Rivals();
+
+	private volatile @Nullable AcceptedClients accepted;
+
 	private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
 	/** Guards the changes of the fields below, and of each {@link Slot}. */
@@ -64,6 +77,14 @@ public final class ProvidedSessions implements SessionTarget {
 
 	private volatile Map<String, Version> wanted = Map.of();
 
+	/** The session names in the latest answer, including those of refused entries. */
+	private Set<String> entered = Set.of();
+
+	/**
+	 * The sessions whose data is being deleted, and which must not be created meanwhile.
+	 */
+	private final Set<String> erasing = new HashSet<>();
+
 	/**
 	 * The session names in the answer that is being applied, and the names of sessions
 	 * that are still stopping.
@@ -84,28 +105,35 @@ public final class ProvidedSessions implements SessionTarget {
 	private boolean closed;
 
 	ProvidedSessions(SessionEngines engines, EngineSettings blueprint, SessionAdmission admission, Factory factory,
-			ProvidedRoutes routes) {
+			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer) {
 		this.engines = engines;
 		this.blueprint = blueprint;
 		this.admission = admission;
 		this.factory = factory;
 		this.routes = routes;
+		this.freshAnswer = freshAnswer;
+	}
+
+	/** Sets the records that decide between rivals. Called before the first answer. */
+	public void decideBy(AcceptedClients accepted) {
+		this.accepted = accepted;
 	}
 
 	@Override
 	public Outcome prepare(Map<String, Map<String, String>> entries, Set<String> invalid, Runnable progress) {
 		// Admission runs outside the lock, since it calls the application's beans.
-		SessionAdmission.Result admitted = this.admission.admit(this.wanted, entries, invalid);
+		SessionAdmission.Result admitted = this.admission.admit(this.wanted, entries, invalid, this.rivals.records());
 		return this.lock.get(() -> {
 			this.progress = progress;
 			this.wanted = admitted.wanted();
 			Map<String, Cause> refused = new HashMap<>(admitted.refused());
 			if (!this.closed) {
 				change(refused);
+				Optional.ofNullable(this.accepted)
+					.ifPresent((store) -> this.rivals.lookUp(admitted, store, this::applyAgain));
 			}
-			this.names = Stream.of(entries.keySet(), invalid, this.slots.keySet())
-				.flatMap(Set::stream)
-				.collect(Collectors.toSet());
+			this.entered = Stream.concat(entries.keySet().stream(), invalid.stream()).collect(Collectors.toSet());
+			this.names = Stream.concat(this.entered.stream(), this.slots.keySet().stream()).collect(Collectors.toSet());
 			Set<String> changing = new HashSet<>(this.wanted.keySet());
 			changing.addAll(this.slots.keySet());
 			this.slots.values()
@@ -114,6 +142,10 @@ public final class ProvidedSessions implements SessionTarget {
 				.forEach((slot) -> changing.remove(slot.name));
 			return new Outcome(refused, this.wanted.keySet(), changing);
 		});
+	}
+
+	private void applyAgain() {
+		Threads.start("gobridge-mqtt-topology-change", this.loader, this.progress);
 	}
 
 	private void change(Map<String, Cause> refused) {
@@ -148,11 +180,11 @@ public final class ProvidedSessions implements SessionTarget {
 	}
 
 	/**
-	 * Creates a session, unless a session with the same name or client identifier is
-	 * still stopping.
+	 * Creates a session, unless it is being erased, or a session with the same name or
+	 * client identifier is still stopping.
 	 */
 	private void createUnlessBlocked(String name, Version version) {
-		if (this.slots.values()
+		if (this.erasing.contains(name) || this.slots.values()
 			.stream()
 			.anyMatch((slot) -> slot.engine.isLeaving()
 					&& SessionAdmission.clash(version.settings(), slot.engine.settings()) != null)) {
@@ -161,8 +193,10 @@ public final class ProvidedSessions implements SessionTarget {
 		this.routes.addSession(name);
 		SessionEngine engine = this.factory.create(version.settings());
 		Leadership previous = this.predecessors.remove(name);
-		if (previous != null && engine.leadership() != null) {
-			engine.leadership().continueFrom(previous);
+		Leadership leadership = engine.leadership();
+		if (leadership != null) {
+			Optional.ofNullable(previous).ifPresent(leadership::continueFrom);
+			leadership.guard().askWith(() -> this.freshAnswer.get().thenApply((none) -> this.wanted.containsKey(name)));
 		}
 		this.engines.directory().ifPresent((directory) -> directory.admit(engine));
 		if (this.running) {
@@ -209,7 +243,46 @@ public final class ProvidedSessions implements SessionTarget {
 
 	@Override
 	public CompletableFuture<Void> started() {
+		CompletableFuture<Void> decided = this.rivals.decided();
+		return decided.isDone() ? admittedStarted()
+				: decided.thenComposeAsync((none) -> admittedStarted(), CallerThreads.SHARED);
+	}
+
+	private CompletableFuture<Void> admittedStarted() {
 		return this.lock.get(() -> CompletableFuture.allOf(this.unstarted.values().toArray(CompletableFuture[]::new)));
+	}
+
+	/**
+	 * Runs a step of a session's erasure, and keeps that session from being created
+	 * meanwhile.
+	 * @return the step's result, or {@code false} if the session is still stopping
+	 * @throws IllegalArgumentException if no provided session can have the name
+	 * @throws IllegalStateException if the latest answer has the session
+	 */
+	public boolean whileRemoved(String name, BooleanSupplier step) {
+		if (this.admission.refusalOfName(name) != null) {
+			throw new IllegalArgumentException("Only a provided session can be erased, and '" + LogText.escaped(name)
+					+ "' is reserved for a configured session, or no valid name");
+		}
+		boolean stopped = this.lock.get(() -> {
+			if (this.entered.contains(name)) {
+				throw notErasable(name, "a provider still declares it. Remove it there first");
+			}
+			return !this.slots.containsKey(name) && this.erasing.add(name);
+		});
+		try {
+			return stopped && step.getAsBoolean();
+		}
+		finally {
+			if (stopped && this.lock.get(() -> this.erasing.remove(name) && this.entered.contains(name))) {
+				applyAgain();
+			}
+		}
+	}
+
+	public static IllegalStateException notErasable(String name, String reason) {
+		return new IllegalStateException(
+				"The session '" + LogText.escaped(name) + "' cannot be erased, since " + reason);
 	}
 
 	/**
@@ -349,10 +422,10 @@ public final class ProvidedSessions implements SessionTarget {
 			if (!this.engine.isLeaving()) {
 				this.work = CompletableFuture.allOf(this.work, this.engine.leave());
 				Version next = ProvidedSessions.this.wanted.get(this.name);
-				Leadership leadership = this.engine.leadership();
-				if (leadership != null
-						&& (next == null || !SessionAdmission.isSameClient(next.settings(), this.engine.settings()))) {
-					leadership.expectNoSuccessor();
+				if (next == null || !SessionAdmission.isSameClient(next.settings(), this.engine.settings())) {
+					Optional.ofNullable(this.engine.leadership()).ifPresent(Leadership::expectNoSuccessor);
+					Optional.ofNullable(ProvidedSessions.this.accepted)
+						.ifPresent((store) -> store.release(this.name, BrokerClient.of(this.engine.settings())));
 				}
 				logger.info("Session '{}' stops, since the topology providers have {} it", this.name,
 						(next != null) ? "changed" : "removed");

@@ -1,9 +1,11 @@
 package io.gobridge.mqtt.engine;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -11,15 +13,15 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which of the sessions that the topology providers declare are to run. A session
- * whose new entry is refused keeps its previous version, and a new entry never displaces
- * an existing session. For one thread at a time.
+ * whose new entry is refused keeps its previous version, and a configured session always
+ * wins. Of two rivals for one client, the one that the broker has accepted wins, or else
+ * the one that already runs. For one thread at a time.
  */
 public final class SessionAdmission {
 
@@ -55,41 +57,29 @@ public final class SessionAdmission {
 	/**
 	 * Computes the sessions that are to run, without side effects. An unchanged entry
 	 * keeps its {@link Version} object.
+	 * @param accepted see {@link Rivals#records}
 	 */
-	Result admit(Map<String, Version> previous, Map<String, Map<String, String>> entries, Set<String> invalid) {
-		Map<String, Version> wanted = new LinkedHashMap<>(previous);
-		wanted.keySet().removeIf((name) -> !entries.containsKey(name) && !invalid.contains(name));
-		Map<String, Cause> refused = new HashMap<>();
-		entries.forEach((name, keys) -> {
-			Version known = previous.get(name);
-			Cause unfit = (known != null) ? null : refusalOfNew(name, wanted.size());
-			if (unfit != null) {
-				refused.put(name, unfit);
-			}
-			else if (known == null || !known.keys.equals(keys)) {
-				try {
-					wanted.put(name, new Version(keys, this.settings.apply(name, keys)));
-				}
-				catch (MqttConfigurationException ex) {
-					// The entry is at fault: inherited keys were checked at the start.
-					refused.put(name, Cause.own(cause(name, ex).summary()));
-				}
-				catch (RuntimeException ex) {
-					refused.put(name, cause(name, ex));
-				}
-			}
-		});
-		// Repeat until no clash is left: a refused entry reverts to its previous version,
-		// which may clash with another new entry.
-		for (Map<String, Cause> clashes = clashes(previous, wanted); !clashes.isEmpty(); clashes = clashes(previous,
-				wanted)) {
-			refused.putAll(clashes);
-			clashes.keySet().forEach((name) -> wanted.compute(name, (key, version) -> previous.get(key)));
+	Result admit(Map<String, Version> previous, Map<String, Map<String, String>> entries, Set<String> invalid,
+			Map<String, Optional<BrokerClient>> accepted) {
+		Round round = new Round(previous, accepted);
+		round.wanted.keySet().removeIf((name) -> !entries.containsKey(name) && !invalid.contains(name));
+		Map<String, Map<String, String>> left = new LinkedHashMap<>(entries);
+		// A refused rival leaves its place to an entry beyond the limit.
+		do {
+			left.entrySet().removeIf((entry) -> round.enter(entry.getKey(), entry.getValue()));
+			round.settleClashes();
 		}
-		return new Result(wanted, refused);
+		while (!left.isEmpty() && round.wanted.size() < this.maxSessions && round.isDecided());
+		Cause full = new Cause(
+				"there are " + this.maxSessions
+						+ " provided sessions already. Remove one, or raise gobridge.mqtt.topology.max-sessions",
+				null, "the application has reached gobridge.mqtt.topology.max-sessions");
+		left.keySet().forEach((name) -> round.refused.put(name, full));
+		return new Result(round.wanted, round.refused, round.rivals, round.isDecided());
 	}
 
-	private @Nullable Cause refusalOfNew(String name, int sessions) {
+	/** Says why no provided session can have a name, or returns {@code null}. */
+	@Nullable Cause refusalOfName(String name) {
 		if (!FIT_NAME.matcher(name).matches()) {
 			return Cause.own("its name is unfit. Use up to 64 ASCII letters, digits, underscores, dots and dashes, "
 					+ "with no dot or dash at the beginning, and no name of a Windows device");
@@ -98,44 +88,7 @@ public final class SessionAdmission {
 			return Cause.own(
 					"its name is reserved for a configured session, whatever the case and punctuation. Choose another");
 		}
-		return (sessions < this.maxSessions) ? null
-				: new Cause("there are " + this.maxSessions
-						+ " provided sessions already. Remove one, or raise gobridge.mqtt.topology.max-sessions", null,
-						"the application has reached gobridge.mqtt.topology.max-sessions");
-	}
-
-	private Map<String, Cause> clashes(Map<String, Version> previous, Map<String, Version> wanted) {
-		List<EngineSettings> configured = this.existing.get()
-			.stream()
-			.filter((session) -> !session.provided())
-			.toList();
-		Map<String, Cause> clashes = new HashMap<>();
-		wanted.forEach((name, version) -> {
-			if (version != previous.get(name)) {
-				Stream<EngineSettings> rivals = wanted.values()
-					.stream()
-					.filter((other) -> other != version && !wasFirst(version, other, previous))
-					.map((other) -> other.settings);
-				Stream.concat(configured.stream(), rivals)
-					.flatMap((other) -> Stream.ofNullable(clash(version.settings, other)))
-					.findFirst()
-					.ifPresent((cause) -> clashes.put(name, cause));
-			}
-		});
-		return clashes;
-	}
-
-	/**
-	 * Whether, of two sessions that want the same name or client identifier, only the
-	 * first already had it.
-	 */
-	private static boolean wasFirst(Version one, Version other, Map<String, Version> previous) {
-		return had(one, other, previous) && !had(other, one, previous);
-	}
-
-	private static boolean had(Version one, Version other, Map<String, Version> previous) {
-		Version before = previous.get(one.settings.session().name());
-		return before != null && clash(before.settings, other.settings) != null;
+		return null;
 	}
 
 	/** Says why a session cannot run beside another, or returns {@code null}. */
@@ -158,29 +111,9 @@ public final class SessionAdmission {
 	}
 
 	static boolean isSameClient(EngineSettings one, EngineSettings other) {
-		String clientId = one.session().clientId();
-		return !clientId.isEmpty() && clientId.equals(other.session().clientId()) && shareBroker(one, other);
-	}
-
-	private static boolean shareBroker(EngineSettings one, EngineSettings other) {
-		String cluster = one.stores().clusterId();
-		return (cluster != null && cluster.equals(other.stores().clusterId()))
-				|| addresses(one).anyMatch((own) -> addresses(other).anyMatch((rival) -> isOneBroker(own, rival)));
-	}
-
-	private static Stream<BrokerAddress> addresses(EngineSettings settings) {
-		return settings.session().addresses().stream().map(BrokerAddress::parse);
-	}
-
-	/**
-	 * Guesses whether two addresses reach the same broker. On one host, different ports
-	 * with different schemes are taken for listeners of one broker. With the same scheme,
-	 * they are taken for separate brokers, as at a hosting provider.
-	 */
-	private static boolean isOneBroker(BrokerAddress one, BrokerAddress other) {
-		boolean sameHost = one.host().equalsIgnoreCase(other.host()) || (one.isLoopback() && other.isLoopback());
-		boolean sameScheme = one.tls() == other.tls() && one.webSocket() == other.webSocket();
-		return sameHost && (one.port() == other.port() || !sameScheme);
+		// Comparing the identifiers first spares parsing the addresses of every pair.
+		return one.session().clientId().equals(other.session().clientId())
+				&& BrokerClient.of(one).isSameAs(BrokerClient.of(other));
 	}
 
 	/**
@@ -195,8 +128,140 @@ public final class SessionAdmission {
 		return Cause.of("its creation threw", failure);
 	}
 
-	/** The sessions that are to run, and the causes of refusals, by name. */
-	record Result(Map<String, Version> wanted, Map<String, Cause> refused) {
+	/** The admission of one answer. */
+	private final class Round {
+
+		private final Map<String, Version> previous;
+
+		private final Map<String, Optional<BrokerClient>> accepted;
+
+		private final Map<String, Version> wanted;
+
+		private final Map<String, Cause> refused = new HashMap<>();
+
+		private final Set<String> rivals = new HashSet<>();
+
+		Round(Map<String, Version> previous, Map<String, Optional<BrokerClient>> accepted) {
+			this.previous = previous;
+			this.accepted = accepted;
+			this.wanted = new LinkedHashMap<>(previous);
+		}
+
+		/**
+		 * Accepts or refuses an entry. Returns {@code false} if there is no room for it.
+		 */
+		boolean enter(String name, Map<String, String> keys) {
+			Version known = this.previous.get(name);
+			Cause unfit = (known != null) ? null : refusalOfName(name);
+			if (unfit != null) {
+				this.refused.put(name, unfit);
+			}
+			else if (known == null && this.wanted.size() >= SessionAdmission.this.maxSessions) {
+				return false;
+			}
+			else if (known == null || !known.keys.equals(keys)) {
+				try {
+					this.wanted.put(name, new Version(keys, SessionAdmission.this.settings.apply(name, keys)));
+				}
+				catch (MqttConfigurationException ex) {
+					// The entry is at fault: inherited keys were checked at the start.
+					this.refused.put(name, Cause.own(cause(name, ex).summary()));
+				}
+				catch (RuntimeException ex) {
+					this.refused.put(name, cause(name, ex));
+				}
+			}
+			return true;
+		}
+
+		/**
+		 * Refuses sessions until no clash is left. A refused entry reverts to its
+		 * previous version, which may clash with another new entry.
+		 */
+		void settleClashes() {
+			for (Map<String, Cause> losers = losers(); !losers.isEmpty(); losers = losers()) {
+				this.refused.putAll(losers);
+				losers.keySet()
+					.forEach((name) -> this.wanted.computeIfPresent(name,
+							(key, version) -> isNew(version) ? this.previous.get(key) : null));
+			}
+		}
+
+		private boolean isNew(Version version) {
+			return version != this.previous.get(version.name());
+		}
+
+		private Map<String, Cause> losers() {
+			List<EngineSettings> configured = SessionAdmission.this.existing.get()
+				.stream()
+				.filter((session) -> !session.provided())
+				.toList();
+			List<Version> entered = this.wanted.values().stream().filter(this::isNew).toList();
+			Map<String, Cause> losers = new HashMap<>();
+			for (Version version : entered) {
+				configured.stream()
+					.flatMap((other) -> Stream.ofNullable(clash(version.settings, other)))
+					.findFirst()
+					.ifPresent((cause) -> losers.put(version.name(), cause));
+			}
+			if (losers.isEmpty()) {
+				entered.forEach((version) -> this.wanted.values()
+					.stream()
+					.filter((other) -> other != version)
+					.forEach((other) -> {
+						compare(version, other, losers);
+						compare(other, version, losers);
+					}));
+			}
+			return losers;
+		}
+
+		private void compare(Version one, Version other, Map<String, Cause> losers) {
+			Cause clash = clash(one.settings, other.settings);
+			if (clash != null) {
+				this.rivals.add(one.name());
+				if (!wins(one, other)) {
+					losers.putIfAbsent(one.name(), clash);
+				}
+			}
+		}
+
+		private boolean wins(Version one, Version other) {
+			boolean known = this.accepted.containsKey(one.name()) && this.accepted.containsKey(other.name());
+			return (known && wasAccepted(one, other) != wasAccepted(other, one)) ? wasAccepted(one, other)
+					: had(one, other) && !had(other, one);
+		}
+
+		/**
+		 * Whether a broker has accepted a session with the name or client that both want.
+		 */
+		private boolean wasAccepted(Version one, Version other) {
+			return this.accepted.getOrDefault(one.name(), Optional.empty())
+				.filter((client) -> one.name().equalsIgnoreCase(other.name())
+						|| (client.isSameAs(BrokerClient.of(one.settings))
+								&& client.isSameAs(BrokerClient.of(other.settings))))
+				.isPresent();
+		}
+
+		/** Whether a session already runs with the name or client that both want. */
+		private boolean had(Version one, Version other) {
+			Version before = this.previous.get(one.name());
+			return before != null && clash(before.settings, other.settings) != null;
+		}
+
+		boolean isDecided() {
+			return this.accepted.keySet().containsAll(this.rivals);
+		}
+
+	}
+
+	/**
+	 * The sessions that are to run, and the causes of refusals, by name.
+	 *
+	 * @param rivals the provided sessions that have clashed with one another
+	 * @param decided whether all rivals have been looked up in the store
+	 */
+	record Result(Map<String, Version> wanted, Map<String, Cause> refused, Set<String> rivals, boolean decided) {
 	}
 
 	/**
@@ -212,6 +277,10 @@ public final class SessionAdmission {
 		private Version(Map<String, String> keys, EngineSettings settings) {
 			this.keys = keys;
 			this.settings = settings;
+		}
+
+		String name() {
+			return this.settings.session().name();
 		}
 
 		EngineSettings settings() {

@@ -3,7 +3,10 @@ package io.gobridge.mqtt.engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.DeadLetterLevel;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
@@ -55,6 +58,8 @@ import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionHistory;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
+import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
+import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.session.lifecycle.RecoveryReconnect;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
@@ -155,6 +160,9 @@ final class SessionAssembly {
 	 */
 	volatile Turn turn;
 
+	/** Runs once, when the broker next accepts the session. */
+	final AtomicReference<@Nullable Runnable> onNextConnection = new AtomicReference<>();
+
 	/**
 	 * Creates the components.
 	 * @param shared for a publish-only session, the loss counters of its main session;
@@ -220,7 +228,12 @@ final class SessionAssembly {
 		this.session = new ManagedSession(this.handle, settings.session(),
 				(second != null) ? second.sequencer()::dialSession : dialler, identifiers, this.router,
 				this.replies.requests(), (this.history != null) ? this.history : SessionHistory.NONE,
-				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, ports.events(), this.callers);
+				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, (event) -> announce(event, ports),
+				this.callers);
+		if (leadership != null) {
+			Stream.concat(Stream.of(this), Stream.ofNullable(this.publishing))
+				.forEach((sender) -> sender.messages.refuseWhile(leadership.guard()::isInDoubt));
+		}
 		if (leadership != null || second != null) {
 			this.session.onFailedRound((reason, hopeless) -> this.coordinator.report(ElectionFacts::sessionFailed));
 		}
@@ -235,6 +248,13 @@ final class SessionAssembly {
 						this.callers, CLOCK) : null,
 				() -> this.turn.refusal(), losses, this.pauses, leadership, this::publishingProblems,
 				new TopologyReport(this.handle.degradations().ofProcess(), CLOCK), settings.provided());
+	}
+
+	private void announce(MqttSessionEvent event, EnginePorts ports) {
+		if (event instanceof MqttSessionConnectedEvent) {
+			Optional.ofNullable(this.onNextConnection.getAndSet(null)).ifPresent(Runnable::run);
+		}
+		ports.events().accept(event);
 	}
 
 	private static MqttTemplate template(SessionAssembly sender, EnginePorts ports, DurablePublishing durable) {

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import static org.awaitility.Awaitility.await;
+
 /**
  * Starts and stops the components of one session, which {@link SessionAssembly} creates.
  * Lives as long as the context, or until a provider changes or removes the session. It
@@ -84,6 +86,9 @@ public final class SessionEngine implements AutoCloseable {
 	private volatile Takeover takeover;
 
 	private volatile boolean leaving;
+
+	private volatile Runnable opened = () -> {
+	};
 
 	/**
 	 * Assembles an engine.
@@ -143,6 +148,18 @@ public final class SessionEngine implements AutoCloseable {
 	/** Whether it stops for good, since its provider has changed or removed it. */
 	public boolean isLeaving() {
 		return this.leaving;
+	}
+
+	/**
+	 * Sets callbacks, which must not block. Called before the start.
+	 * @param opened called each time that this instance opens the session's stores
+	 * @param accepted called after that, when the broker first accepts the session
+	 */
+	public void onUse(Runnable opened, Runnable accepted) {
+		this.opened = () -> {
+			opened.run();
+			this.assembly.onNextConnection.set(accepted);
+		};
 	}
 
 	public Takeover takeover() {
@@ -526,6 +543,7 @@ public final class SessionEngine implements AutoCloseable {
 	private void open(Grant grant) {
 		this.assembly.workProblems.start();
 		this.assembly.store.open();
+		this.opened.run();
 		warnIfDeadLettersAreDropped();
 		if (this.assembly.history != null) {
 			this.assembly.history.renew();

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -85,8 +86,8 @@ public final class SessionEngines implements AutoCloseable {
 	 * @param blueprint the settings that those sessions inherit
 	 */
 	public SessionTarget provide(EngineSettings blueprint, SessionAdmission admission, ProvidedSessions.Factory factory,
-			ProvidedRoutes routes) {
-		ProvidedSessions sessions = new ProvidedSessions(this, blueprint, admission, factory, routes);
+			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer) {
+		ProvidedSessions sessions = new ProvidedSessions(this, blueprint, admission, factory, routes, freshAnswer);
 		this.provided = sessions;
 		return sessions;
 	}
@@ -101,7 +102,8 @@ public final class SessionEngines implements AutoCloseable {
 		return Optional.ofNullable(this.directory);
 	}
 
-	private Optional<ProvidedSessions> provided() {
+	/** The provided sessions, if there is a provider. */
+	public Optional<ProvidedSessions> provided() {
 		return Optional.ofNullable(this.provided);
 	}
 

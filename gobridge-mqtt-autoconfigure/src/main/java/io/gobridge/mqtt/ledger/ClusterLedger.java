@@ -73,6 +73,13 @@ public final class ClusterLedger implements SubscriptionLedger {
 		this.ours = ours;
 	}
 
+	/**
+	 * Whether a ledger has a history under an identity, and not only a forward. Blocks.
+	 */
+	public static boolean hasHistory(SubscriptionLedger ledger, LedgerIdentity identity) {
+		return StoredHistory.of(identity, ledger, ledger.read(identity).join()).content().isPresent();
+	}
+
 	/** Reads a history without following forwards or moving anything. */
 	@Override
 	public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity) {

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.outbox.Outbox.Listed;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreTransaction;
 import jakarta.validation.constraints.Size;
@@ -84,6 +85,12 @@ public final class EmbeddedOutbox implements Outbox {
 	 */
 	public static Map<String, Long> countByName(StoreTransaction transaction) {
 		return transaction.sizes(MESSAGES);
+	}
+
+	/** Deletes an outbox with all its messages. */
+	public static void erase(StoreTransaction transaction, String name) {
+		transaction.clear(MESSAGES + name);
+		transaction.remove(FORMAT, name);
 	}
 
 	@Override

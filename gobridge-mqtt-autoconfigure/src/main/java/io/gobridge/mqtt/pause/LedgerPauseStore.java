@@ -32,7 +32,11 @@ record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity,
 
 	/** Leaves the broker out of the identity, so that a pause outlasts a new address. */
 	static LedgerPauseStore of(SubscriptionLedger ledger, String clientId) {
-		return new LedgerPauseStore(ledger, LedgerIdentity.ofCluster(PREFIX, clientId), null);
+		return new LedgerPauseStore(ledger, identityOf(clientId), null);
+	}
+
+	static LedgerIdentity identityOf(String clientId) {
+		return LedgerIdentity.ofCluster(PREFIX, clientId);
 	}
 
 	@Override

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.pause;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
@@ -49,6 +50,31 @@ public final class PauseStores {
 	 */
 	public @Nullable LedgerIdentity history() {
 		return (this.ledger instanceof LedgerPauseStore stored) ? stored.identity() : null;
+	}
+
+	/**
+	 * The identity under which a ledger would store the pauses of a client identifier.
+	 */
+	public static LedgerIdentity historyOf(String clientId) {
+		return LedgerPauseStore.identityOf(clientId);
+	}
+
+	/** Deletes the pauses of the given session from the directory. Blocks. */
+	public void eraseFromDirectory(String session) {
+		if (this.directory != null) {
+			erase(this.directory, (pause) -> pause.session().equals(session));
+		}
+	}
+
+	/** Deletes the pauses of the given client identifier from the ledger. Blocks. */
+	public void eraseFromLedger(String clientId) {
+		if (this.ledger instanceof LedgerPauseStore own) {
+			erase(LedgerPauseStore.of(own.ledger(), clientId), (pause) -> true);
+		}
+	}
+
+	private static void erase(PauseStore store, Predicate<Pause> wanted) {
+		store.read().join().stream().filter(wanted).forEach((pause) -> store.remove(pause).join());
 	}
 
 	/**

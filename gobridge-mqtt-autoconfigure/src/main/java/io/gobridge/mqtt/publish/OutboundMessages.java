@@ -88,6 +88,8 @@ public final class OutboundMessages implements OutboundFlow {
 	/** Whether a refusal since the last stop has been logged. */
 	private final AtomicBoolean refused = new AtomicBoolean();
 
+	private volatile BooleanSupplier mayBeErased = () -> false;
+
 	private final PublishRateLimiter limiter;
 
 	private final SessionLoop loop;
@@ -417,7 +419,23 @@ public final class OutboundMessages implements OutboundFlow {
 		}
 	}
 
+	/** Has new publishes refused while the session may have been erased. */
+	public void refuseWhile(BooleanSupplier mayBeErased) {
+		this.mayBeErased = mayBeErased;
+	}
+
+	/** Returns the refusal that {@link #refuseWhile} demands now, or {@code null}. */
+	public @Nullable MqttPublishException refusalOfErased(String topic) {
+		return !this.mayBeErased.getAsBoolean() ? null : MqttPublishException.of(Kind.STOPPED, topic,
+				"was not sent: the session may have been erased, and no topology provider has declared it since", false,
+				null);
+	}
+
 	private @Nullable MqttPublishException accept(PendingPublish pending) {
+		MqttPublishException erased = refusalOfErased(pending.topic());
+		if (erased != null) {
+			return erased;
+		}
 		if (this.life != Life.OPEN) {
 			return PublishResults.failure(pending, Kind.STOPPED, "the session is stopped");
 		}

@@ -202,6 +202,14 @@ public final class EmbeddedStore implements AutoCloseable {
 				: CompletableFuture.completedFuture(absent);
 	}
 
+	/** Like {@link #inspect}, for a deletion, which needs no store to be created. */
+	public CompletableFuture<Boolean> updateIfPresent(Consumer<StoreTransaction> operation) {
+		return inspect((transaction) -> {
+			operation.accept(transaction);
+			return true;
+		}, false);
+	}
+
 	/**
 	 * Runs an operation and waits for it.
 	 * @param <T> the type of the result

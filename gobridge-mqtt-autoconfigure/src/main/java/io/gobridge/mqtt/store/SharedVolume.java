@@ -45,6 +45,9 @@ public interface SharedVolume {
 	 */
 	long survivingRenewals();
 
+	/** Reports lost commits as soon as it is certain that no erasure has deleted them. */
+	void unlessErased(Runnable report);
+
 	/** Stores all buffered writes, unless the lease has ended. */
 	void flush();
 

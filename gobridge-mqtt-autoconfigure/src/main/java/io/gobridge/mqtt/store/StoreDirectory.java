@@ -3,12 +3,18 @@ package io.gobridge.mqtt.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
 import io.gobridge.mqtt.Runbook;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.FileSystemUtils;
 
 /**
  * A directory of {@link FrameFile}s that this process has locked. Internal.
@@ -174,6 +180,38 @@ public final class StoreDirectory {
 	/** Says what a failure means and how to fix it; the action is a past participle. */
 	public StoreException explain(String action, IOException failure) {
 		return this.failures.io(action, failure);
+	}
+
+	/**
+	 * Deletes a directory durably, under its lock. The directory need not exist.
+	 * @param first runs under the lock, before any file is deleted
+	 * @throws StoreException if it is in use or not accessible
+	 */
+	public static void delete(Path directory, Runnable first) {
+		if (Files.notExists(directory)) {
+			first.run();
+			return;
+		}
+		StoreDirectory locked = lock(directory, "gobridge.mqtt.");
+		try {
+			try (Stream<Path> files = Files.list(directory)) {
+				first.run();
+				for (Path file : files.filter((each) -> !each.endsWith(StoreLock.NAME)).toList()) {
+					FileSystemUtils.deleteRecursively(file);
+				}
+			}
+			finally {
+				// Windows may keep a deleted file, and so its directory, while it is
+				// open.
+				locked.release();
+			}
+			Files.delete(directory.resolve(StoreLock.NAME));
+			Files.delete(directory);
+			StoreIo.forceDirectory(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
+		}
+		catch (IOException ex) {
+			throw locked.explain("deleted", ex);
+		}
 	}
 
 	/** Frees the directory for other processes. */

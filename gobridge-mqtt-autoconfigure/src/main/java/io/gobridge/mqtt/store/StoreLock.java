@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreLock {
 
-	private static final String NAME = "gobridge.lock";
+	static final String NAME = "gobridge.lock";
 
 	/**
 	 * The directories that this process has locked. Checked before opening the file,

@@ -133,6 +133,14 @@ public final class StoreTransaction {
 		}
 	}
 
+	/**
+	 * Removes all keys of a table.
+	 * @param table the table
+	 */
+	public void clear(String table) {
+		this.index.table(table).keySet().forEach((key) -> remove(table, key));
+	}
+
 	List<Change> changes() {
 		return this.changes;
 	}

@@ -2,12 +2,15 @@ package io.gobridge.mqtt.topology;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +19,7 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.ProvidedRoutes;
+import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.Futures;
@@ -82,6 +86,14 @@ public final class ProviderPoll implements AutoCloseable {
 
 	/** The refreshes that have no result yet. */
 	private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
+
+	/**
+	 * Completes with the next answer that begins; {@code null} if nobody waits for one.
+	 */
+	private @Nullable CompletableFuture<Void> fresh;
+
+	/** The futures of {@link #freshAnswer} for which a round has begun. */
+	private final List<CompletableFuture<Void>> unanswered = new CopyOnWriteArrayList<>();
 
 	/** Counted down to start the next round without waiting for the interval. */
 	private CountDownLatch due = new CountDownLatch(1);
@@ -220,6 +232,20 @@ public final class ProviderPoll implements AutoCloseable {
 	}
 
 	/**
+	 * Triggers a round, and completes when an answer that begins after this call has been
+	 * applied. Unlike a refresh, this waits for no session or route, and outlasts failing
+	 * providers, which are asked again within seconds. Callbacks must not block.
+	 */
+	public CompletableFuture<Void> freshAnswer() {
+		return this.lock.get(() -> {
+			CompletableFuture<Void> next = Objects.requireNonNullElseGet(this.fresh, CompletableFuture::new);
+			this.fresh = next;
+			wake();
+			return next;
+		});
+	}
+
+	/**
 	 * Returns why the calling thread would deadlock if it waited for a round, or
 	 * {@code null} if it may wait.
 	 */
@@ -228,10 +254,10 @@ public final class ProviderPoll implements AutoCloseable {
 		try {
 			if (Thread.currentThread() == this.starter) {
 				return "The providers are first asked when the context has started, so its start cannot wait "
-						+ "for refresh(). Wait in an ApplicationRunner, or not at all";
+						+ "for refresh() or erase(). Wait in an ApplicationRunner, or not at all";
 			}
 			return (this.run != null && Thread.currentThread() == this.run.thread)
-					? "A provider cannot use refresh(), which would call it again. Call refresh() where the data changes"
+					? "A provider cannot use refresh() or erase(), which would call it again. Call them where the data changes"
 					: null;
 		}
 		finally {
@@ -348,6 +374,8 @@ public final class ProviderPoll implements AutoCloseable {
 				if (ifCurrent(() -> {
 					ProviderPoll.this.due = next;
 					refreshes.addAll(ProviderPoll.this.waiting);
+					Optional.ofNullable(ProviderPoll.this.fresh).ifPresent(ProviderPoll.this.unanswered::add);
+					ProviderPoll.this.fresh = null;
 				})) {
 					try {
 						round(refreshes);
@@ -366,7 +394,9 @@ public final class ProviderPoll implements AutoCloseable {
 				// Clear the interrupt flag: if a provider left it set, every pause would
 				// end at once.
 				Thread.interrupted();
-				ProviderPoll.this.clock.await(next, ProviderPoll.this.interval);
+				Duration interval = ProviderPoll.this.interval;
+				ProviderPoll.this.clock.await(next, ProviderPoll.this.unanswered.isEmpty() ? interval
+						: Collections.min(List.of(interval, Backoff.LONGEST_IN_OUTAGE)));
 			}
 			catch (InterruptedException ex) {
 				// Ignore the interrupt: only close() ends the polling loop.
@@ -423,6 +453,8 @@ public final class ProviderPoll implements AutoCloseable {
 
 		private void applied(Answer answer, Applied applied, List<CompletableFuture<Void>> refreshes) {
 			this.logged.clear();
+			ProviderPoll.this.unanswered.forEach((awaited) -> awaited.complete(null));
+			ProviderPoll.this.unanswered.removeIf(CompletableFuture::isDone);
 			TopologyStatus next = new TopologyStatus(ProviderPoll.this.clock.now(), null, applied.refusals());
 			if (ifCurrent(() -> publish(next)) && ProviderPoll.this.firstAnswer.complete(null)) {
 				logger.info("The providers have answered. Sessions: {}, routes: {}, refused entries: {}",

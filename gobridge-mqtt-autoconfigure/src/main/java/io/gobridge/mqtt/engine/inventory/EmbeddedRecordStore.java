@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine.inventory;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.EngineSettings;
+import io.gobridge.mqtt.ledger.ClusterLedger;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class EmbeddedRecordStore implements RecordStore {
 
 	private static final int PAGE = 10_000;
+
+	/** Begins the name of each table of owners. */
+	private static final String OWNERS = "ledger-owner:";
 
 	private final EmbeddedStores.Use use;
 
@@ -72,6 +77,46 @@ final class EmbeddedRecordStore implements RecordStore {
 	@Override
 	public Map<LedgerIdentity, LedgerHistory> histories(Collection<LedgerIdentity> identities) {
 		return this.ledger.readAll().join();
+	}
+
+	@Override
+	public Collection<String> deadLetterSessions() {
+		return this.use.store()
+			.inspect(EmbeddedDeadLetterStore::countBySession, Map.<String, Long>of())
+			.join()
+			.keySet();
+	}
+
+	@Override
+	public boolean recordOwner(LedgerIdentity identity, String application, String clientId) {
+		return this.use.store().<Boolean>call((transaction) -> {
+			transaction.put(OWNERS + application, identity.key(), clientId.getBytes(StandardCharsets.UTF_8));
+			return !transaction.contains(OWNERS + application, identity.key());
+		});
+	}
+
+	@Override
+	public Map<LedgerIdentity, String> clientIds(String application) {
+		return this.use.store().inspect((transaction) -> {
+			Map<LedgerIdentity, String> clientIds = new HashMap<>();
+			transaction.forEachAfter(OWNERS + application, "", (key, value) -> {
+				clientIds.put(new LedgerIdentity(key), new String(value, StandardCharsets.UTF_8));
+				return true;
+			});
+			return clientIds;
+		}, Map.<LedgerIdentity, String>of()).join();
+	}
+
+	@Override
+	public void deleteOwner(LedgerIdentity identity, String application) {
+		this.use.store()
+			.updateIfPresent((transaction) -> transaction.remove(OWNERS + application, identity.key()))
+			.join();
+	}
+
+	@Override
+	public boolean hasHistory(LedgerIdentity identity) {
+		return ClusterLedger.hasHistory(this.ledger, identity);
 	}
 
 	@Override

@@ -26,6 +26,7 @@ import io.gobridge.mqtt.deadletter.JdbcRetryStore;
 import io.gobridge.mqtt.deadletter.JdbcSlice;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.WriteFailure;
+import io.gobridge.mqtt.ledger.ClusterLedger;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
@@ -100,6 +101,11 @@ public final class JdbcRecordStore implements RecordStore {
 		return owners;
 	}
 
+	@Override
+	public Collection<String> deadLetterSessions() {
+		return countDeadLetters().stream().map(RecordGroup::key).distinct().toList();
+	}
+
 	private Collection<RecordGroup> countDeadLetters() {
 		String columns = hasApplicationColumn() ? "SESSION_NAME, APPLICATION_NAME" : "SESSION_NAME";
 		Map<RecordGroup, RecordGroup> sums = new LinkedHashMap<>();
@@ -168,6 +174,32 @@ public final class JdbcRecordStore implements RecordStore {
 							owner(application)))
 					.forEach((entry) -> clientIds.put(entry.getKey(), entry.getValue())));
 		return clientIds;
+	}
+
+	@Override
+	public void deleteOwner(LedgerIdentity identity, String application) {
+		this.store.<Integer>call((template) -> template.update(
+				"DELETE FROM GOBRIDGE_LEDGER_OWNER WHERE SESSION_KEY = ? AND APPLICATION_NAME = ?", identity.key(),
+				owner(application)));
+	}
+
+	@Override
+	public boolean hasHistory(LedgerIdentity identity) {
+		return ClusterLedger.hasHistory(new JdbcSubscriptionLedger(this.store), identity);
+	}
+
+	/** Whether a table exists, may be read, and has a row with this value in a column. */
+	boolean hasRows(String table, String column, Object value) {
+		AtomicBoolean found = new AtomicBoolean();
+		ifTableExists(table,
+				() -> found.set(this.store.<Boolean>call((template) -> !template
+					.queryForList("SELECT 1 FROM " + table + " WHERE " + column + " = ?", value)
+					.isEmpty())));
+		return found.get();
+	}
+
+	JdbcStore store() {
+		return this.store;
 	}
 
 	private static JdbcText owner(String application) {

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine.inventory;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,7 +8,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -18,6 +21,7 @@ import java.util.function.Supplier;
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.engine.ProvidedBacklogs;
+import io.gobridge.mqtt.engine.ProvidedSessions;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.runtime.LogText;
@@ -35,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * Watches the stored data of provided sessions, which topology providers declare, once
  * the providers have answered. Data that a removed session has left is reported as a
  * problem of the application, since the remaining sessions may belong to other end users.
- * Does nothing without a provider.
+ * Also sets up the recording of its owners, and its erasure. Does nothing without a
+ * provider.
  */
 public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 
@@ -54,6 +59,10 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	private final BooleanSupplier importing;
 
 	private final @Nullable UnreadDirectories directories;
+
+	private @Nullable ProvidedOwners owners;
+
+	private @Nullable SessionEraser eraser;
 
 	private final List<UnreadLeases> leases = new ArrayList<>();
 
@@ -75,25 +84,39 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	 * Creates the watcher without starting it.
 	 * @param problems receives the problems of the application
 	 * @param importing whether a replica has yet to finish an import
+	 * @param refreshInterval how often each instance asks its providers
 	 */
 	public ProvidedData(StoreInventory inventory, SessionEngines engines, Degradations problems,
-			BooleanSupplier importing, SessionClock clock) {
+			BooleanSupplier importing, Duration refreshInterval, SessionClock clock) {
 		this.inventory = inventory;
 		this.engines = engines;
 		this.problems = problems;
 		this.importing = importing;
 		this.directories = inventory.hasProvider() ? new UnreadDirectories(inventory, engines.set()) : null;
 		if (this.directories != null) {
+			UnreadDirectories inboxes = this.directories;
+			ProvidedOwners recorded = new ProvidedOwners(inventory, engines);
+			ProvidedSessions sessions = engines.provided().orElseThrow();
+			sessions.decideBy(recorded);
+			this.owners = recorded;
+			this.eraser = new SessionEraser(inventory, sessions, (erasure) -> erasure.run(recorded, inboxes),
+					refreshInterval, clock);
 			this.checks.add(reporting(this.directories::find, this.directories.isHome()));
 			for (JdbcRecordStore database : inventory.databases()) {
 				UnreadLeases unread = new UnreadLeases(inventory, database, this::isProvided, clock);
 				this.leases.add(unread);
-				this.checks.add(new ProvidedOwners(inventory, database, engines.set())::record);
 				this.checks.add(reporting(unread::find, unread.isHome()));
 			}
 			inventory.stores()
 				.forEach((store) -> this.checks.add(new RemovedRecords(inventory, store, engines)::check));
 		}
+	}
+
+	/** Erases a session. Called after a fresh answer of the providers. */
+	public CompletableFuture<Void> erase(String session) {
+		return (this.eraser != null) ? this.eraser.erase(session)
+				: CompletableFuture.failedFuture(ProvidedSessions.notErasable(session,
+						"the application has no MqttTopologyProvider. Keep one, even if it declares nothing"));
 	}
 
 	static String remedyForRemoved(String session) {
@@ -248,6 +271,8 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	@Override
 	public void close() {
 		this.closed.countDown();
+		Optional.ofNullable(this.eraser).ifPresent(SessionEraser::close);
+		Optional.ofNullable(this.owners).ifPresent(ProvidedOwners::close);
 		try {
 			this.thread.join(CLOSE_MILLIS);
 		}

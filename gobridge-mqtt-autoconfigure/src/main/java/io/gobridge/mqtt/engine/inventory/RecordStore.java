@@ -28,6 +28,9 @@ public interface RecordStore {
 	/** Returns the owners that have stored retries. Creates no file or table. */
 	Collection<String> retryOwners();
 
+	/** Returns the sessions that have dead letters. Fails if their table is missing. */
+	Collection<String> deadLetterSessions();
+
 	/**
 	 * Reads subscription histories. A database, which applications may share, returns
 	 * only the given ones; an embedded store returns all.
@@ -35,18 +38,19 @@ public interface RecordStore {
 	Map<LedgerIdentity, LedgerHistory> histories(Collection<LedgerIdentity> identities);
 
 	/**
-	 * Records the application and client identifier of a subscription history. Does
-	 * nothing unless applications can share the store.
+	 * Records the application and client identifier of a subscription history.
 	 * @return whether the history had no owner before
 	 */
-	default boolean recordOwner(LedgerIdentity identity, String application, String clientId) {
-		return false;
-	}
+	boolean recordOwner(LedgerIdentity identity, String application, String clientId);
 
 	/** The client ids that {@link #recordOwner} has recorded for an application. */
-	default Map<LedgerIdentity, String> clientIds(String application) {
-		return Map.of();
-	}
+	Map<LedgerIdentity, String> clientIds(String application);
+
+	/** Deletes what {@link #recordOwner} has recorded. */
+	void deleteOwner(LedgerIdentity identity, String application);
+
+	/** Whether a session has recorded its subscriptions under this identity. */
+	boolean hasHistory(LedgerIdentity identity);
 
 	void deleteHistory(LedgerIdentity identity);
 

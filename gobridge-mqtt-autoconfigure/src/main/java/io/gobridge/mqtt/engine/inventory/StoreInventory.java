@@ -119,6 +119,22 @@ public final class StoreInventory {
 		return Objects.requireNonNull(this.provided);
 	}
 
+	/** The embedded store in the directory of the provided sessions. */
+	RecordStore providedDirectory() {
+		return Objects.requireNonNull(choose(provided(), false));
+	}
+
+	/** The store that {@code ledger.store} names for the provided sessions. */
+	RecordStore providedLedgerStore() {
+		return Objects.requireNonNullElse(
+				choose(provided(), provided().settings().stores().ledger() == LedgerStorage.JDBC), providedDirectory());
+	}
+
+	/** Whether a configured session sends the outbox with this name. */
+	boolean isConfiguredOutbox(String name) {
+		return bySession().values().stream().anyMatch((own) -> own.settings().outbox().name().equals(name));
+	}
+
 	/** The stores of a provided session, while it exists. */
 	Optional<StoreAssignment> provided(String session) {
 		return this.assignments.get()
@@ -335,7 +351,11 @@ public final class StoreInventory {
 
 	/** Whether a session in use or a retired one has this identity. */
 	boolean isConfigured(LedgerIdentity identity) {
-		return byIdentity().containsKey(identity);
+		return userOf(identity) != null;
+	}
+
+	@Nullable StoreAssignment userOf(LedgerIdentity identity) {
+		return byIdentity().get(identity);
 	}
 
 	/** The first filters of a history, for the log. */

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.runtime.SessionSet;
+import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +63,23 @@ final class UnreadDirectories {
 	private void forget(SessionEngine engine) {
 		Optional.ofNullable(this.reads.remove(InboxName.directory(engine.settings())))
 			.ifPresent(CompletableFuture::join);
+	}
+
+	/**
+	 * Deletes an inbox. Counts as a read meanwhile, since a read would create the
+	 * directory again.
+	 * @param first runs under the inbox's lock, before any file is deleted
+	 */
+	void delete(Path inbox, Runnable first) {
+		CompletableFuture<@Nullable UnreadInbox> deletion = new CompletableFuture<>();
+		try {
+			Optional.ofNullable(this.reads.put(inbox, deletion)).ifPresent(CompletableFuture::join);
+			StoreDirectory.delete(inbox, first);
+		}
+		finally {
+			this.reads.remove(inbox, deletion);
+			deletion.complete(null);
+		}
 	}
 
 	/** Whether another process has the directory. */
@@ -132,7 +150,7 @@ final class UnreadDirectories {
 		try {
 			// Check only after registering the read, so that a session that is added
 			// meanwhile is either seen here or waits for the read.
-			if (isUnread(inbox)) {
+			if (isUnread(inbox) && Inbox.hasSegments(inbox)) {
 				content = UnreadInbox.read(inbox.toString(), sessionOf(inbox), inbox, this.provided.settings());
 			}
 		}

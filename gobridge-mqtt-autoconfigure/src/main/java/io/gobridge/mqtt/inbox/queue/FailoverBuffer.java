@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
@@ -225,10 +226,12 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 		this.marks.stream()
 			.filter((mark) -> mark.renewals + RENEWALS_PER_MARK + 1 > surviving)
 			.findFirst()
-			.ifPresent((first) -> logger.warn(
-					"Session '{}': the database has lost commits, as in a failover, and this replica's tenure has "
-							+ "ended before it could store them again.{}",
-					this.session, withRemedy(report(first.sequence, this.end, "It may lack up to", "."))));
+			.map((first) -> range(first.sequence, this.end))
+			.ifPresent((lost) -> Objects.requireNonNull(this.volume)
+				.unlessErased(() -> logger.warn(
+						"Session '{}': the database has lost commits, as in a failover, and this replica's tenure has "
+								+ "ended before it could store them again.{}",
+						this.session, withRemedy(report(lost, "It may lack up to", ".")))));
 		this.unstored.forEach((message) -> message.intake.refused());
 		this.unstored.clear();
 		this.kept.clear();
@@ -249,7 +252,7 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 			earlier = " It has no copy of " + (this.ownFrom - from)
 					+ " acknowledged messages, which were stored before it took over at " + this.tookOver + ".";
 		}
-		return withRemedy(earlier + report(Math.max(from, this.ownFrom), this.evictedEnd,
+		return withRemedy(earlier + report(range(Math.max(from, this.ownFrom), this.evictedEnd),
 				"inbox.failover-buffer had no room for", ", so raise it."));
 	}
 
@@ -258,15 +261,17 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/** Counts a range of sequence numbers as lost, and describes it. */
-	private String report(long from, long to, String cause, String ending) {
-		if (from >= to) {
+	private String report(Range lost, String cause, String ending) {
+		if (lost.messages <= 0) {
 			return "";
 		}
-		Instant first = storedAt(from);
-		Instant last = storedAt(to - 1);
-		this.losses.add(Loss.FAILOVER, to - from, first, last);
-		return " " + cause + " " + (to - from) + " acknowledged messages, stored from about " + first + " to " + last
-				+ ending;
+		this.losses.add(Loss.FAILOVER, lost.messages, lost.first, lost.last);
+		return " " + cause + " " + lost.messages + " acknowledged messages, stored from about " + lost.first + " to "
+				+ lost.last + ending;
+	}
+
+	private Range range(long from, long to) {
+		return new Range(to - from, storedAt(from), storedAt(to - 1));
 	}
 
 	private Instant storedAt(long sequence) {
@@ -275,6 +280,9 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 			time = (mark.sequence <= sequence) ? mark.time : time;
 		}
 		return time;
+	}
+
+	private record Range(long messages, Instant first, Instant last) {
 	}
 
 	private record Kept(long sequence, long receivedAt, List<QueueKey> keys, byte[] value, long arrival) {

@@ -59,10 +59,15 @@ public final class ArrivalTable {
 		this.source = source;
 	}
 
+	/** The key of a lease's record. */
+	public static String key(ReplicaIdentity identity) {
+		return PREFIX + identity.inbox();
+	}
+
 	/** Replaces the record of a lease. */
 	public void write(ReplicaIdentity identity, Arrival arrival) throws SQLException {
 		Object[] values = { arrival.tenure() + " " + arrival.readAt().toEpochMilli(), arrival.oldest().toEpochMilli(),
-				PREFIX + identity.inbox() };
+				key(identity) };
 		unlessForbidden((runner) -> runner.update(CHANGE, values) > 0 || runner.insert(CREATE, values).isPresent(),
 				false);
 	}
@@ -76,7 +81,7 @@ public final class ArrivalTable {
 		return StatementRunner.once(this.source, (runner) -> runner.query(LEASES, (row) -> {
 			ReplicaIdentity identity = new ReplicaIdentity(JdbcText.read(row, "CLIENT_ID"),
 					JdbcText.read(row, "APPLICATION_NAME"));
-			return new Entry(identity, LeaseRow.of(row), arrivals.get(PREFIX + identity.inbox()));
+			return new Entry(identity, LeaseRow.of(row), arrivals.get(key(identity)));
 		}));
 	}
 

@@ -79,6 +79,11 @@ public final class Lease {
 	 */
 	private final AtomicReference<@Nullable Runnable> dueReport = new AtomicReference<>();
 
+	private volatile ErasureGuard guard = new ErasureGuard();
+
+	/** Completes with whether the session still exists, after the tenure has ended. */
+	private volatile CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
+
 	private final AtomicReference<Fence> fence;
 
 	private final Consumer<@Nullable SQLException> renewals;
@@ -157,6 +162,19 @@ public final class Lease {
 		this.requests = watch;
 	}
 
+	void guardWith(ErasureGuard guard) {
+		this.guard = guard;
+	}
+
+	/** Reports lost commits as soon as it is certain that no erasure has deleted them. */
+	public void unlessErased(Runnable report) {
+		this.exists.thenAccept((provided) -> {
+			if (provided) {
+				report.run();
+			}
+		});
+	}
+
 	void runFollowUpsOn(Executor executor) {
 		this.followUps = executor;
 	}
@@ -209,6 +227,7 @@ public final class Lease {
 		// deleted the inbox row that the fence required.
 		if (used.hasSameRow(fence())) {
 			if (this.refusedBy == null) {
+				this.exists = this.guard.saw(row);
 				this.refusedBy = row;
 			}
 			this.over.countDown();

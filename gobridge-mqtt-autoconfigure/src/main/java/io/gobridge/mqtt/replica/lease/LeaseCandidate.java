@@ -49,6 +49,13 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final LeaseWatch watch = new LeaseWatch();
 
+	private final ErasureGuard guard = new ErasureGuard();
+
+	/** Whether this replica has ever seen the lease's row. */
+	private boolean seenRow;
+
+	private boolean inDoubt;
+
 	private volatile LeaseHistory history = new LeaseHistory();
 
 	private volatile @Nullable Function<Lease, RequestWatch> requestWatches;
@@ -109,6 +116,10 @@ public final class LeaseCandidate implements AutoCloseable {
 	/** The lease's database, with connections outside the application's pool. */
 	public DataSource dataSource() {
 		return this.connections;
+	}
+
+	public ErasureGuard guard() {
+		return this.guard;
 	}
 
 	public SessionClock clock() {
@@ -232,6 +243,11 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.watch.failed();
 			throw ex;
 		}
+		this.seenRow |= this.highestNumber > 0 || !LeaseRow.ABSENT.equals(row);
+		this.inDoubt = this.seenRow && !this.guard.saw(row).getNow(false);
+		if (this.inDoubt) {
+			return row;
+		}
 		if (remember(row)) {
 			wentBack.run();
 		}
@@ -266,6 +282,11 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;
 		}
+	}
+
+	/** Whether the last look was ignored, since the session may have been erased. */
+	public boolean isInDoubt() {
+		return this.inDoubt;
 	}
 
 	/** Whether the last look allows taking the lease. */
@@ -327,8 +348,11 @@ public final class LeaseCandidate implements AutoCloseable {
 			throw ex;
 		}
 		this.firstUnconfirmed = Long.MAX_VALUE;
-		remember(new LeaseRow(fence.number(), fence.beat(), holder(), null));
+		LeaseRow taken = new LeaseRow(fence.number(), fence.beat(), holder(), null);
+		remember(taken);
+		this.guard.saw(taken);
 		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, renewals);
+		lease.guardWith(this.guard);
 		Function<Lease, RequestWatch> watches = this.requestWatches;
 		if (watches != null) {
 			lease.watchRequestsWith(watches.apply(lease));

@@ -24,13 +24,13 @@ final class LeaseTable implements AutoCloseable {
 	 * Reads leases. The query also names the inbox's table, so that it fails for a
 	 * replica without access to that table, which must never lead.
 	 */
-	private static final String READ = "SELECT " + LeaseRow.COLUMNS + ", INBOX_ID FROM GOBRIDGE_SESSION_LEASE "
+	static final String READ = "SELECT " + LeaseRow.COLUMNS + ", INBOX_ID FROM GOBRIDGE_SESSION_LEASE "
 			+ "WHERE NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0) AND INBOX_ID ";
 
-	private static final String CREATE = "INSERT INTO GOBRIDGE_SESSION_LEASE (INBOX_ID, LEASE_NUMBER, HOLDER, BEAT, "
+	static final String CREATE = "INSERT INTO GOBRIDGE_SESSION_LEASE (INBOX_ID, LEASE_NUMBER, HOLDER, BEAT, "
 			+ "CLIENT_ID, APPLICATION_NAME) VALUES (?, ?, ?, 0, ?, ?)";
 
-	private static final String TAKE = "UPDATE GOBRIDGE_SESSION_LEASE SET LEASE_NUMBER = ?, BEAT = ?, HOLDER = ?, "
+	static final String TAKE = "UPDATE GOBRIDGE_SESSION_LEASE SET LEASE_NUMBER = ?, BEAT = ?, HOLDER = ?, "
 			+ "APPLICATION_NAME = ? WHERE INBOX_ID = ? AND LEASE_NUMBER = ? AND BEAT = ?";
 
 	private final StatementRunner connection;

@@ -73,6 +73,11 @@ final class VolumeFileSystem extends FileSystem implements SharedVolume {
 	}
 
 	@Override
+	public void unlessErased(Runnable report) {
+		this.volume.lease.unlessErased(report);
+	}
+
+	@Override
 	public void flush() {
 		try {
 			this.volume.sync();

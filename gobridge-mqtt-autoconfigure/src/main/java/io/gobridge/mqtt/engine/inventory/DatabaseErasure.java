@@ -1,0 +1,163 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.replica.lease.ArrivalTable;
+import io.gobridge.mqtt.replica.lease.ErasureLease;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.JdbcStatements;
+import io.gobridge.mqtt.store.JdbcText;
+import io.gobridge.mqtt.store.StoreException;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Deletes the rows of one removed session, under the leases of the session and its
+ * outbox. Deletes in small transactions, so that a large backlog meets no timeout.
+ * Methods block. For one thread at a time.
+ */
+final class DatabaseErasure {
+
+	/** The number of messages that one transaction deletes. */
+	private static final int MESSAGES = 200;
+
+	private final JdbcRecordStore database;
+
+	private final ReplicaIdentity identity;
+
+	/** The owner of the session's retries, and the name of its outbox. */
+	private final String name;
+
+	private final @Nullable ErasureLease lease;
+
+	private final boolean hasRetries;
+
+	private final JdbcRecordStore outboxDatabase;
+
+	private final @Nullable Outbox outbox;
+
+	DatabaseErasure(StoreInventory inventory, String session, SessionClock clock) {
+		StoreAssignment stores = inventory.provided();
+		this.database = inventory.databases().get(0);
+		this.identity = ReplicaIdentity.ofProvided(inventory.application(), session);
+		this.name = ImportNames.of(inventory.application(), session);
+		this.lease = stores.settings().isReplicated() ? new ErasureLease(this.identity, clock) : null;
+		this.hasRetries = inventory.storeOf(stores, RecordGroup.Type.RETRIES) == this.database;
+		RecordStore ofOutbox = inventory.storeOf(stores, RecordGroup.Type.OUTBOX);
+		this.outboxDatabase = (ofOutbox instanceof JdbcRecordStore jdbc) ? jdbc : this.database;
+		this.outbox = (ofOutbox == this.outboxDatabase && !inventory.isConfiguredOutbox(this.name))
+				? this.outboxDatabase.outbox(this.name) : null;
+	}
+
+	/** Takes or renews the leases. Returns {@code false} if another instance has one. */
+	boolean hold() {
+		return (this.lease == null || this.database.store().<Boolean>call(this.lease::hold)) && holdOutbox();
+	}
+
+	private boolean holdOutbox() {
+		return this.outbox == null || Futures.join(this.outbox.hold());
+	}
+
+	/** Renews the leases, and fails if another instance has taken one. */
+	void renew() {
+		fenced(this.database, (transaction) -> {
+		});
+	}
+
+	private void fenced(JdbcRecordStore target, Consumer<JdbcTemplate> deletion) {
+		if (target != this.database) {
+			renew();
+		}
+		else {
+			require(holdOutbox());
+		}
+		Futures.join(target.store().update((transaction) -> {
+			require(this.lease == null || target != this.database || this.lease.renew(transaction));
+			deletion.accept(transaction);
+		}));
+	}
+
+	private void require(boolean held) {
+		if (!held) {
+			throw new StoreException(StoreException.Kind.IN_USE, "of the session", "was taken over during the erasure",
+					"Remove the session from the providers of all instances.", null);
+		}
+	}
+
+	/** Deletes the inbox, the stored retries and the outbox's messages. */
+	void deleteMessages() {
+		if (this.lease != null) {
+			deleteInParts(this.database, "GOBRIDGE_INBOX", "INBOX_ID", this.identity.inbox(), "FILE_ID", 1);
+		}
+		if (this.hasRetries) {
+			deleteInParts(this.database, "GOBRIDGE_RETRY", "OWNER", JdbcText.of("GOBRIDGE_RETRY", "OWNER", this.name),
+					"ID", MESSAGES);
+		}
+		if (this.outbox != null) {
+			deleteInParts(this.outboxDatabase, "GOBRIDGE_OUTBOX", "OUTBOX", outboxName(), "ID", MESSAGES);
+		}
+	}
+
+	private JdbcText outboxName() {
+		return JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", this.name);
+	}
+
+	private void deleteInParts(JdbcRecordStore target, String table, String column, Object owner, String key,
+			int limit) {
+		String rows = " FROM " + table + " WHERE " + column + " = ?";
+		while (true) {
+			List<Object> keys = target.store()
+				.call((template) -> template.query("SELECT " + key + rows + " LIMIT " + limit,
+						(row, number) -> row.getObject(1), owner));
+			if (keys.isEmpty()) {
+				return;
+			}
+			fenced(target,
+					(transaction) -> transaction.update(
+							"DELETE" + rows + " AND " + key + " " + JdbcStatements.in(keys.size()),
+							Stream.concat(Stream.of(owner), keys.stream()).toArray()));
+		}
+	}
+
+	/** Deletes a history, with its fence and the lease of a purge. */
+	void deleteHistory(LedgerIdentity history) {
+		fenced(this.database, (transaction) -> Stream
+			.of("GOBRIDGE_LEDGER_FENCE", "GOBRIDGE_LEDGER", "GOBRIDGE_LEDGER_FILTER")
+			.forEach((table) -> transaction.update("DELETE FROM " + table + " WHERE SESSION_KEY = ?", history.key())));
+		deleteOptional(this.database, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX", "retired/" + history.key());
+	}
+
+	/** Deletes the leases, and the rows that go with them. Ends the erasure. */
+	void deleteLeases() {
+		if (this.lease != null) {
+			deleteOptional(this.database, "GOBRIDGE_OPERATOR_REQUEST", "INBOX_ID", this.identity.inbox());
+			deleteOptional(this.database, "GOBRIDGE_SESSION_BROKER", "INBOX_ID", this.identity.inbox());
+			deleteOptional(this.database, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX", ArrivalTable.key(this.identity));
+		}
+		if (this.outbox != null) {
+			deleteOptional(this.outboxDatabase, "GOBRIDGE_OUTBOX_BROKER", "OUTBOX", outboxName());
+			deleteOptional(this.outboxDatabase, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX", outboxName());
+		}
+		if (this.lease != null) {
+			Futures.join(this.database.store().update(this.lease::delete));
+		}
+	}
+
+	/**
+	 * Deletes from a table that sessions can do without, if it is missing or forbidden.
+	 */
+	private void deleteOptional(JdbcRecordStore target, String table, String column, Object key) {
+		if (target.hasRows(table, column, key)) {
+			fenced(target,
+					(transaction) -> transaction.update("DELETE FROM " + table + " WHERE " + column + " = ?", key));
+		}
+	}
+
+}

@@ -1,0 +1,140 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
+import io.gobridge.mqtt.engine.InboxMarks;
+import io.gobridge.mqtt.engine.InboxName;
+import io.gobridge.mqtt.engine.StoreSettings;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.outbox.EmbeddedOutbox;
+import io.gobridge.mqtt.pause.PauseStores;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.store.EmbeddedStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps that delete what one removed session has left in the stores of the provided
+ * sessions. Each step can be repeated, and the records by which the others are found go
+ * last, so another erasure completes one that was killed. Methods block. For one thread
+ * at a time.
+ */
+final class Erasure {
+
+	private static final int DEAD_LETTERS_PER_PAGE = 200;
+
+	private final StoreInventory inventory;
+
+	private final StoreAssignment stores;
+
+	private final String session;
+
+	/** The part in a database; {@code null} if the sessions keep nothing there. */
+	private final @Nullable DatabaseErasure database;
+
+	Erasure(StoreInventory inventory, String session, SessionClock clock) {
+		this.inventory = inventory;
+		this.stores = inventory.provided();
+		this.session = session;
+		boolean shared = this.stores.settings().isReplicated() || inventory.isShared(inventory.providedLedgerStore())
+				|| Stream.of(RecordGroup.Type.values())
+					.flatMap((type) -> Stream.ofNullable(inventory.storeOf(this.stores, type)))
+					.anyMatch(inventory::isShared);
+		this.database = shared ? new DatabaseErasure(inventory, session, clock) : null;
+	}
+
+	/**
+	 * Takes or renews the leases. Returns {@code false} if another instance has one of
+	 * them, or the store directory.
+	 */
+	boolean hold() {
+		return (this.stores.settings().isReplicated() || !this.inventory.providedDirectory().isAwaited())
+				&& (this.database == null || this.database.hold());
+	}
+
+	/** Deletes everything. Called after {@link #hold} has succeeded. */
+	void run(ProvidedOwners owners, UnreadDirectories directories) {
+		if (!this.stores.settings().isReplicated()) {
+			deleteFromDirectory(directories);
+		}
+		if (this.database != null) {
+			this.database.deleteMessages();
+		}
+		RecordStore deadLetters = this.inventory.storeOf(this.stores, RecordGroup.Type.DEAD_LETTERS);
+		if (deadLetters != null && this.inventory.isShared(deadLetters)) {
+			deleteDeadLetters(deadLetters);
+		}
+		if (this.stores.deadLetterBean() != null) {
+			deleteDeadLetters(this.stores.deadLetterBean(), DeadLetterFilter.ALL);
+		}
+		String key = ReplicaIdentity.ofProvided(this.inventory.application(), this.session).clientId();
+		RecordStore ledger = this.inventory.providedLedgerStore();
+		boolean ledgerInDatabase = this.inventory.isShared(ledger) && !this.stores.hasLedgerBean();
+		Consumer<LedgerIdentity> deletion = (this.database != null && ledgerInDatabase) ? this.database::deleteHistory
+				: ledger::deleteHistory;
+		if (ledgerInDatabase) {
+			deletion.accept(PauseStores.historyOf(key));
+		}
+		else {
+			this.stores.store().pauses().eraseFromLedger(key);
+		}
+		owners.erase(this.session, deletion);
+		if (this.database != null) {
+			this.database.deleteLeases();
+		}
+	}
+
+	private void deleteFromDirectory(UnreadDirectories directories) {
+		String inbox = InboxName.ofProvided(this.session);
+		String name = ImportNames.of(this.inventory.application(), this.session);
+		StoreSettings settings = this.stores.settings().stores();
+		EmbeddedStore store = this.stores.directory().store();
+		boolean ownsOutbox = !this.inventory.isConfiguredOutbox(name);
+		// The inbox's mark goes before its files, or the next start would report a loss.
+		directories.delete(settings.inbox(inbox), () -> new InboxMarks(settings, store).erase(inbox));
+		Futures.join(store.updateIfPresent((transaction) -> {
+			new EmbeddedRetryStore(store, name).erase(transaction);
+			if (ownsOutbox) {
+				EmbeddedOutbox.erase(transaction, name);
+			}
+		}));
+		deleteDeadLetters(this.inventory.providedDirectory());
+		this.stores.store().pauses().eraseFromDirectory(this.session);
+	}
+
+	/** Includes the dead letters of a purge, which have a longer session name. */
+	private void deleteDeadLetters(RecordStore store) {
+		for (String name : store.deadLetterSessions()) {
+			if (isOwn(name)) {
+				deleteDeadLetters(store.deadLetters(this.inventory.application()),
+						DeadLetterFilter.ALL.withSession(name));
+			}
+		}
+	}
+
+	private void deleteDeadLetters(DeadLetterStore store, DeadLetterFilter filter) {
+		List<DeadLetterMetadata> page = store.list(filter, null, DEAD_LETTERS_PER_PAGE);
+		while (!page.isEmpty()) {
+			if (this.database != null) {
+				this.database.renew();
+			}
+			store
+				.delete(page.stream().filter((letter) -> isOwn(letter.session())).map(DeadLetterMetadata::id).toList());
+			page = (page.size() < DEAD_LETTERS_PER_PAGE) ? List.of()
+					: store.list(filter, page.get(page.size() - 1).id(), DEAD_LETTERS_PER_PAGE);
+		}
+	}
+
+	private boolean isOwn(String name) {
+		return SessionSettings.configured(name).equals(this.session);
+	}
+
+}

@@ -1,0 +1,90 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.gobridge.mqtt.engine.BrokerClient;
+import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+
+/**
+ * The records of one application's provided sessions in one store: which session owns a
+ * subscription history, and which client a broker has accepted for each session. Methods
+ * block.
+ * <p>
+ * Both kinds are stored under reserved application names, so that
+ * {@link AbandonedSessionDetector} does not take them for former identities of a
+ * configured session. Each name ends with the version of its format.
+ */
+record OwnerRecords(RecordStore store, String application) {
+
+	private static final String HISTORIES = "$gobridge/session/1";
+
+	/**
+	 * A value has the session's name, the client identifier, the cluster id and the
+	 * addresses, each percent-encoded, with spaces between them.
+	 */
+	private static final String ACCEPTED = "$gobridge/accepted/1";
+
+	private static final int FIRST_ADDRESS = 3;
+
+	/** Returns the name under which a session is recorded as an owner. */
+	String owner(String session) {
+		return ReplicaIdentity.ofProvided(this.application, session).name();
+	}
+
+	/**
+	 * Reads the {@link #owner} of each history, including those of other applications.
+	 */
+	Map<LedgerIdentity, String> histories() {
+		return this.store.clientIds(HISTORIES);
+	}
+
+	void own(LedgerIdentity history, String session) {
+		this.store.recordOwner(history, HISTORIES, owner(session));
+	}
+
+	void disown(LedgerIdentity history) {
+		this.store.deleteOwner(history, HISTORIES);
+	}
+
+	/** Reads the accepted clients, by the name of their session. */
+	Map<String, BrokerClient> accepted() {
+		Map<String, BrokerClient> clients = new HashMap<>();
+		this.store.clientIds(ACCEPTED).forEach((key, value) -> {
+			List<String> fields = Stream.of(value.split(" "))
+				.map((field) -> URLDecoder.decode(field, StandardCharsets.UTF_8))
+				.toList();
+			if (fields.size() > FIRST_ADDRESS && key.equals(key(fields.get(0)))) {
+				clients.put(fields.get(0), new BrokerClient(fields.get(1),
+						fields.get(2).isEmpty() ? null : fields.get(2), fields.subList(FIRST_ADDRESS, fields.size())));
+			}
+		});
+		return clients;
+	}
+
+	void accept(String session, BrokerClient client) {
+		Stream<String> names = Stream.of(session, client.clientId(),
+				Objects.requireNonNullElse(client.clusterId(), ""));
+		this.store.recordOwner(key(session), ACCEPTED,
+				Stream.concat(names, client.addresses().stream())
+					.map((field) -> URLEncoder.encode(field, StandardCharsets.UTF_8))
+					.collect(Collectors.joining(" ")));
+	}
+
+	void release(String session) {
+		this.store.deleteOwner(key(session), ACCEPTED);
+	}
+
+	private LedgerIdentity key(String session) {
+		return LedgerIdentity.ofCluster(ACCEPTED, owner(session));
+	}
+
+}

@@ -1,0 +1,180 @@
+package io.gobridge.mqtt.engine.inventory;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.gobridge.mqtt.engine.ProvidedSessions;
+import io.gobridge.mqtt.replica.lease.Lease;
+import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.Tenure;
+import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.store.StoreException;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs each {@link Erasure} once no instance uses its session any more. One thread serves
+ * all of them, and an erasure that waits does not occupy it. Thread-safe.
+ */
+final class SessionEraser implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
+
+	private static final Duration PAUSE = Lease.RENEWAL_INTERVAL;
+
+	/**
+	 * For how many pauses an erasure holds a replica's lease before it deletes. Standbys
+	 * notice it in that time, and stop publishing to the outbox.
+	 */
+	private static final int NOTICE = 4;
+
+	/** The longest wait for another instance to ask its providers. */
+	private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
+
+	private final StoreInventory inventory;
+
+	private final ProvidedSessions sessions;
+
+	private final Consumer<Erasure> deletion;
+
+	private final SessionClock clock;
+
+	/** How long an erasure waits: for a leader to stop, and for its leases to run out. */
+	private final Duration patience;
+
+	private final Executor thread = Threads.pool(1, Duration.ofSeconds(1),
+			(task) -> Threads.daemon("gobridge-mqtt-erasure", null, task));
+
+	private final Map<String, Request> requests = new ConcurrentHashMap<>();
+
+	private volatile boolean closed;
+
+	SessionEraser(StoreInventory inventory, ProvidedSessions sessions, Consumer<Erasure> deletion,
+			Duration refreshInterval, SessionClock clock) {
+		this.inventory = inventory;
+		this.sessions = sessions;
+		this.deletion = deletion;
+		this.clock = clock;
+		this.patience = Collections.min(List.of(refreshInterval, LONGEST_INTERVAL))
+			.plus(inventory.provided().settings().session().drainTimeout())
+			.plus(Tenure.STORE_LEASE.multipliedBy(2));
+	}
+
+	/** Begins an erasure, or joins the one that is under way for that session. */
+	CompletableFuture<Void> erase(String session) {
+		return this.requests.computeIfAbsent(session, (absent) -> {
+			Request request = new Request(session);
+			this.thread.execute(request::proceed);
+			return request;
+		}).result;
+	}
+
+	@Override
+	public void close() {
+		this.closed = true;
+	}
+
+	private final class Request {
+
+		private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+		private final String session;
+
+		private @Nullable Erasure erasure;
+
+		private int pauses;
+
+		/** The number of attempts in a row that have held the leases. */
+		private int held;
+
+		Request(String session) {
+			this.session = session;
+		}
+
+		void proceed() {
+			try {
+				if (SessionEraser.this.closed) {
+					throw refusal("the application has stopped. Call erase() again");
+				}
+				if (SessionEraser.this.sessions.whileRemoved(this.session, this::attempt)) {
+					logger.info("Session '{}' is erased", this.session);
+					end(null);
+				}
+				else {
+					pause();
+				}
+			}
+			catch (RuntimeException | Error ex) {
+				// Logged too, since a caller in a transaction often ignores the future.
+				logger.warn("Session '{}' is not erased: {}", LogText.escaped(this.session),
+						Futures.unwrap(ex).toString());
+				end(Futures.unwrap(ex));
+			}
+		}
+
+		private boolean attempt() {
+			StoreInventory inventory = SessionEraser.this.inventory;
+			if (inventory.provided().settings().exclusive() != null) {
+				throw refusal("an exclusive session has no lease that keeps other instances out. "
+						+ "Use gobridge.mqtt.preset=replicated");
+			}
+			if (this.erasure == null) {
+				this.erasure = new Erasure(inventory, this.session, SessionEraser.this.clock);
+			}
+			try {
+				this.held = this.erasure.hold() ? this.held + 1 : 0;
+				if (this.held > (inventory.provided().settings().isReplicated() ? NOTICE : 0)) {
+					SessionEraser.this.deletion.accept(this.erasure);
+					return true;
+				}
+			}
+			catch (StoreException | CompletionException ex) {
+				if (!(Futures.unwrap(ex) instanceof StoreException failure)
+						|| failure.getKind() != StoreException.Kind.IN_USE) {
+					throw ex;
+				}
+				this.held = 0;
+			}
+			return false;
+		}
+
+		/**
+		 * Counts pauses and not time, so that other erasures do not use up the patience.
+		 */
+		private void pause() {
+			if (PAUSE.multipliedBy(++this.pauses).compareTo(SessionEraser.this.patience) > 0 && this.held == 0) {
+				throw refusal("an instance still runs it, or has the store directory, after "
+						+ LogText.duration(SessionEraser.this.patience)
+						+ ". Check that the providers of all instances answer without it, and call erase() again");
+			}
+			CompletableFuture
+				.delayedExecutor(SessionEraser.this.clock.realTime(PAUSE).toNanos(), TimeUnit.NANOSECONDS,
+						SessionEraser.this.thread)
+				.execute(this::proceed);
+		}
+
+		private IllegalStateException refusal(String reason) {
+			return ProvidedSessions.notErasable(this.session, reason);
+		}
+
+		private void end(@Nullable Throwable failure) {
+			SessionEraser.this.requests.remove(this.session);
+			CallerThreads.SHARED.execute(() -> Futures.complete(this.result, null, failure));
+		}
+
+	}
+
+}

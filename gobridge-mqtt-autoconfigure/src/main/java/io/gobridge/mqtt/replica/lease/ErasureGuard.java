@@ -1,0 +1,74 @@
+package io.gobridge.mqtt.replica.lease;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a replica with an outdated answer of the topology providers from bringing an
+ * erased session back. An erasure and a database failover can both make the lease's row
+ * vanish, and only a fresh answer tells them apart. Thread-safe.
+ */
+public final class ErasureGuard {
+
+	private static final CompletableFuture<Boolean> PROVIDED = CompletableFuture.completedFuture(true);
+
+	private volatile Supplier<CompletableFuture<Boolean>> question = () -> PROVIDED;
+
+	/** The lease number of the row that has raised the present doubt. */
+	private @Nullable Long doubted;
+
+	private volatile CompletableFuture<Boolean> answer = PROVIDED;
+
+	/** The answer for which the creation of the lease's row waits. */
+	private @Nullable CompletableFuture<Boolean> beforeCreation;
+
+	/**
+	 * Makes this the guard of a provided session. Other sessions cannot be erased.
+	 * @param question asks the providers whether they still have the session
+	 */
+	public void askWith(Supplier<CompletableFuture<Boolean>> question) {
+		this.question = question;
+	}
+
+	/** Whether the session may be erased, so that it must not lead or publish. */
+	public boolean isInDoubt() {
+		return !this.answer.getNow(false);
+	}
+
+	/**
+	 * Examines the row of a lease that this replica has seen before.
+	 * @return completes with whether the session still exists
+	 */
+	synchronized CompletableFuture<Boolean> saw(LeaseRow row) {
+		String holder = row.holder();
+		if (!LeaseRow.ABSENT.equals(row) && (holder == null || !holder.startsWith(ErasureLease.HOLDER_PREFIX))) {
+			this.doubted = null;
+			this.answer = PROVIDED;
+		}
+		else if (!Objects.equals(this.doubted, row.number())) {
+			this.doubted = row.number();
+			this.answer = this.question.get();
+		}
+		return this.answer;
+	}
+
+	/**
+	 * Whether this replica may take the lease now. Creating its row needs a fresh answer
+	 * too, since a frozen replica can miss a whole tenure and erasure.
+	 * @param fit whether nothing else is against it
+	 */
+	public synchronized boolean allowsTaking(LeaseRow row, boolean fit) {
+		if (!fit || !LeaseRow.ABSENT.equals(row)) {
+			this.beforeCreation = null;
+			return fit;
+		}
+		CompletableFuture<Boolean> asked = Objects.requireNonNullElseGet(this.beforeCreation, this.question);
+		boolean provided = asked.getNow(false);
+		this.beforeCreation = provided ? null : asked;
+		return provided;
+	}
+
+}
