@@ -88,6 +88,9 @@ final class Answer {
 
 		final Map<String, Cause> invalid = new LinkedHashMap<>();
 
+		/** The invalid entries whose callback has thrown, as far as it had come. */
+		final Map<String, T> unfinished = new LinkedHashMap<>();
+
 		private final String kind;
 
 		/** The word for an entry's key in error messages: "id" or "name". */
@@ -107,12 +110,14 @@ final class Answer {
 				this.invalid.put(id, Cause.own("it has no " + this.key));
 			}
 			else if (this.valid.remove(id) != null || this.invalid.containsKey(id)) {
+				this.unfinished.remove(id);
 				// Both duplicates are refused, since the order of rows may differ between
 				// instances.
 				this.invalid.put(id, Cause.own("the providers declare its " + this.key + " more than once"));
 			}
 			else if (failure != null) {
 				this.invalid.put(id, failure);
+				this.unfinished.put(id, entry);
 			}
 			else {
 				this.valid.put(id, entry);

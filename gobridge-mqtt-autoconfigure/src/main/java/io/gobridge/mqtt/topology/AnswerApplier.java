@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.topology;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,7 +60,7 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 			}
 		});
 		ProvidedRoutes.Outcome routes = this.registry.provided()
-			.apply(answer.mark, answer.routes.valid, refusedRoutes.keySet(), prepared.changing());
+			.apply(answer.mark, routesOf(answer), refusedRoutes.keySet(), prepared.changing());
 		this.sessions.start();
 		routes.refused()
 			.forEach((id, failure) -> refusedRoutes.putIfAbsent(id, Cause.of("its registration threw", failure)));
@@ -69,6 +70,20 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 		refusedRoutes.forEach((id, cause) -> refusals.add(refusalOfRoute(id, answer.routes.valid.get(id), cause)));
 		refusals.forEach(AnswerApplier::log);
 		return new Applied(refusals, routes);
+	}
+
+	/**
+	 * Includes the unfinished routes that have named their session. Otherwise every
+	 * provided session would wait for them.
+	 */
+	private static Map<String, MqttRouteDefinitionBuilder> routesOf(Answer answer) {
+		Map<String, MqttRouteDefinitionBuilder> routes = new LinkedHashMap<>(answer.routes.valid);
+		answer.routes.unfinished.forEach((id, entry) -> {
+			if (ProvidedRoutes.sessionOf(entry) != null) {
+				routes.put(id, entry);
+			}
+		});
+		return routes;
 	}
 
 	private Refusal refusalOfRoute(String id, @Nullable MqttRouteDefinitionBuilder entry, Cause cause) {
