@@ -44,7 +44,7 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 
 	@Override
 	public Health health() {
-		SessionSnapshot snapshot = this.parts.session().snapshot();
+		SessionSnapshot snapshot = this.parts.session().fullSnapshot();
 		Health.Builder health = Health.status(capped(status(snapshot)))
 			.withDetail("state", snapshot.state().name())
 			.withDetail("broker", snapshot.broker())

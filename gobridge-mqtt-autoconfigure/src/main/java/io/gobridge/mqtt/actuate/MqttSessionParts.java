@@ -105,7 +105,7 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 	 * One cause is one problem.
 	 */
 	List<Degradation> degradations() {
-		SessionSnapshot snapshot = this.session.snapshot();
+		SessionSnapshot snapshot = this.session.fullSnapshot();
 		List<Degradation> all = new ArrayList<>();
 		if (snapshot.state() == SessionState.DEGRADED) {
 			this.reconciler.snapshot()

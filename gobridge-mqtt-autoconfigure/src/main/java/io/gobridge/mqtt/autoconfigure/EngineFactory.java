@@ -43,6 +43,7 @@ final class EngineFactory implements ProvidedSessions.Factory {
 				settings.provided() ? this.ports.forProvided(name) : this.ports);
 		if (settings.provided()) {
 			engine.degradations().useBareKeys();
+			engine.degradations().customerView().enable();
 		}
 		this.reloads.follow(engine.session());
 		return engine;

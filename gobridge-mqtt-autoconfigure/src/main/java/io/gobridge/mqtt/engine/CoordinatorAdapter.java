@@ -32,7 +32,7 @@ record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 
 	@Override
 	public SessionSnapshot session() {
-		return this.owner.session.snapshot();
+		return this.owner.session.fullSnapshot();
 	}
 
 	@Override
@@ -48,7 +48,12 @@ record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 	@Override
 	public @Nullable String askLeaderForError() {
 		try (InputStream answer = Objects.requireNonNull(this.owner.leadership).askLeader(false, new byte[0])) {
-			return RequestRelay.readError(answer);
+			String error = RequestRelay.readError(answer);
+			if (error != null) {
+				// The leader answers with what it would show to the customer.
+				degradations().customerView().allow(error);
+			}
+			return error;
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Losses;
+import io.gobridge.mqtt.session.CustomerView;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
@@ -51,9 +52,15 @@ final class PublishingAssembly {
 				+ (identifier.isEmpty() ? "a client of its own" : "client '" + LogText.escaped(identifier) + "'")
 				+ ": if the broker grants topics by client identifier, allow any suffix, or set "
 				+ SessionSettings.prefix(name) + "publish.own-connection=false");
-		assembly.session.onOutage((reason) -> owner.coordinator.report((facts) -> facts.secondLost(reason.message())));
-		assembly.session.onFailedRound(
-				(reason, hopeless) -> owner.coordinator.report((facts) -> facts.secondRoundFailed(reason, hopeless)));
+		CustomerView customer = owner.handle.degradations().customerView();
+		assembly.session.onOutage((reason) -> {
+			customer.allow(reason.message(), reason);
+			owner.coordinator.report((facts) -> facts.secondLost(reason.message()));
+		});
+		assembly.session.onFailedRound((reason, hopeless) -> {
+			customer.allow(reason.message(), reason);
+			owner.coordinator.report((facts) -> facts.secondRoundFailed(reason, hopeless));
+		});
 		assembly.handle.dialAfter(second::permission);
 		owner.handle.dialAfter(second.sequencer()::makeWayForSession);
 		return assembly;

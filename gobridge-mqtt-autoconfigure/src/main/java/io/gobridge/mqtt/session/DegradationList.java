@@ -45,6 +45,9 @@ final class DegradationList {
 	/** All lists of the session, this one included. */
 	final List<DegradationList> family;
 
+	/** Only that of the first list of {@link #family} is used. */
+	final CustomerView customerView = new CustomerView();
+
 	volatile boolean degradedAtStop;
 
 	/**

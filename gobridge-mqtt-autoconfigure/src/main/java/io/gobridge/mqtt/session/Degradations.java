@@ -167,4 +167,9 @@ public final class Degradations {
 		this.list.family.get(0).bareKeys = true;
 	}
 
+	/** Returns what decides which texts the session's customer may read. */
+	public CustomerView customerView() {
+		return this.list.family.get(0).customerView;
+	}
+
 }

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session at one moment. Holds no secret.
+ * A session at one moment. Holds no secret. That of a provided session names no other
+ * session, and no path or database, so it may be shown to the session's user.
  *
  * @param name the name of the session
  * @param state the state

@@ -1,8 +1,10 @@
 package io.gobridge.mqtt.topology;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -118,14 +120,28 @@ public final class TopologyReport {
 						+ "filter is removed";
 	}
 
+	private static String subject(Refusal entry) {
+		return (StatusShares.isSession(entry) ? "session '" : "route '") + StringUtils.truncate(entry.id(), LONGEST_ID)
+				+ "'";
+	}
+
+	private static String problem(Refusal entry, String cause) {
+		return "the provided " + subject(entry) + " is refused: " + cause;
+	}
+
 	private void showRefusals(List<Refusal> refused) {
+		List<Refusal> named = refused.subList(0, Math.min(NAMED, refused.size()));
+		Map<String, String> forCustomer = new HashMap<>();
+		// An entry that moves a route away belongs to another customer.
+		named.stream()
+			.filter((entry) -> entry.runsIn() == null || entry.runsIn().equals(entry.named()))
+			.forEach((entry) -> forCustomer.put(subject(entry), problem(entry, entry.cause().forCustomer())));
+		this.problems.customerView().allowRefusals(forCustomer);
 		Set<String> shown = new HashSet<>();
-		for (Refusal entry : refused.subList(0, Math.min(NAMED, refused.size()))) {
-			String subject = (StatusShares.isSession(entry) ? "session '" : "route '")
-					+ StringUtils.truncate(entry.id(), LONGEST_ID) + "'";
+		for (Refusal entry : named) {
+			String subject = subject(entry);
 			shown.add(subject);
-			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, subject,
-					"the provided " + subject + " is refused: " + entry.cause().summary(),
+			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, subject, problem(entry, entry.cause().summary()),
 					effect(entry) + " until you correct or remove the entry. " + Runbook.PROVIDED_ROUTES,
 					entry.cause().text());
 		}

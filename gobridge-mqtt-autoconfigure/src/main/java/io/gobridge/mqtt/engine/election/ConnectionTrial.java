@@ -9,6 +9,7 @@ import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectRequest;
+import io.gobridge.mqtt.session.CustomerView;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.ProtocolVersion;
@@ -111,8 +112,8 @@ public final class ConnectionTrial {
 			boolean mayConcernIdentifier) {
 		String doubt = "The test used the client identifier '" + LogText.escaped(this.identifier)
 				+ "'. A broker that allows only certain identifiers may refuse it, and still accept the session";
-		String message = LogText.sentences("Could not connect to " + BrokerAddress.shown(address), end.message(),
-				remedy, mayConcernIdentifier ? doubt : null);
+		String message = LogText.sentences("Could not connect to " + BrokerAddress.shown(address),
+				CustomerView.describe(end), remedy, mayConcernIdentifier ? doubt : null);
 		return new SessionConnectException(withBareKeys(message), end, (remedy != null) ? withBareKeys(remedy) : null);
 	}
 

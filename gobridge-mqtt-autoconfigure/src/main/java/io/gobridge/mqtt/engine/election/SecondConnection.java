@@ -84,6 +84,7 @@ public final class SecondConnection {
 		engine.run();
 		Duration bound = this.session.connectTimeout();
 		String why = "no answer within " + LogText.duration(bound);
+		this.port.degradations().customerView().allow(why);
 		this.port.schedule(() -> this.coordinator.report((facts) -> facts.startTimedOut(why)), bound);
 	}
 

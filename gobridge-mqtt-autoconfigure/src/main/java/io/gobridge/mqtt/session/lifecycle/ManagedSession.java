@@ -156,7 +156,8 @@ public final class ManagedSession implements MqttSession {
 		this.loop = loop;
 		this.callbacks = new UserCallbacks(events, callbackExecutor, callers, this.statistics.eventsDropped);
 		this.requests = new PendingRequests(this.callbacks);
-		this.status = new SessionStatus(this, settings, clock, this.statistics, this.callbacks, this.requests);
+		this.status = new SessionStatus(this, settings, clock, this.statistics, this.callbacks, this.requests,
+				this.degradations.customerView());
 		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.status::reconciled);
 		this.cycle = new ConnectionCycle(handle, settings, connector, identifiers, inbound, outbound, history, clock,
 				loop, this.requests, this.runs, this.status, random);
@@ -176,11 +177,16 @@ public final class ManagedSession implements MqttSession {
 
 	@Override
 	public SessionState state() {
-		return snapshot().state();
+		return fullSnapshot().state();
 	}
 
 	@Override
 	public SessionSnapshot snapshot() {
+		return this.degradations.customerView().of(fullSnapshot());
+	}
+
+	/** The snapshot for operators, which withholds nothing. */
+	public SessionSnapshot fullSnapshot() {
 		return this.status.snapshot(this.degradations.current(), this.inbound.needsAttention(), this.loop.failure());
 	}
 

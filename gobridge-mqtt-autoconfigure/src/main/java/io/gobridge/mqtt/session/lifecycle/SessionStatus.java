@@ -15,6 +15,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.CustomerView;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -63,6 +64,8 @@ final class SessionStatus {
 
 	private final PendingRequests requests;
 
+	private final CustomerView customer;
+
 	private final SessionLog log;
 
 	private final SessionStateMachine machine = new SessionStateMachine();
@@ -103,7 +106,7 @@ final class SessionStatus {
 	private volatile SessionSnapshot snapshot;
 
 	SessionStatus(MqttSession session, SessionSettings settings, SessionClock clock, SessionStatistics statistics,
-			UserCallbacks callbacks, PendingRequests requests) {
+			UserCallbacks callbacks, PendingRequests requests, CustomerView customer) {
 		this.session = session;
 		this.settings = settings;
 		this.name = settings.name();
@@ -111,6 +114,7 @@ final class SessionStatus {
 		this.statistics = statistics;
 		this.callbacks = callbacks;
 		this.requests = requests;
+		this.customer = customer;
 		this.log = new SessionLog(settings);
 		this.since = clock.now();
 		this.broker = BrokerAddress.shown(settings.addresses().get(0));
@@ -211,7 +215,9 @@ final class SessionStatus {
 		if (resumable && !ack.sessionPresent()) {
 			this.statistics.sessionsLost.increment();
 			this.statistics.losses.add(Loss.SESSION_LOST);
-			recordError("the broker had not kept the session (Session Present = 0)");
+			String error = "the broker had not kept the session (Session Present = 0)";
+			this.customer.allow(error);
+			recordError(error);
 			this.lost = true;
 			this.snapshot = newSnapshot();
 			this.log.sessionLost(attempt.address(), duringDowntime, expired);
@@ -250,6 +256,7 @@ final class SessionStatus {
 					+ "(see its log). " + error;
 		}
 		countRejected(reason);
+		this.customer.allow(error, reason);
 		recordError(error);
 		disconnectTo(SessionState.RECONNECTING);
 		if (takenOver || suspicious) {
@@ -271,6 +278,7 @@ final class SessionStatus {
 		if (reason.kind() != Disconnection.Kind.CLOSED) {
 			this.statistics.connect(ConnectOutcome.of(reason), reason.reasonCode());
 		}
+		this.customer.allow(reason.message(), reason);
 		recordError(reason.message());
 		this.snapshot = newSnapshot();
 		String remedy = Remedies.of(reason, this.settings, false);
@@ -290,9 +298,10 @@ final class SessionStatus {
 		}
 	}
 
-	/** Shows why the session does not dial yet. */
+	/** Shows why the session does not dial yet, also to its customer. */
 	void waiting(String reason) {
 		if (!reason.equals(this.lastError)) {
+			this.customer.allow(reason);
 			recordError(reason);
 			this.snapshot = newSnapshot();
 		}
@@ -316,6 +325,7 @@ final class SessionStatus {
 	/** Suspends the session until somebody has decided. */
 	void migrationRequired(MigrationRequired migration) {
 		this.migration = migration;
+		this.customer.summarize(migration);
 		recordError(migration.reason());
 		moveTo(SessionState.MIGRATION_REQUIRED);
 		this.log.migrationRequired(migration);
