@@ -14,6 +14,7 @@ import io.gobridge.mqtt.actuate.ReplicaStatus;
 import io.gobridge.mqtt.engine.election.ElectionFacts;
 import io.gobridge.mqtt.engine.election.LeaderTracker;
 import io.gobridge.mqtt.engine.election.ReplicaRole;
+import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.replica.lease.ErasureGuard;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
@@ -33,8 +34,6 @@ import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import static org.awaitility.Awaitility.await;
 
 /**
  * Competes for the leadership of one replicated session. The leader is the replica that
@@ -243,7 +242,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 						+ Runbook.LEASE_LAPSED);
 	}
 
-	private static String remedy(SQLException failure) {
+	private String remedy(SQLException failure) {
 		JdbcRefusal refusal = JdbcRefusal.of(failure);
 		if (refusal == JdbcRefusal.LOGIN) {
 			return refusal.remedy() + " If the application's pool logs in, its credentials could not be copied: set "
@@ -258,7 +257,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		if (!BrokerSchema.isMissingOrForbidden(failure)) {
 			return REACH_IT;
 		}
-		return "If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
+		return StatementRunner.schemaAdvice(this.candidate.dataSource())
+				+ "If the tables GOBRIDGE_SESSION_LEASE and GOBRIDGE_INBOX are missing, set "
 				+ "gobridge.mqtt.jdbc.initialize-schema=always, or run the scripts in "
 				+ "io/gobridge/mqtt/store/jdbc/migration. Otherwise check the user's privileges.";
 	}

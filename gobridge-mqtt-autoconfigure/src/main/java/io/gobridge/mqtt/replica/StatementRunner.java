@@ -13,6 +13,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.replica.SharedConnections.Use;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStatements.Reader;
 import io.gobridge.mqtt.store.StatementDeadline;
@@ -130,6 +131,16 @@ public final class StatementRunner implements AutoCloseable {
 	/** Returns the kind of database, without running a statement. */
 	public Database database() throws SQLException {
 		return run((own) -> Database.of(own.jdbc));
+	}
+
+	/** Returns {@link JdbcFailures#schemaAdvice}, or nothing without a connection. */
+	public static String schemaAdvice(DataSource source) {
+		try {
+			return once(source, (runner) -> runner.run((own) -> JdbcFailures.schemaAdvice(own.jdbc)));
+		}
+		catch (SQLException ex) {
+			return "";
+		}
 	}
 
 	private <T> T run(Reader<PhysicalConnection, T> statement) throws SQLException {

@@ -11,16 +11,20 @@ import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests the errors after Flyway has migrated a schema that the connection does not use.
@@ -49,6 +53,19 @@ class OtherSchemaTests {
 		assertThatExceptionOfType(StoreException.class)
 			.isThrownBy(new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime)::count)
 			.withMessageContaining(advice(kind, database));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	@ExtendWith(OutputCaptureExtension.class)
+	void aReplicaWithoutItsTablesNamesTheSchemaInWhichItLooked(DatabaseKind kind, CapturedOutput output) {
+		DataSource database = migratedElsewhere(kind);
+		String advice = advice(kind, database);
+		this.runner.withBean(DataSource.class, () -> database)
+			.withPropertyValues("gobridge.mqtt.preset=replicated")
+			.run((context) -> await().until(() -> output.getAll()
+				.lines()
+				.anyMatch((line) -> line.contains("cannot take over") && line.contains(advice))));
 	}
 
 	private static DataSource migratedElsewhere(DatabaseKind kind) {
