@@ -6,6 +6,7 @@ import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.engine.ConnectionTrials;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.engine.inventory.ProvidedData;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
@@ -59,11 +60,11 @@ class TopologyConfiguration {
 
 	@Bean
 	DefaultMqttTopologyManager mqttTopologyManager(ProviderPoll mqttProviderPoll, SessionEngines mqttSessionEngines,
-			ConnectionTrials mqttConnectionTrials) {
+			ConnectionTrials mqttConnectionTrials, ObjectProvider<ProvidedData> data) {
 		// Look sessions up by their exact name: a name that an end user has chosen must
 		// not find a similarly spelled session from the properties.
 		return new DefaultMqttTopologyManager(mqttProviderPoll, mqttSessionEngines::session,
-				mqttSessionEngines::template, mqttConnectionTrials::begin);
+				mqttSessionEngines::template, mqttConnectionTrials::begin, (name) -> data.getObject().erase(name));
 	}
 
 	@Bean

@@ -6,18 +6,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.TransactionSupport;
 import io.gobridge.mqtt.transaction.TransactionTracker;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The default {@link MqttTopologyManager}. Passes each refresh to the
  * {@link ProviderPoll}, after the commit if the caller is in a transaction. Internal.
  */
 public final class DefaultMqttTopologyManager implements MqttTopologyManager {
+
+	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
 
 	private final ProviderPoll poll;
 
@@ -27,16 +32,20 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 
 	private final Function<Map<String, String>, CompletableFuture<Void>> trials;
 
+	private final Function<String, CompletableFuture<Void>> erasures;
+
 	/**
 	 * Creates the manager with the functions that find a session and a template by name,
-	 * and that test a connection.
+	 * that test a connection, and that erase a session.
 	 */
 	public DefaultMqttTopologyManager(ProviderPoll poll, Function<String, MqttSession> sessions,
-			Function<String, MqttTemplate> templates, Function<Map<String, String>, CompletableFuture<Void>> trials) {
+			Function<String, MqttTemplate> templates, Function<Map<String, String>, CompletableFuture<Void>> trials,
+			Function<String, CompletableFuture<Void>> erasures) {
 		this.poll = poll;
 		this.sessions = sessions;
 		this.templates = templates;
 		this.trials = trials;
+		this.erasures = erasures;
 	}
 
 	@Override
@@ -70,6 +79,18 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 		catch (Exception ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
+	}
+
+	@Override
+	public CompletableFuture<Void> erase(String name) {
+		// The caller gets a copy, so that its timeout cancels nothing.
+		return refresh().thenCompose((none) -> this.erasures.apply(name)).whenComplete((none, failure) -> {
+			if (failure != null) {
+				// Logged, since a caller in a transaction cannot wait for the future.
+				Throwable cause = Futures.unwrap(failure);
+				logger.warn("Session '{}' is not erased: {}", LogText.escaped(name), LogText.escaped(cause.toString()));
+			}
+		}).copy();
 	}
 
 	/**
@@ -109,11 +130,11 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 				return null;
 			}
 			Thread owner = Thread.currentThread();
-			CompletableFuture<Void> refresh = new RefreshFuture<>(
-					() -> (Thread.currentThread() == owner && transaction.isOpen())
-							? "refresh() takes effect after the commit, so its transaction cannot wait for it. "
-									+ "Wait after the transaction, or not at all"
-							: poll.deadlock());
+			CompletableFuture<Void> refresh = new RefreshFuture<>(() -> (Thread.currentThread() == owner && transaction
+				.isOpen())
+						? "refresh() and erase() take effect after the commit, so the transaction cannot wait for them. "
+								+ "Wait after the transaction, or not at all"
+						: poll.deadlock());
 			transaction.enlist((outcome) -> {
 				if (outcome == ApplicationTransaction.Outcome.ROLLED_BACK) {
 					poll.refuse(refresh, "The providers were not asked, since the transaction was rolled back");

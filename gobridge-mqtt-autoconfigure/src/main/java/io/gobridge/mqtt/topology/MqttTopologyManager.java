@@ -91,4 +91,26 @@ public interface MqttTopologyManager {
 		return CompletableFuture.failedFuture(new UnsupportedOperationException("This manager tests no connections"));
 	}
 
+	/**
+	 * Deletes what a removed provided session has stored, without blocking: its inbox,
+	 * dead letters, stored retries, outbox, pauses, ledger and lease. <b>That cannot be
+	 * undone.</b> The broker's session and the de-duplication keys stay until they
+	 * expire.
+	 * <p>
+	 * It begins with a {@link #refresh()}, and so follows that method's rules for
+	 * transactions. It then waits until no instance runs the session: for
+	 * {@code topology.refresh-interval} but at most a minute, plus
+	 * {@code shutdown.drain-timeout} and 24 seconds. Calling it again completes an
+	 * erasure that has failed or was killed.
+	 * @param name the exact name of the session
+	 * @return completes when nothing is left, also if there was nothing; its callbacks
+	 * may block. Fails like {@link #refresh()}, with what a store throws, with an
+	 * {@link IllegalArgumentException} for a configured session, and with an
+	 * {@link IllegalStateException} if a provider declares the session or the wait ends.
+	 * The messages are for operators, and are also logged
+	 */
+	default CompletableFuture<Void> erase(String name) {
+		return CompletableFuture.failedFuture(new UnsupportedOperationException("This manager erases no sessions"));
+	}
+
 }

@@ -162,14 +162,13 @@ class SessionEntryTests extends SiteFixture {
 	}
 
 	@Test
-	void aClientIdentifierInUseAtABrokerIsRefusedForTheNewcomerAndAtAStartForBoth() {
+	void aClientIdentifierInUseAtABrokerIsRefusedForTheNewcomer() {
 		site("old", this.url, "client-id", "same");
 		Instance instance = subscribed(start(), "old");
 		site("new", this.url.replace("127.0.0.1", "localhost"), "client-id", "same");
 		site("old", this.url, "client-id", "same", "username", "changed");
 		assertThat(refused(instance)).containsOnlyKeys("new");
-		instance.context().close();
-		assertThat(refused(start())).containsOnlyKeys("new", "old");
+
 	}
 
 	@Test

@@ -118,9 +118,6 @@ final class SessionEraser implements AutoCloseable {
 				}
 			}
 			catch (RuntimeException | Error ex) {
-				// Logged too, since a caller in a transaction often ignores the future.
-				logger.warn("Session '{}' is not erased: {}", LogText.escaped(this.session),
-						Futures.unwrap(ex).toString());
 				end(Futures.unwrap(ex));
 			}
 		}

@@ -1,10 +1,17 @@
 package io.gobridge.mqtt.engine.inventory;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
@@ -18,6 +25,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.engine.BrokerClient;
 import io.gobridge.mqtt.engine.OldestArrival;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
@@ -60,13 +68,15 @@ public final class Sites implements AutoCloseable {
 	/** The site and payload of each handled message. */
 	public final List<String> handled = new CopyOnWriteArrayList<>();
 
-	final Map<String, Map<String, String>> rows = new ConcurrentHashMap<>();
+	final Map<String, Map<String, String>> rows = new ConcurrentSkipListMap<>();
 
 	volatile boolean providerFails;
 
 	private final Path store;
 
 	private final String preset;
+
+	private final List<Sites> others = new ArrayList<>();
 
 	private ConfigurableApplicationContext context;
 
@@ -78,10 +88,26 @@ public final class Sites implements AutoCloseable {
 		this.broker = MosquittoBroker.run();
 	}
 
+	private Sites(Sites first, DataSource database) {
+		this.preset = first.preset;
+		this.store = first.store;
+		this.sql = new JdbcTemplate(database);
+		this.broker = first.broker;
+		this.rows.putAll(first.rows);
+	}
+
+	/** Starts another instance, with a copy of the rows. It is closed with this one. */
+	Sites startAnother(DataSource database) {
+		Sites other = new Sites(this, database);
+		this.others.add(other);
+		other.start();
+		return other;
+	}
+
 	/**
 	 * Starts the application without a web server, after stopping the running instance.
 	 */
-	void start(String... keys) {
+	public void start(String... keys) {
 		start(new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE), keys);
 	}
 
@@ -169,6 +195,75 @@ public final class Sites implements AutoCloseable {
 		this.rows.remove(site);
 		refresh();
 		eventually().until(() -> !bean(SessionEngines.class).isDeclared(site));
+	}
+
+	/** Deletes a site's row, and erases its session. */
+	CompletableFuture<Void> erase(String site) {
+		this.rows.remove(site);
+		return bean(MqttTopologyManager.class).erase(site);
+	}
+
+	/**
+	 * Lists every row, live record and file in the stores, apart from the de-duplication
+	 * keys and what belongs to no session.
+	 */
+	public Set<String> stored() throws IOException {
+		Set<String> stored = new TreeSet<>();
+		for (String table : List.of("INBOX", "SESSION_LEASE", "SESSION_BROKER", "OPERATOR_REQUEST", "LEDGER",
+				"LEDGER_FILTER", "LEDGER_FENCE", "LEDGER_OWNER", "DEAD_LETTER", "RETRY", "OUTBOX", "OUTBOX_LEASE",
+				"OUTBOX_BROKER")) {
+			this.sql.queryForList("SELECT * FROM GOBRIDGE_" + table)
+				.forEach((row) -> stored.add(table + row.values()
+					.stream()
+					.map((value) -> (value instanceof byte[] bytes) ? Arrays.hashCode(bytes) : value)
+					.toList()));
+		}
+		if (!isReplicated()) {
+			bean(StoreInventory.class).provided()
+				.directory()
+				.store()
+				.updateIfPresent((transaction) -> transaction.sizes("")
+					.keySet()
+					.forEach((table) -> transaction.forEachKey(table, (key) -> stored.add(table + " " + key))))
+				.join();
+			try (Stream<Path> files = Files.walk(this.store, 2)) {
+				files.map((file) -> this.store.relativize(file).toString())
+					.filter((name) -> !name.matches("|inbox|pauses|gobridge\\.(store|lock)"))
+					.forEach(stored::add);
+			}
+		}
+		return stored;
+	}
+
+	/** The client that a broker has accepted for each site, as the store has it. */
+	Map<String, BrokerClient> accepted() {
+		return new OwnerRecords(bean(StoreInventory.class).providedLedgerStore(), "fleet").accepted();
+	}
+
+	List<String> sessions() {
+		return bean(SessionEngines.class).all().stream().map((engine) -> engine.session().name()).sorted().toList();
+	}
+
+	/**
+	 * Leaves data of each kind for new sites. Their routes end up paused, and their
+	 * address is one without a broker.
+	 */
+	public void leaveAllKinds(List<String> sites) {
+		sites.forEach((site) -> this.rows.put(site, Map.of("url", this.broker.url())));
+		refresh();
+		sites.forEach(this::awaitSubscription);
+		publish("unreadable");
+		publish("-1");
+		for (String site : sites) {
+			eventually().until(() -> deadLetters(site).size() == 1 && engine(site).router().backlog() == 0
+					&& Long.valueOf(1).equals(engine(site).countStoredWork().storedRetries()));
+			pause(site);
+		}
+		publish("1");
+		sites.forEach((site) -> awaitBacklog(site, 1));
+		sites.forEach((site) -> this.rows.put(site, withoutBroker()));
+		refresh();
+		sites.forEach((site) -> engine(site).template().publishDurably("meters/9", "9").stored().join());
 	}
 
 	public void publish(String payload) {
@@ -269,6 +364,7 @@ public final class Sites implements AutoCloseable {
 
 	@Override
 	public void close() {
+		this.others.forEach(Sites::stop);
 		stop();
 		this.broker.close();
 	}
