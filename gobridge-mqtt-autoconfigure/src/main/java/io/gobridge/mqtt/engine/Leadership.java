@@ -93,6 +93,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		this.name = name;
 		this.candidate = candidate;
 		this.requests = new RequestRelay(candidate);
+		if (assembly.settings.provided()) {
+			this.requests.shareLastError(() -> assembly.session.snapshot().lastError());
+		}
 		this.leaderTracker = new LeaderTracker(assembly.coordinator, candidate.brokers(), candidate.holder(),
 				assembly.settings.broker());
 	}
