@@ -28,6 +28,7 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.ExpiryHold;
+import io.gobridge.mqtt.transaction.RoutingTargets;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +107,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		this.idleTimeout = idleTimeout;
 		this.creates = creates;
 		this.clock = clock;
-		this.cleaner = new KeyCleaner(this.databases.values(), new ExpiryCutoff(clock, oldestWaiting));
+		this.cleaner = new KeyCleaner(this.databases.values(), new ExpiryCutoff(clock, oldestWaiting), clock);
 	}
 
 	@Override
@@ -120,8 +121,10 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 		KeyDatabases created = new KeyDatabases(dataSource, this.creates, this.application);
 		KeyDatabases databases = Objects.requireNonNullElse(this.databases.putIfAbsent(dataSource, created), created);
 		prepareCurrent(databases);
-		if (databases == created && databases.isRouted()) {
+		if (databases == created && KeyDatabases.choosesByThread(dataSource)) {
 			warnOfRouting("deduplicateBy", "keys and rows");
+		}
+		if (databases == created && databases.isRouted()) {
 			prepareTargets(databases);
 		}
 		Duration kept = Collections.min(List.of(this.retention.apply(session), FOREVER));
@@ -134,8 +137,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	public RouteTransaction transaction(String session, @Nullable MethodTarget method) {
 		HandlerTransaction transaction = HandlerTransaction.shared(this.beans, method);
 		DataSource dataSource = transaction.dataSource();
-		if (!this.databases.containsKey(dataSource)
-				&& new KeyDatabases(dataSource, this.creates, this.application).isRouted()) {
+		if (!this.databases.containsKey(dataSource) && KeyDatabases.choosesByThread(dataSource)) {
 			warnOfRouting("transactionSize", "rows");
 		}
 		return transaction.with(idleTimeout(session));
@@ -238,7 +240,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 			hints.resources().registerPattern(KeySchema.SCRIPTS + "*/*.sql");
 			hints.reflection()
 				.registerType(AbstractRoutingDataSource.class,
-						(hint) -> hint.withMethod(KeyDatabases.DETERMINE_TARGET, List.of(), ExecutableMode.INVOKE));
+						(hint) -> hint.withMethod(RoutingTargets.DETERMINE_TARGET, List.of(), ExecutableMode.INVOKE));
 			for (String type : List.of("org.springframework.jdbc.datasource.DataSourceTransactionManager",
 					"org.springframework.orm.jpa.JpaTransactionManager",
 					"org.springframework.orm.jpa.hibernate.HibernateTransactionManager")) {

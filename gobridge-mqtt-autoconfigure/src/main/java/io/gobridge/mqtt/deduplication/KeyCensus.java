@@ -35,6 +35,8 @@ final class KeyCensus {
 
 	private final Set<DeduplicationKeys> asked = ConcurrentHashMap.newKeySet();
 
+	private final StrayKeys strays = new StrayKeys();
+
 	private volatile boolean sortedKeyExpired;
 
 	private volatile boolean sortedKeys = true;
@@ -45,11 +47,16 @@ final class KeyCensus {
 		this.sortedRange = sortedRange;
 	}
 
+	StrayKeys strays() {
+		return this.strays;
+	}
+
 	boolean mayHold(DeduplicationKeys kind) {
 		if (!this.asked.contains(kind)) {
 			this.asked.add(kind);
 		}
-		return (kind == DeduplicationKeys.SORTED) ? this.sortedKeys : this.digests;
+		// The queries say nothing about the tables that have the stray keys.
+		return this.strays.exist() || ((kind == DeduplicationKeys.SORTED) ? this.sortedKeys : this.digests);
 	}
 
 	void expired(byte[] key) {

@@ -71,6 +71,9 @@ final class KeyClaim {
 				this.table.awaitStandbyFor(keys.get(0));
 			}
 		}
+		if (!this.written.isEmpty()) {
+			this.table.census().strays().sample(transaction, this.written.get(0), this.expiresAt);
+		}
 		// Confirm the keys after the application's before-commit callbacks. Like the
 		// handler, these may catch an SQL error that has rolled back the transaction.
 		transaction.<Runnable>check(this, () -> this::confirm);

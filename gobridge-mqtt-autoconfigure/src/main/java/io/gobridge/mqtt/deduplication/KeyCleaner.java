@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deduplication.KeyDatabases.Target;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.slf4j.Logger;
@@ -37,12 +38,14 @@ final class KeyCleaner implements AutoCloseable {
 
 	private static final int MAX_THREADS = 8;
 
-	private static final ThreadFactory THREADS = (task) -> Threads.daemon("gobridge-mqtt-keys",
+	private static final ThreadFactory THREADS = (task) -> Threads.detached("gobridge-mqtt-keys",
 			KeyCleaner.class.getClassLoader(), task);
 
 	private final Collection<KeyDatabases> sources;
 
 	private final ExpiryCutoff cutoff;
+
+	private final SessionClock clock;
 
 	private final Set<Duration> intervals = ConcurrentHashMap.newKeySet();
 
@@ -54,7 +57,8 @@ final class KeyCleaner implements AutoCloseable {
 	 * Creates a cleaner that is not scheduled yet.
 	 * @param sources the databases to clean; later changes of the collection take effect
 	 */
-	KeyCleaner(Collection<KeyDatabases> sources, ExpiryCutoff cutoff) {
+	KeyCleaner(Collection<KeyDatabases> sources, ExpiryCutoff cutoff, SessionClock clock) {
+		this.clock = clock;
 		this.sources = sources;
 		this.cutoff = cutoff;
 	}
@@ -100,6 +104,7 @@ final class KeyCleaner implements AutoCloseable {
 			}
 			database.direct.schema().prepare();
 			try {
+				database.direct.census().strays().check(database.direct, database.name, this.clock);
 				database.sweep.run(round.expiredBy(), this.timer::isShutdown);
 				database.overdue.check(database.direct, database.name, round);
 			}

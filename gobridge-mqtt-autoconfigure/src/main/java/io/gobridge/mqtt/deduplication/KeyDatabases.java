@@ -1,12 +1,10 @@
 package io.gobridge.mqtt.deduplication;
 
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.util.ClassUtils;
 
 /**
  * The databases behind the {@link DataSource} of a transaction manager: one, or the
@@ -26,18 +24,8 @@ import org.springframework.util.ReflectionUtils;
  */
 final class KeyDatabases {
 
-	/**
-	 * The method of {@link AbstractRoutingDataSource} that is called by reflection. It is
-	 * protected, but is the only way to learn the target without opening a connection.
-	 */
-	static final String DETERMINE_TARGET = "determineTargetDataSource";
-
-	private static final Method TARGET = Objects
-		.requireNonNull(ReflectionUtils.findMethod(AbstractRoutingDataSource.class, DETERMINE_TARGET));
-
-	static {
-		ReflectionUtils.makeAccessible(TARGET);
-	}
+	/** The router of dynamic-datasource, which does not extend Spring's. */
+	private static final String BAOMIDOU_ROUTER = "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource";
 
 	private final DataSource dataSource;
 
@@ -56,6 +44,13 @@ final class KeyDatabases {
 		this.sortedRange = new SortedKeyFormat(application).range();
 	}
 
+	/** Whether a data source is or wraps the router of Spring or of baomidou. */
+	static boolean choosesByThread(DataSource dataSource) {
+		ClassLoader loader = dataSource.getClass().getClassLoader();
+		return routerIn(dataSource) != null || (ClassUtils.isPresent(BAOMIDOU_ROUTER, loader)
+				&& unwrap(dataSource, ClassUtils.resolveClassName(BAOMIDOU_ROUTER, loader)) != null);
+	}
+
 	boolean isRouted() {
 		return this.router != null;
 	}
@@ -67,7 +62,7 @@ final class KeyDatabases {
 	KeyTable current() {
 		DataSource target = this.dataSource;
 		for (AbstractRoutingDataSource next = this.router; next != null; next = routerIn(target)) {
-			target = (DataSource) Objects.requireNonNull(ReflectionUtils.invokeMethod(TARGET, next));
+			target = RoutingTargets.selectedBy(next);
 		}
 		return database(target, "a routed database").selected;
 	}
@@ -108,16 +103,19 @@ final class KeyDatabases {
 	}
 
 	private static @Nullable AbstractRoutingDataSource routerIn(DataSource dataSource) {
-		if (dataSource instanceof AbstractRoutingDataSource router) {
-			return router;
+		return unwrap(dataSource, AbstractRoutingDataSource.class);
+	}
+
+	private static <T> @Nullable T unwrap(DataSource dataSource, Class<T> type) {
+		if (type.isInstance(dataSource)) {
+			return type.cast(dataSource);
 		}
 		DataSource target = (dataSource instanceof DelegatingDataSource proxy) ? proxy.getTargetDataSource() : null;
 		if (target != null) {
-			return routerIn(target);
+			return unwrap(target, type);
 		}
 		try {
-			return dataSource.isWrapperFor(AbstractRoutingDataSource.class)
-					? dataSource.unwrap(AbstractRoutingDataSource.class) : null;
+			return dataSource.isWrapperFor(type) ? dataSource.unwrap(type) : null;
 		}
 		catch (SQLException | RuntimeException ex) {
 			// Some drivers and proxies do not support unwrapping.

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.springframework.dao.ConcurrencyFailureException;
 
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.transaction.TransactionTracker;
 
 /**
  * The de-duplication keys of a transaction that several handler calls share. The keys are
@@ -60,6 +61,9 @@ record LateKeys(KeyTable table, List<StoredKey> keys, List<Verdict> verdicts) {
 		}
 		else if (this.table.insert(fresh, KeyClaims.newFinal(), expiresAt) != fresh.size()) {
 			throw new ConcurrencyFailureException("Another transaction has handled a message of this one meanwhile");
+		}
+		else {
+			this.table.census().strays().sample(TransactionTracker.current(), fresh.get(0).value(), expiresAt);
 		}
 	}
 

@@ -27,7 +27,19 @@ public final class Threads {
 	 * which may belong to whichever web application needs the thread first
 	 */
 	public static Thread daemon(String name, @Nullable ClassLoader loader, Runnable task) {
-		Thread thread = new Thread(task, name);
+		return asDaemon(new Thread(task, name), loader);
+	}
+
+	/**
+	 * Creates a {@link #daemon} thread that inherits no thread-local value. Its creator
+	 * may have selected a tenant's database in an {@link InheritableThreadLocal}.
+	 */
+	public static Thread detached(String name, @Nullable ClassLoader loader, Runnable task) {
+		return asDaemon(new Thread(null, task, name, 0, false),
+				(loader != null) ? loader : Thread.currentThread().getContextClassLoader());
+	}
+
+	private static Thread asDaemon(Thread thread, @Nullable ClassLoader loader) {
 		thread.setDaemon(true);
 		if (loader != null) {
 			thread.setContextClassLoader(loader);
