@@ -209,7 +209,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		return (unreadable != null) ? notStored(publish.topic(), unreadable) : null;
 	}
 
-	private static MqttPublishException notStored(String topic, Throwable thrown) {
+	static MqttPublishException notStored(String topic, Throwable thrown) {
 		Throwable failure = Futures.unwrap(thrown);
 		if (failure instanceof MqttPublishException refusal) {
 			return refusal;

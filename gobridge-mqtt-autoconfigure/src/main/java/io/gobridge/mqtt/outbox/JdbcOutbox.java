@@ -22,11 +22,13 @@ import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.JdbcText;
-import io.gobridge.mqtt.store.PacketLimit;
+import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.Database;
+import io.gobridge.mqtt.transaction.TransactionTracker;
 import jakarta.validation.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -34,7 +36,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /**
  * An outbox in the application's database, shared by its instances. A message is written
  * by the thread that publishes it: in its Spring transaction if it has one on this
- * database, otherwise in a transaction of its own.
+ * database, otherwise in a transaction of its own. If that thread does not reach the
+ * {@linkplain OutboxTable table}, as with a tenant selected, a store's thread writes it.
  * <p>
  * The instance that holds the {@linkplain JdbcLease lease} sends.
  * <p>
@@ -65,9 +68,6 @@ public final class JdbcOutbox implements Outbox {
 
 	private static final int SCANNED_ROWS = 4096;
 
-	private static final String INSERT = "INSERT INTO GOBRIDGE_OUTBOX (OUTBOX, MESSAGE, TOPIC, STORED_AT, STATE, CONTENT) "
-			+ "VALUES (?, ?, ?, ?, 0, ?)";
-
 	private static final String COUNT = "SELECT COUNT(*), MIN(STORED_AT) FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? AND STATE = 0";
 
@@ -83,7 +83,7 @@ public final class JdbcOutbox implements Outbox {
 	private static final String READ = "SELECT MESSAGE, CONTENT FROM GOBRIDGE_OUTBOX "
 			+ "WHERE MESSAGE IN (:ids) AND STATE = 0 ORDER BY ID";
 
-	private static final String DELETE = "DELETE FROM GOBRIDGE_OUTBOX WHERE MESSAGE = ?";
+	static final String DELETE = "DELETE FROM GOBRIDGE_OUTBOX WHERE MESSAGE = ?";
 
 	private static final String RECEIPT = "UPDATE GOBRIDGE_OUTBOX SET STATE = 1, FAILURE = ?, STORED_AT = ?, CONTENT = ? "
 			+ "WHERE MESSAGE = ?";
@@ -98,6 +98,8 @@ public final class JdbcOutbox implements Outbox {
 	private final JdbcStore store;
 
 	private final OutboxTransactions transactions;
+
+	private final String plainName;
 
 	private final JdbcText name;
 
@@ -115,6 +117,8 @@ public final class JdbcOutbox implements Outbox {
 	private final AtomicLong releases = new AtomicLong();
 
 	private final OutboxWatch watch;
+
+	private volatile OutboxTable table;
 
 	private volatile @Nullable OutboxBroker broker;
 
@@ -162,11 +166,20 @@ public final class JdbcOutbox implements Outbox {
 		this.store = store;
 		this.watch = watch;
 		this.transactions = new OutboxTransactions(store.transactions(), true);
+		this.table = new OutboxTable(store.home(), clock);
+		this.plainName = name;
 		this.name = text("OUTBOX", name);
 		this.maxRecords = maxRecords;
 		this.keys = keys;
 		this.clock = clock;
 		this.lease = new JdbcLease(name, clock::nanoTime, LEAVES_RECEIPTS);
+	}
+
+	/**
+	 * Shares the findings and warnings of other outboxes. Called before the first use.
+	 */
+	public void shares(OutboxTable table) {
+		this.table = table;
 	}
 
 	/** Has each tenure begin by recording its broker. Called before the first use. */
@@ -199,7 +212,11 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public void open() {
-		// A database may be unavailable for a while.
+		// Early, since publishers may soon hold all connections. Nothing waits for the
+		// answer: a database may be unavailable for a while.
+		if (this.store.home().known() == null) {
+			this.store.home().ask();
+		}
 	}
 
 	@Override
@@ -210,22 +227,62 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<Void> store(OutboxRecord record) {
-		byte[] content = OutboxCodec.encode(record);
+		OutboxRow row = OutboxRow.of(this.plainName, record);
 		try {
-			if (this.records.get() >= this.maxRecords) {
-				throw new OutboxFullException(this.maxRecords, this.keys);
-			}
-			this.store.join((template) -> {
-				PacketLimit.check(template, record.publish().topic(), content);
-				return template.update(INSERT, this.name, record.id(), text("TOPIC", record.publish().topic()),
-						record.storedAt().toEpochMilli(), content);
-			});
+			checkRoom(this.records.get());
+			ApplicationTransaction transaction = this.store.transactions().current();
+			CompletableFuture<Void> stored = (transaction != null) ? storeIn(transaction, row) : storeAlone(row);
+			this.records.incrementAndGet();
+			return stored;
 		}
 		catch (RuntimeException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
-		this.records.incrementAndGet();
-		return this.transactions.committed(record.id(), record.publish().topic());
+	}
+
+	private void checkRoom(long used) {
+		if (used >= this.maxRecords) {
+			throw new OutboxFullException(this.maxRecords, this.keys);
+		}
+	}
+
+	private CompletableFuture<Void> storeIn(ApplicationTransaction transaction, OutboxRow row) {
+		if (!transaction.hasLastStep(this)) {
+			String reached = insert(row, this.transactions.qualifiedTable(transaction));
+			if (reached != null) {
+				return this.transactions.committed(row.id(), row.topic(), reached);
+			}
+			this.table.warnOfOtherDatabase();
+		}
+		DeferredRows deferred = transaction.lastStep(this, () -> new DeferredRows(this.store, transaction));
+		checkRoom(deferred.size());
+		return deferred.add(row);
+	}
+
+	private CompletableFuture<Void> storeAlone(OutboxRow row) {
+		if (insert(row, null) == null) {
+			this.store.home().write((template) -> row.insert(template, OutboxTable.NAME));
+		}
+		if (TransactionTracker.isWriting()) {
+			this.table.warnOfOtherManager();
+		}
+		return CompletableFuture.completedFuture(null);
+	}
+
+	/**
+	 * Inserts a row on the caller's connection.
+	 * @param known the name of the table, if that is known
+	 * @return that name, or {@code null} if the connection does not reach the table
+	 */
+	private @Nullable String insert(OutboxRow row, @Nullable String known) {
+		ConnectionCallback<@Nullable String> search = (connection) -> this.table.nameOn(connection, this.name);
+		return this.store.<@Nullable String>join((template) -> {
+			String reached = (known != null) ? known : template.<@Nullable String>execute(search);
+			if (reached != null) {
+				row.insert(template, reached);
+			}
+			return reached;
+		});
 	}
 
 	@Override

@@ -59,12 +59,18 @@ public final class OutboxTransactions {
 	 * @return completes when it is committed; at once if there is no open transaction
 	 */
 	public CompletableFuture<Void> committed(String id, String topic) {
+		return committed(id, topic, OutboxTable.NAME);
+	}
+
+	CompletableFuture<Void> committed(String id, String topic, String table) {
 		ApplicationTransaction transaction = this.transactions.current();
 		if (transaction == null) {
 			return CompletableFuture.completedFuture(null);
 		}
 		IgnoredPublishes.joinsTransaction();
-		Map<String, String> written = transaction.check(this, CommitCheck::new).written;
+		CommitCheck check = transaction.check(this, CommitCheck::new);
+		check.table = table;
+		Map<String, String> written = check.written;
 		written.put(id, topic);
 		CompletableFuture<Void> result = new CompletableFuture<>();
 		transaction.enlist((reported) -> {
@@ -77,6 +83,15 @@ public final class OutboxTransactions {
 			}
 		});
 		return result;
+	}
+
+	/**
+	 * Returns the qualified name of the table that a transaction has written to, if any.
+	 * Only such a name keeps its meaning when the transaction changes its schema.
+	 */
+	@Nullable String qualifiedTable(ApplicationTransaction transaction) {
+		String table = transaction.check(this, CommitCheck::new).table;
+		return table.equals(OutboxTable.NAME) ? null : table;
 	}
 
 	/**
@@ -110,7 +125,7 @@ public final class OutboxTransactions {
 		}
 	}
 
-	private Set<String> findSurviving(Connection connection, List<String> ids) throws SQLException {
+	private Set<String> findSurviving(Connection connection, String table, List<String> ids) throws SQLException {
 		if (!this.hasRows) {
 			AbortedTransactions.failIfAborted(connection);
 			return Set.copyOf(ids);
@@ -127,10 +142,17 @@ public final class OutboxTransactions {
 		}
 		Set<String> found = new HashSet<>();
 		for (List<String> part : JdbcStatements.parts(ids, PART)) {
-			String query = "SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE MESSAGE " + JdbcStatements.in(part.size());
+			String query = "SELECT MESSAGE FROM " + table + " WHERE MESSAGE " + JdbcStatements.in(part.size());
 			found.addAll(JdbcStatements.query(connection, query, (row) -> row.getString(1), part.toArray()));
 		}
 		return found;
+	}
+
+	static MqttPublishException cannotCommit(String topic, SQLException cause) {
+		return MqttPublishException.of(
+				MqttPublishException.Kind.ROLLED_BACK, topic, "is not sent: its transaction cannot commit (SQLState "
+						+ cause.getSQLState() + "). Let SQL errors propagate, or confine them to a nested transaction",
+				false, cause);
 	}
 
 	private final class CommitCheck implements Runnable {
@@ -139,6 +161,8 @@ public final class OutboxTransactions {
 		 * The topics of the messages written in this transaction, by message identifier.
 		 */
 		private final Map<String, String> written = new LinkedHashMap<>();
+
+		private String table = OutboxTable.NAME;
 
 		private @Nullable RuntimeException veto;
 
@@ -153,7 +177,7 @@ public final class OutboxTransactions {
 			List<String> ids = List.copyOf(this.written.keySet());
 			try {
 				Set<String> surviving = OutboxTransactions.this.transactions
-					.withConnection((connection) -> findSurviving(connection, ids));
+					.withConnection((connection) -> findSurviving(connection, this.table, ids));
 				if (this.written.keySet().retainAll(surviving)) {
 					logger.warn(
 							"{} durable publishes were rolled back inside a transaction that continued, and are not sent. "
@@ -162,11 +186,7 @@ public final class OutboxTransactions {
 				}
 			}
 			catch (SQLException ex) {
-				throw MqttPublishException.of(MqttPublishException.Kind.ROLLED_BACK,
-						this.written.values().iterator().next(),
-						"is not sent: its transaction cannot commit (SQLState " + ex.getSQLState()
-								+ "). Let SQL errors " + "propagate, or confine them to a nested transaction",
-						false, ex);
+				throw cannotCommit(this.written.values().iterator().next(), ex);
 			}
 		}
 

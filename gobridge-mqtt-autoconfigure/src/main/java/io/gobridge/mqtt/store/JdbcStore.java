@@ -48,6 +48,8 @@ public final class JdbcStore {
 
 	private final JdbcFailures failures;
 
+	private final StoreHome home;
+
 	private volatile boolean reached;
 
 	/**
@@ -70,6 +72,7 @@ public final class JdbcStore {
 		this.transactions = new JdbcTransactions(dataSource);
 		this.executor = executor;
 		this.failures = new JdbcFailures(dataSource);
+		this.home = new StoreHome(this, dataSource);
 	}
 
 	/**
@@ -80,7 +83,7 @@ public final class JdbcStore {
 	 * with a {@link StoreException}
 	 */
 	public <T extends @Nullable Object> CompletableFuture<T> submit(Function<JdbcTemplate, T> operation) {
-		return onExecutor(() -> call(operation));
+		return onExecutor(() -> callHere(operation));
 	}
 
 	/**
@@ -91,7 +94,7 @@ public final class JdbcStore {
 		return onExecutor(() -> {
 			try {
 				return this.selfCommitting.getAsBoolean() ? AutoCommitTemplate.run(this.dataSource, statement)
-						: call(statement);
+						: callHere(statement);
 			}
 			catch (DataAccessException ex) {
 				throw this.failures.of(ex);
@@ -154,15 +157,27 @@ public final class JdbcStore {
 		return this.transactions;
 	}
 
+	/** Returns the place that the executor's threads reach. */
+	public StoreHome home() {
+		return this.home;
+	}
+
 	/**
-	 * Runs an operation and waits for it.
+	 * Runs an operation and waits for it. It usually runs on another thread, since the
+	 * caller may have selected a tenant's database.
 	 * @param <T> the type of the result
 	 * @param operation uses the template; may be run more than once
 	 * @return its result; the transaction was committed
 	 * @throws StoreException if the database failed
 	 */
 	public <T extends @Nullable Object> T call(Function<JdbcTemplate, T> operation) {
+		return this.home.isHeldByCaller() ? callHere(operation)
+				: StoreThreads.<T>callDetached(() -> callHere(operation));
+	}
+
+	private <T extends @Nullable Object> T callHere(Function<JdbcTemplate, T> operation) {
 		return callWithRetries((template) -> {
+			learnLocation(template);
 			IdleTransactionTimeout.apply(template);
 			return operation.apply(template);
 		});
@@ -171,10 +186,7 @@ public final class JdbcStore {
 	private <T extends @Nullable Object> T callWithRetries(Function<JdbcTemplate, T> operation) {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return this.transactions.executeSeparately((template) -> {
-					learnLocation(template);
-					return operation.apply(template);
-				});
+				return this.transactions.executeSeparately(operation);
 			}
 			catch (DataAccessException | TransactionException ex) {
 				if (attempt == ATTEMPTS

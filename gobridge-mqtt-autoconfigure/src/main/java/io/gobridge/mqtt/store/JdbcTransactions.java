@@ -98,10 +98,15 @@ public final class JdbcTransactions {
 		return this.template;
 	}
 
+	/** Whether the calling thread still has the connection of an ended transaction. */
+	boolean holdsIdleConnection() {
+		ApplicationTransaction owner = owner();
+		return owner != null && owner.hasEndedCleanly();
+	}
+
 	/** Runs an operation in a new transaction, leaving that of the caller untouched. */
 	<T extends @Nullable Object> T executeSeparately(Function<JdbcTemplate, T> operation) {
-		ApplicationTransaction owner = owner();
-		if (owner != null && owner.hasEndedCleanly()) {
+		if (holdsIdleConnection()) {
 			// Reuse the connection that the thread still holds after its transaction. If
 			// all threads waited for a second connection, the pool would deadlock.
 			try {

@@ -1,12 +1,18 @@
 package io.gobridge.mqtt.store;
 
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Threads that wait for a store, so that the engine's threads do not. They end when idle.
@@ -27,7 +33,38 @@ public final class StoreThreads implements Executor, AutoCloseable {
 		AtomicInteger number = new AtomicInteger();
 		// Not the class loader of the web application that happens to need it first.
 		this.executor = Threads.pool(THREADS, Duration.ofSeconds(SECONDS),
-				(task) -> Threads.daemon(name + number.incrementAndGet(), StoreThreads.class.getClassLoader(), task));
+				(task) -> Threads.detached(name + number.incrementAndGet(), StoreThreads.class.getClassLoader(), task));
+	}
+
+	/**
+	 * Runs work on a new thread, which selects no tenant, and waits for it. The waiting
+	 * callers bound these threads, and a long search delays no write of the engine.
+	 */
+	static <T extends @Nullable Object> T callDetached(Supplier<T> work) {
+		FutureTask<T> task = new FutureTask<>(work::get);
+		Thread thread = Threads.detached("gobridge-mqtt-jdbc-call", null, task);
+		Threads.start(thread);
+		boolean interrupted = false;
+		try {
+			while (true) {
+				try {
+					return task.get();
+				}
+				catch (InterruptedException ex) {
+					// Ends a wait for the pool. The caller still needs the outcome.
+					interrupted = true;
+					thread.interrupt();
+				}
+				catch (ExecutionException ex) {
+					ReflectionUtils.rethrowRuntimeException(ex.getCause());
+				}
+			}
+		}
+		finally {
+			if (interrupted) {
+				Thread.currentThread().interrupt();
+			}
+		}
 	}
 
 	@Override

@@ -34,6 +34,8 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 
 	private final Map<Object, Runnable> checks = new LinkedHashMap<>();
 
+	private final Map<Object, Runnable> lastSteps = new LinkedHashMap<>();
+
 	/** The number of participants at each savepoint. */
 	private final Map<Object, Integer> savepoints = new HashMap<>();
 
@@ -117,6 +119,25 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 		return (T) this.checks.computeIfAbsent(key, (absent) -> factory.get());
 	}
 
+	/**
+	 * Like {@link #check}, for a step that a rollback cannot undo. It runs once, after
+	 * all checks have passed.
+	 */
+	@SuppressWarnings("unchecked")
+	public <T extends Runnable> T lastStep(Object key, Supplier<T> factory) {
+		return (T) this.lastSteps.computeIfAbsent(key, (absent) -> factory.get());
+	}
+
+	/** Whether there is a {@link #lastStep} under a key. */
+	public boolean hasLastStep(Object key) {
+		return this.lastSteps.containsKey(key);
+	}
+
+	/** Whether the manager is committing, so that no further check or step will run. */
+	public boolean isCommitting() {
+		return this.prepared;
+	}
+
 	boolean isTracked() {
 		return this.tracked;
 	}
@@ -125,8 +146,17 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 		return this.suspended;
 	}
 
-	void prepare() {
+	/**
+	 * Runs the checks and the last steps.
+	 * @param flush sends the pending changes of JPA, which would otherwise fail only
+	 * after the last steps
+	 */
+	void prepare(Runnable flush) {
+		if (!this.lastSteps.isEmpty()) {
+			flush.run();
+		}
 		this.checks.values().forEach(Runnable::run);
+		this.lastSteps.values().forEach(Runnable::run);
 		this.prepared = true;
 	}
 
@@ -170,6 +200,7 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	public void beforeCommit(boolean readOnly) {
 		if (!this.tracked) {
 			this.checks.values().forEach(Runnable::run);
+			this.lastSteps.values().forEach(Runnable::run);
 		}
 	}
 

@@ -45,7 +45,12 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 				new Transactions(/* abortOnError= */ true, /* commitImplicitly= */ false,
 						/* isolatedBySql= */ true, PGJDBC_IDLE_TIMEOUT, null),
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_DATABASE,
-						BulkWrite.ARRAYS, "SELECT CURRENT_USER, current_setting('search_path')"),
+						BulkWrite.ARRAYS, "SELECT CURRENT_USER, current_setting('search_path')",
+						// A copy of a server has its system identifier, but not its start
+						// time.
+						"SELECT CONCAT(EXTRACT(EPOCH FROM pg_postmaster_start_time()), ' ', current_database()), "
+								+ "(SELECT nspname FROM pg_namespace WHERE oid = (SELECT relnamespace FROM pg_class "
+								+ "WHERE oid = to_regclass('gobridge_outbox'))), CURRENT_USER"),
 				new Sql((count) -> "ARRAY_TO_STRING((STRING_TO_ARRAY(TOPIC, '/'))[1:" + count + "], '/')", "TOPIC",
 						"SET LOCAL enable_sort = off", "", Database::renewalBySubquery, null,
 						// Running statements are filtered by user and not by
@@ -78,7 +83,10 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 				new Transactions(/* abortOnError= */ false, /* commitImplicitly= */ true,
 						/* isolatedBySql= */ false, idleTimeout, counts),
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_COLUMN,
-						BulkWrite.INSERT_IGNORE, null),
+						BulkWrite.INSERT_IGNORE, null,
+						// Containers may share a host name. A UUID ends with a number
+						// that the server draws at its start, and with its MAC address.
+						"SELECT CONCAT_WS(' ', @@hostname, @@port, SUBSTRING(UUID(), 20)), DATABASE(), CURRENT_USER()"),
 				// Topics are grouped by their hash. Grouping by the text would ignore
 				// trailing spaces, and the end of a long topic.
 				new Sql((count) -> "SUBSTRING_INDEX(TOPIC, '/', " + count + ")", "UNHEX(SHA2(TOPIC, 256))", null,
@@ -98,7 +106,7 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 				new Transactions(/* abortOnError= */ false, /* commitImplicitly= */ true,
 						/* isolatedBySql= */ false, null, null),
 				new Tables(/* alteredByCopy= */ h2, /* keepQueryTimeout= */ h2, Encoding.UNICODE, BulkWrite.ROW_BY_ROW,
-						null),
+						null, null),
 				new Sql((count) -> "REGEXP_SUBSTR(TOPIC, '^[^/]*(/[^/]*){0," + (count - 1) + "}')", null, null, "",
 						Database::renewalBySubquery, null, null));
 	}
@@ -198,9 +206,12 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * @param placeQuery a query for the current user and the search path, which decide
 	 * who owns new tables and where they are created, or {@code null} if JDBC's schema is
 	 * enough
+	 * @param identityQuery a query for the identity of the running server, the schema of
+	 * the outbox's table and the user, which succeeds even without that table. With
+	 * {@code null}, JDBC's metadata is used
 	 */
 	public record Tables(boolean alteredByCopy, boolean keepQueryTimeout, Encoding encoding, BulkWrite bulkWrite,
-			@Nullable String placeQuery) {
+			@Nullable String placeQuery, @Nullable String identityQuery) {
 	}
 
 	/**

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -60,6 +61,11 @@ public final class TransactionTracker implements TransactionExecutionListener {
 			}
 		}
 		return completing ? null : untracked();
+	}
+
+	/** Whether the calling thread is in an open transaction that is not read-only. */
+	public static boolean isWriting() {
+		return !TransactionSynchronizationManager.isCurrentTransactionReadOnly() && current() != null;
 	}
 
 	/**
@@ -152,7 +158,11 @@ public final class TransactionTracker implements TransactionExecutionListener {
 	public void beforeCommit(TransactionExecution execution) {
 		Frame frame = frame(execution);
 		if (frame != null && !execution.isRollbackOnly()) {
-			frame.transaction.prepare();
+			frame.transaction.prepare(() -> {
+				if (!execution.isReadOnly() && execution instanceof TransactionStatus status) {
+					status.flush();
+				}
+			});
 			frame.committing = true;
 			RollbackWatch watch = frame.watch();
 			boolean several = frame.transaction.acknowledgesSeveral();

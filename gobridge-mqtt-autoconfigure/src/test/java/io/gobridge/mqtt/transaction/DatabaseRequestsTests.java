@@ -70,7 +70,7 @@ class DatabaseRequestsTests {
 		list("The probe of a transaction", (database) -> AbortedTransactions.failIfAborted(database.getConnection()));
 		list("The outbox's check of a serializable transaction",
 				(database) -> invokeMethod(new OutboxTransactions(new JdbcTransactions(database), true),
-						"findSurviving", database.getConnection(), List.of("a", "b")));
+						"findSurviving", database.getConnection(), "GOBRIDGE_OUTBOX", List.of("a", "b")));
 		list("A transaction of a store", (database) -> new JdbcStore(database, Runnable::run).call((template) -> 0));
 		list("A text beyond ASCII", (database) -> JdbcText.of("T", "C", "\u00e4")
 			.setValue(database.getConnection().prepareStatement("?"), 1));

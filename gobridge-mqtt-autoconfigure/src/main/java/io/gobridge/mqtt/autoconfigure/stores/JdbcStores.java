@@ -18,6 +18,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.outbox.OutboxBroker;
+import io.gobridge.mqtt.outbox.OutboxTable;
 import io.gobridge.mqtt.outbox.OutboxWatch;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
@@ -70,6 +71,8 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	private final OutboxWatch outboxWatch;
 
+	private final OutboxTable outboxTable;
+
 	/** Set when the first replicated session asks. */
 	private volatile @Nullable Replica replica;
 
@@ -97,6 +100,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		JdbcStore ofOutboxes = Objects.requireNonNullElse(this.applicationStore, this.store);
 		this.retryWatch = new RetryWatch(() -> forPolls(this.store), SessionClock.SYSTEM::nanoTime);
 		this.outboxWatch = new OutboxWatch(() -> forPolls(ofOutboxes), SessionClock.SYSTEM);
+		this.outboxTable = new OutboxTable(ofOutboxes.home(), SessionClock.SYSTEM);
 	}
 
 	private static Executor after(Runnable first, Executor threads) {
@@ -174,6 +178,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		}
 		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, choice.name(), choice.maxRecords(),
 				keys, SessionClock.SYSTEM);
+		outbox.shares(this.outboxTable);
 		if (broker != null) {
 			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema()
 					: this.applicationSchema;

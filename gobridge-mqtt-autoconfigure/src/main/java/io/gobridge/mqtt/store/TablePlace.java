@@ -1,0 +1,51 @@
+package io.gobridge.mqtt.store;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.Objects;
+
+import io.gobridge.mqtt.transaction.Database;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a connection finds our tables. With tenants, that depends on the thread that took
+ * the connection. A copy of a database has another place, though it has the same rows.
+ * But two places may share their tables, as the nodes of a cluster do. Internal.
+ *
+ * @param server identifies the running server, and the database if statements cannot
+ * leave it. May be a URL with secrets
+ * @param schema the schema, or {@code null} if the tables are known to be missing
+ * @param user whose privileges the connection has
+ */
+public record TablePlace(String server, @Nullable String schema, @Nullable String user) {
+
+	/** Asks a connection. Reads none of our tables, so a missing one aborts nothing. */
+	public static TablePlace of(Connection connection) throws SQLException {
+		String query = Database.of(connection).tables().identityQuery();
+		if (query != null) {
+			return JdbcStatements
+				.query(connection, query, (row) -> new TablePlace(row.getString(1), row.getString(2), row.getString(3)))
+				.get(0);
+		}
+		DatabaseMetaData server = connection.getMetaData();
+		return new TablePlace(server.getURL() + " " + connection.getCatalog(),
+				Objects.requireNonNullElse(connection.getSchema(), ""), server.getUserName());
+	}
+
+	/** Whether a statement here can name the other place's tables, by their schema. */
+	public boolean hasServerOf(TablePlace other) {
+		return this.server.equals(other.server);
+	}
+
+	/** Whether an unqualified name certainly means the same table in both places. */
+	public boolean hasTablesOf(TablePlace other) {
+		return hasServerOf(other) && Objects.equals(this.schema, other.schema);
+	}
+
+	@Override
+	public String toString() {
+		return "schema " + this.schema;
+	}
+
+}
