@@ -213,8 +213,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 						this.name, LogText.escaped(row.holder()));
 			}
 			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(),
-					this.precondition.allows(row));
-			Lease won = guard().allowsTaking(row, fit) ? standby.take(this::renewed) : null;
+					this.precondition.allows(row), (wanted) -> guard().allowsWrite(row, wanted));
+			Lease won = fit ? standby.take(this::renewed) : null;
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			if (won != null) {
 				report(standby.takeLostRenewals());

@@ -22,7 +22,6 @@ import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.Threads;
-import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.topology.SessionTarget;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import org.jspecify.annotations.Nullable;

@@ -41,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import static org.awaitility.Awaitility.await;
-
 /**
  * Starts and stops the components of one session, which {@link SessionAssembly} creates.
  * Lives as long as the context, or until a provider changes or removes the session. It

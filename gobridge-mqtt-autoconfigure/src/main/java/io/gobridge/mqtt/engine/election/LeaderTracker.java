@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
@@ -82,11 +83,17 @@ public final class LeaderTracker {
 	 * @param leader the holder of the lease, or {@code null} if the lease is free or has
 	 * run out
 	 * @param eligible whether nothing but the broker keeps this replica from leading
+	 * @param guard is told whether this replica is about to write a row, and says whether
+	 * it may
 	 * @return whether this replica may take the lease
 	 */
-	public boolean leaseRead(@Nullable String leader, boolean eligible) throws SQLException {
+	public boolean leaseRead(@Nullable String leader, boolean eligible, Predicate<Boolean> guard) throws SQLException {
 		ElectionDecision decision = report(leader, eligible);
-		if (decision.dialMode() == DialMode.CLAIM_FIRST_PROBE) {
+		boolean claims = decision.dialMode() == DialMode.CLAIM_FIRST_PROBE;
+		if (!guard.test(claims || decision.mayLead())) {
+			return false;
+		}
+		if (claims) {
 			this.table.offer(new BrokerRow(this.replicaName, this.broker, false, Connection.DIALLING, Verdict.PENDING));
 			this.outdated = true;
 			report(leader, eligible);

@@ -22,7 +22,7 @@ public final class ErasureGuard {
 
 	private volatile CompletableFuture<Boolean> answer = PROVIDED;
 
-	/** The answer for which the creation of the lease's row waits. */
+	/** The answer for which the session's first row waits. */
 	private @Nullable CompletableFuture<Boolean> beforeCreation;
 
 	/**
@@ -56,14 +56,14 @@ public final class ErasureGuard {
 	}
 
 	/**
-	 * Whether this replica may take the lease now. Creating its row needs a fresh answer
-	 * too, since a frozen replica can miss a whole tenure and erasure.
-	 * @param fit whether nothing else is against it
+	 * Whether this replica may write the lease or its broker row now. Without a lease,
+	 * that needs a fresh answer too, since a replica can miss a whole tenure and erasure.
+	 * @param wanted whether it is about to write. If not, an unused answer is dropped
 	 */
-	public synchronized boolean allowsTaking(LeaseRow row, boolean fit) {
-		if (!fit || !LeaseRow.ABSENT.equals(row)) {
+	public synchronized boolean allowsWrite(LeaseRow row, boolean wanted) {
+		if (!wanted || !LeaseRow.ABSENT.equals(row)) {
 			this.beforeCreation = null;
-			return fit;
+			return wanted;
 		}
 		CompletableFuture<Boolean> asked = Objects.requireNonNullElseGet(this.beforeCreation, this.question);
 		boolean provided = asked.getNow(false);
