@@ -20,7 +20,7 @@ public final class CustomerView {
 
 	private static final String ASK = "The application's operator can see the details.";
 
-	private static final String WITHHELD = "The cause lies in the application, and not at the broker";
+	private static final String WITHHELD = "Ask the application's operator for the cause";
 
 	private static final String MIGRATION = "the broker's session is not the one that the application expects. Another "
 			+ "client may use the same client-id, or the session was lost, or it has another session.protocol or "

@@ -171,7 +171,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 		MqttTopologyManager manager = manager(start(application(FailingCredentials.class)));
 
 		assertThatThrownBy(() -> manager.testConnection((keys) -> keys.put("url", this.broker.url())).join())
-			.hasMessageContaining("lies in the application")
+			.hasMessageContaining("operator")
 			.hasMessageNotContaining("SQLTransient");
 	}
 

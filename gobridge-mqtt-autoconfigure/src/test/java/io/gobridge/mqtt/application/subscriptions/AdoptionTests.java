@@ -234,7 +234,8 @@ class AdoptionTests {
 
 		start("ledger.store=jdbc");
 
-		awaitError("site", "could not be read");
+		awaitError("site", "Ask the application's operator");
+		eventually().until(() -> log.getAll().contains("the history of the session could not be read"));
 		assertThat(this.handled).isEmpty();
 		replaceRecordedFilter("meters/#/damaged", FILTER);
 		assertQueueIsHandled();
