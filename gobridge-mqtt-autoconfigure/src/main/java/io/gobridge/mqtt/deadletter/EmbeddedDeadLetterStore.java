@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -62,6 +63,17 @@ public final class EmbeddedDeadLetterStore implements DeadLetterStore {
 			return true;
 		});
 		return counts;
+	}
+
+	/** Deletes the dead letters of the sessions whose names match. */
+	public static void erase(StoreTransaction transaction, Predicate<String> sessions) {
+		transaction.forEachAfter(METADATA, "", (id, bytes) -> {
+			if (sessions.test(DeadLetterCodec.metadata(id, bytes).session())) {
+				transaction.remove(METADATA, id);
+				transaction.remove(MESSAGE, id);
+			}
+			return true;
+		});
 	}
 
 	@Override

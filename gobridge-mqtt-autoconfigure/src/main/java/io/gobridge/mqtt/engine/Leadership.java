@@ -206,6 +206,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			LeaseRow before = this.seen;
 			this.seen = row;
 			if (standby.isInDoubt()) {
+				degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 				return null;
 			}
 			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {

@@ -221,15 +221,20 @@ public final class SessionAdmission {
 			if (clash != null) {
 				this.rivals.add(one.name());
 				if (!wins(one, other)) {
-					losers.putIfAbsent(one.name(), clash);
+					losers.putIfAbsent(one.name(), (areKnown(one, other) || had(other, one)) ? clash : naming(
+							other.name(),
+							"{} has the same client-id or name. Both wait until the store shows which of them came first"));
 				}
 			}
 		}
 
+		private boolean areKnown(Version one, Version other) {
+			return this.accepted.containsKey(one.name()) && this.accepted.containsKey(other.name());
+		}
+
 		private boolean wins(Version one, Version other) {
-			boolean known = this.accepted.containsKey(one.name()) && this.accepted.containsKey(other.name());
-			return (known && wasAccepted(one, other) != wasAccepted(other, one)) ? wasAccepted(one, other)
-					: had(one, other) && !had(other, one);
+			return (areKnown(one, other) && wasAccepted(one, other) != wasAccepted(other, one))
+					? wasAccepted(one, other) : had(one, other) && !had(other, one);
 		}
 
 		/**

@@ -206,7 +206,8 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 					null);
 		}
 		StoreException unreadable = this.sender.unreadable();
-		return (unreadable != null) ? notStored(publish.topic(), unreadable) : null;
+		return (unreadable != null) ? notStored(publish.topic(), unreadable)
+				: this.messages.refusalOfErased(publish.topic());
 	}
 
 	static MqttPublishException notStored(String topic, Throwable thrown) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -25,7 +26,6 @@ import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.TransactionTracker;
-import jakarta.validation.constraints.Size;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -122,6 +122,8 @@ public final class JdbcOutbox implements Outbox {
 
 	private volatile @Nullable OutboxBroker broker;
 
+	private volatile BooleanSupplier mayCreateLease = () -> true;
+
 	private volatile Size counted = Size.EMPTY;
 
 	/** The time of the oldest receipt. */
@@ -185,6 +187,14 @@ public final class JdbcOutbox implements Outbox {
 	/** Has each tenure begin by recording its broker. Called before the first use. */
 	public void sendsTo(OutboxBroker broker) {
 		this.broker = broker;
+	}
+
+	/**
+	 * Lets only the certain leader of the session create the outbox's lease. A former
+	 * leader that was frozen would otherwise bring it back after an erasure.
+	 */
+	public void createsLeaseIf(BooleanSupplier leads) {
+		this.mayCreateLease = leads;
 	}
 
 	private static JdbcText text(String column, String value) {
@@ -299,7 +309,7 @@ public final class JdbcOutbox implements Outbox {
 
 	private CompletableFuture<Boolean> take() {
 		return this.store.submit((template) -> {
-			if (!this.lease.hold(template)) {
+			if (!this.lease.hold(template, this.mayCreateLease)) {
 				this.lastPosition = 0;
 				return false;
 			}

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -65,10 +66,15 @@ public final class JdbcLease {
 	 * @return whether this instance holds it once the transaction is committed
 	 */
 	public boolean hold(JdbcTemplate template) {
+		return hold(template, () -> true);
+	}
+
+	/** Like {@link #hold(JdbcTemplate)}, but asks before it creates a missing row. */
+	public boolean hold(JdbcTemplate template, BooleanSupplier mayCreate) {
 		long now = this.nanoTime.getAsLong();
 		List<Row> rows = find(template);
 		if (rows.isEmpty()) {
-			return template.update(BEGIN, this.name, this.holder) == 1;
+			return mayCreate.getAsBoolean() && template.update(BEGIN, this.name, this.holder) == 1;
 		}
 		Row row = rows.get(0);
 		if (row.holder() != null && !row.holder().equals(this.holder) && !isOver(row, now)) {

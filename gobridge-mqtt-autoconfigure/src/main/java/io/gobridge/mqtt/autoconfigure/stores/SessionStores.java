@@ -37,6 +37,7 @@ import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.EmbeddedOutbox;
+import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.pause.PauseStores;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
@@ -322,8 +323,12 @@ public final class SessionStores implements AutoCloseable {
 			LedgerIdentity earlier = this.durable
 					? LedgerIdentity.earlier(this.session.addresses().get(0), this.session.clientId()) : null;
 			boolean openAtStart = needsEmbedded() || (this.durable && this.settings.outbox().isEmbedded());
+			Outbox outbox = outbox();
+			if (lease != null && this.settings.provided() && outbox instanceof JdbcOutbox shared) {
+				shared.createsLeaseIf(lease::isConfirmed);
+			}
 			SessionStore store = new SessionStore(ledger, identity, earlier, deadLetters(), reserve(),
-					openAtStart ? this.directory.store() : null, outbox(), retries(), pauses, lease);
+					openAtStart ? this.directory.store() : null, outbox, retries(), pauses, lease);
 			if (this.stores.deadLetters() == DeadLetterStorage.NONE) {
 				// Dead letters that were stored earlier stay listed.
 				embeddedDeadLetters();

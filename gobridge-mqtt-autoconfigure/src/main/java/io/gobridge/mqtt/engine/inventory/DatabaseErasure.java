@@ -1,9 +1,12 @@
 package io.gobridge.mqtt.engine.inventory;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.deadletter.JdbcSlice;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
@@ -39,6 +42,8 @@ final class DatabaseErasure {
 
 	private final boolean hasRetries;
 
+	private final boolean hasDeadLetters;
+
 	private final JdbcRecordStore outboxDatabase;
 
 	private final @Nullable Outbox outbox;
@@ -50,6 +55,7 @@ final class DatabaseErasure {
 		this.name = ImportNames.of(inventory.application(), session);
 		this.lease = stores.settings().isReplicated() ? new ErasureLease(this.identity, clock) : null;
 		this.hasRetries = inventory.storeOf(stores, RecordGroup.Type.RETRIES) == this.database;
+		this.hasDeadLetters = inventory.storeOf(stores, RecordGroup.Type.DEAD_LETTERS) == this.database;
 		RecordStore ofOutbox = inventory.storeOf(stores, RecordGroup.Type.OUTBOX);
 		this.outboxDatabase = (ofOutbox instanceof JdbcRecordStore jdbc) ? jdbc : this.database;
 		this.outbox = (ofOutbox == this.outboxDatabase && !inventory.isConfiguredOutbox(this.name))
@@ -91,38 +97,57 @@ final class DatabaseErasure {
 		}
 	}
 
-	/** Deletes the inbox, the stored retries and the outbox's messages. */
+	/**
+	 * Deletes the inbox, the stored retries, the dead letters and the outbox's messages.
+	 */
 	void deleteMessages() {
 		if (this.lease != null) {
-			deleteInParts(this.database, "GOBRIDGE_INBOX", "INBOX_ID", this.identity.inbox(), "FILE_ID", 1);
+			deleteInParts(this.database, "FILE_ID", 1, "GOBRIDGE_INBOX WHERE INBOX_ID = ?", this.identity.inbox());
 		}
 		if (this.hasRetries) {
-			deleteInParts(this.database, "GOBRIDGE_RETRY", "OWNER", JdbcText.of("GOBRIDGE_RETRY", "OWNER", this.name),
-					"ID", MESSAGES);
+			deleteInParts(this.database, "ID", MESSAGES, "GOBRIDGE_RETRY WHERE OWNER = ?",
+					JdbcText.of("GOBRIDGE_RETRY", "OWNER", this.name));
+		}
+		if (this.hasDeadLetters) {
+			deleteDeadLetters(Objects.requireNonNull(this.identity.providedSession()));
 		}
 		if (this.outbox != null) {
-			deleteInParts(this.outboxDatabase, "GOBRIDGE_OUTBOX", "OUTBOX", outboxName(), "ID", MESSAGES);
+			deleteInParts(this.outboxDatabase, "ID", MESSAGES, "GOBRIDGE_OUTBOX WHERE OUTBOX = ?", outboxName());
 		}
+	}
+
+	/** Includes the session of a purge, whose name continues after a slash. */
+	private void deleteDeadLetters(String session) {
+		boolean owned = this.database.hasApplicationColumn();
+		String rows = "GOBRIDGE_DEAD_LETTER WHERE (SESSION_NAME = ? OR POSITION(? IN SESSION_NAME) = 1) AND "
+				+ (owned ? "APPLICATION_NAME = ? AND " : "");
+		List<Object> owner = new ArrayList<>(List.of(session, session + "/"));
+		if (owned) {
+			owner.add(JdbcText.of("GOBRIDGE_DEAD_LETTER", "APPLICATION_NAME", this.identity.application()));
+		}
+		JdbcSlice.all(this.database.store(), "").forEach((slice) -> {
+			renew();
+			deleteInParts(this.database, "ID", MESSAGES, rows + slice.condition(),
+					Stream.concat(owner.stream(), Stream.of(slice.arguments())).toArray());
+		});
 	}
 
 	private JdbcText outboxName() {
 		return JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", this.name);
 	}
 
-	private void deleteInParts(JdbcRecordStore target, String table, String column, Object owner, String key,
-			int limit) {
-		String rows = " FROM " + table + " WHERE " + column + " = ?";
+	private void deleteInParts(JdbcRecordStore target, String key, int limit, String rows, Object... arguments) {
 		while (true) {
 			List<Object> keys = target.store()
-				.call((template) -> template.query("SELECT " + key + rows + " LIMIT " + limit,
-						(row, number) -> row.getObject(1), owner));
+				.call((template) -> template.query("SELECT " + key + " FROM " + rows + " LIMIT " + limit,
+						(row, number) -> row.getObject(1), arguments));
 			if (keys.isEmpty()) {
 				return;
 			}
 			fenced(target,
 					(transaction) -> transaction.update(
-							"DELETE" + rows + " AND " + key + " " + JdbcStatements.in(keys.size()),
-							Stream.concat(Stream.of(owner), keys.stream()).toArray()));
+							"DELETE FROM " + rows + " AND " + key + " " + JdbcStatements.in(keys.size()),
+							Stream.concat(Stream.of(arguments), keys.stream()).toArray()));
 		}
 	}
 
@@ -151,7 +176,7 @@ final class DatabaseErasure {
 	}
 
 	/**
-	 * Deletes from a table that sessions can do without, if it is missing or forbidden.
+	 * Deletes rows, unless their table is missing or forbidden.
 	 */
 	private void deleteOptional(JdbcRecordStore target, String table, String column, Object key) {
 		if (target.hasRows(table, column, key)) {

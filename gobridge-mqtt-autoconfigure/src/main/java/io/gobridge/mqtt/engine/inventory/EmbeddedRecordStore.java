@@ -80,18 +80,11 @@ final class EmbeddedRecordStore implements RecordStore {
 	}
 
 	@Override
-	public Collection<String> deadLetterSessions() {
-		return this.use.store()
-			.inspect(EmbeddedDeadLetterStore::countBySession, Map.<String, Long>of())
-			.join()
-			.keySet();
-	}
-
-	@Override
 	public boolean recordOwner(LedgerIdentity identity, String application, String clientId) {
 		return this.use.store().<Boolean>call((transaction) -> {
+			boolean added = !transaction.contains(OWNERS + application, identity.key());
 			transaction.put(OWNERS + application, identity.key(), clientId.getBytes(StandardCharsets.UTF_8));
-			return !transaction.contains(OWNERS + application, identity.key());
+			return added;
 		});
 	}
 

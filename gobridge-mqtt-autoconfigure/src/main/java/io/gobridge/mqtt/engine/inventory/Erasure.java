@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
 import io.gobridge.mqtt.engine.InboxMarks;
 import io.gobridge.mqtt.engine.InboxName;
@@ -68,12 +68,8 @@ final class Erasure {
 		if (this.database != null) {
 			this.database.deleteMessages();
 		}
-		RecordStore deadLetters = this.inventory.storeOf(this.stores, RecordGroup.Type.DEAD_LETTERS);
-		if (deadLetters != null && this.inventory.isShared(deadLetters)) {
-			deleteDeadLetters(deadLetters);
-		}
 		if (this.stores.deadLetterBean() != null) {
-			deleteDeadLetters(this.stores.deadLetterBean(), DeadLetterFilter.ALL);
+			deleteDeadLetters(this.stores.deadLetterBean());
 		}
 		String key = ReplicaIdentity.ofProvided(this.inventory.application(), this.session).clientId();
 		RecordStore ledger = this.inventory.providedLedgerStore();
@@ -101,27 +97,17 @@ final class Erasure {
 		// The inbox's mark goes before its files, or the next start would report a loss.
 		directories.delete(settings.inbox(inbox), () -> new InboxMarks(settings, store).erase(inbox));
 		Futures.join(store.updateIfPresent((transaction) -> {
+			EmbeddedDeadLetterStore.erase(transaction, this::isOwn);
 			new EmbeddedRetryStore(store, name).erase(transaction);
 			if (ownsOutbox) {
 				EmbeddedOutbox.erase(transaction, name);
 			}
 		}));
-		deleteDeadLetters(this.inventory.providedDirectory());
 		this.stores.store().pauses().eraseFromDirectory(this.session);
 	}
 
-	/** Includes the dead letters of a purge, which have a longer session name. */
-	private void deleteDeadLetters(RecordStore store) {
-		for (String name : store.deadLetterSessions()) {
-			if (isOwn(name)) {
-				deleteDeadLetters(store.deadLetters(this.inventory.application()),
-						DeadLetterFilter.ALL.withSession(name));
-			}
-		}
-	}
-
-	private void deleteDeadLetters(DeadLetterStore store, DeadLetterFilter filter) {
-		List<DeadLetterMetadata> page = store.list(filter, null, DEAD_LETTERS_PER_PAGE);
+	private void deleteDeadLetters(DeadLetterStore store) {
+		List<DeadLetterMetadata> page = store.list(null, DEAD_LETTERS_PER_PAGE);
 		while (!page.isEmpty()) {
 			if (this.database != null) {
 				this.database.renew();
@@ -129,10 +115,11 @@ final class Erasure {
 			store
 				.delete(page.stream().filter((letter) -> isOwn(letter.session())).map(DeadLetterMetadata::id).toList());
 			page = (page.size() < DEAD_LETTERS_PER_PAGE) ? List.of()
-					: store.list(filter, page.get(page.size() - 1).id(), DEAD_LETTERS_PER_PAGE);
+					: store.list(page.get(page.size() - 1).id(), DEAD_LETTERS_PER_PAGE);
 		}
 	}
 
+	/** Includes the session of a purge, whose name continues after a slash. */
 	private boolean isOwn(String name) {
 		return SessionSettings.configured(name).equals(this.session);
 	}

@@ -101,11 +101,6 @@ public final class JdbcRecordStore implements RecordStore {
 		return owners;
 	}
 
-	@Override
-	public Collection<String> deadLetterSessions() {
-		return countDeadLetters().stream().map(RecordGroup::key).distinct().toList();
-	}
-
 	private Collection<RecordGroup> countDeadLetters() {
 		String columns = hasApplicationColumn() ? "SESSION_NAME, APPLICATION_NAME" : "SESSION_NAME";
 		Map<RecordGroup, RecordGroup> sums = new LinkedHashMap<>();
@@ -133,7 +128,7 @@ public final class JdbcRecordStore implements RecordStore {
 				arguments));
 	}
 
-	private boolean hasApplicationColumn() {
+	boolean hasApplicationColumn() {
 		return this.store.<Boolean>call(JdbcDeadLetterStore::hasApplicationColumn);
 	}
 

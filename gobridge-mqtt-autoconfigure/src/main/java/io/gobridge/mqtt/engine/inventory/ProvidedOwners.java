@@ -42,7 +42,7 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	private final OwnerRecords records;
 
 	private final Executor thread = Threads.pool(1, Duration.ofSeconds(1),
-			(task) -> Threads.daemon("gobridge-mqtt-owners", null, task));
+			(task) -> Threads.detached("gobridge-mqtt-owners", null, task));
 
 	/** The changes that are not stored yet, in order and each once. */
 	private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
@@ -50,6 +50,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	private final Queue<CompletableFuture<Map<String, BrokerClient>>> reads = new ConcurrentLinkedQueue<>();
 
 	private final AtomicBoolean due = new AtomicBoolean();
+
+	private final AtomicBoolean retryDue = new AtomicBoolean();
 
 	private final Backoff retries = new Backoff(Duration.ofMillis(100), Backoff.LONGEST_IN_OUTAGE);
 
@@ -70,12 +72,13 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 		// A record alone must not create a store file, which would lock other instances
 		// out.
 		if (hasLedger || isInUse(stores) || isInUse(this.inventory.provided())) {
-			List<LedgerIdentity> histories = !hasLedger ? List.of()
-					: Stream.concat(stores.identities().stream(), Stream.ofNullable(stores.store().pauses().history()))
-						.toList();
+			List<LedgerIdentity> histories = hasLedger ? stores.identities() : List.of();
+			List<LedgerIdentity> withPauses = Stream
+				.concat(histories.stream(), Stream.ofNullable(hasLedger ? stores.store().pauses().history() : null))
+				.toList();
 			BrokerClient client = BrokerClient.of(stores.settings());
 			engine.onUse(() -> add(new Change(Kind.OPENED, stores.session(), client, histories)),
-					() -> add(new Change(Kind.ACCEPTED, stores.session(), client, histories)));
+					() -> add(new Change(Kind.ACCEPTED, stores.session(), client, withPauses)));
 		}
 	}
 
@@ -94,57 +97,68 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	private void add(Change change) {
 		this.changes.remove(change);
 		this.changes.add(change);
-		schedule(this.thread);
+		schedule(this.due, this.thread);
 	}
 
 	@Override
 	public CompletableFuture<Map<String, BrokerClient>> read() {
 		CompletableFuture<Map<String, BrokerClient>> read = new CompletableFuture<>();
 		this.reads.add(read);
-		schedule(this.thread);
+		schedule(this.due, this.thread);
 		return read;
 	}
 
-	private void schedule(Executor executor) {
-		if (this.due.compareAndSet(false, true)) {
-			executor.execute(this::work);
+	private void schedule(AtomicBoolean scheduled, Executor executor) {
+		if (!this.closed && scheduled.compareAndSet(false, true)) {
+			executor.execute(() -> {
+				scheduled.set(false);
+				work();
+			});
 		}
 	}
 
 	private void work() {
-		this.due.set(false);
-		if (this.closed) {
-			return;
-		}
-		// A standby keeps the shortest delay, since it adds to a takeover.
 		boolean awaited = this.records.store().isAwaited();
-		boolean done = !awaited && tryToStore();
+		try {
+			if (!awaited && !this.closed) {
+				store();
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			// Only log this: any session that needs the store reports the failure itself.
+			logger.debug("The owners of provided sessions' histories cannot be read", ex);
+		}
+		boolean done = this.changes.isEmpty() && this.reads.isEmpty();
+		// A back-off while another process has the directory would delay rivals after the
+		// takeover.
 		if (done || awaited) {
 			this.retries.reset();
 		}
 		if (!done) {
-			schedule(CompletableFuture.delayedExecutor(this.retries.next().toMillis(), TimeUnit.MILLISECONDS,
-					this.thread));
+			schedule(this.retryDue, CompletableFuture.delayedExecutor(this.retries.next().toMillis(),
+					TimeUnit.MILLISECONDS, this.thread));
 		}
 	}
 
-	private synchronized boolean tryToStore() {
+	private synchronized void store() {
 		List<CompletableFuture<Map<String, BrokerClient>>> asked = List.copyOf(this.reads);
-		try {
-			Stored stored = new Stored();
-			boolean all = true;
-			for (Change change : List.copyOf(this.changes)) {
-				all &= !this.closed && stored.tryToApply(change);
+		List<Change> queued = List.copyOf(this.changes);
+		Stored stored = new Stored(queued.isEmpty() ? Map.of() : this.records.histories());
+		// A session's later changes wait behind one that has failed.
+		Set<String> failed = new HashSet<>();
+		for (Change change : queued) {
+			try {
+				if (!this.closed && !failed.contains(change.session)) {
+					stored.apply(change);
+				}
 			}
-			this.reads.removeAll(asked);
-			asked.forEach((read) -> read.complete(stored.accepted));
-			return all;
+			catch (RuntimeException ex) {
+				logger.debug("Session '{}' cannot be recorded as an owner", change.session, ex);
+				failed.add(change.session);
+			}
 		}
-		catch (RuntimeException ex) {
-			// Only log this: any session that needs the store reports the failure itself.
-			logger.debug("The owners of provided sessions' histories cannot be read", ex);
-			return false;
-		}
+		this.reads.removeAll(asked);
+		asked.forEach((read) -> read.complete(stored.accepted));
 	}
 
 	/**
@@ -152,7 +166,7 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	 * that another session uses passes to that session instead.
 	 */
 	synchronized void erase(String session, Consumer<LedgerIdentity> deletion) {
-		Stored stored = new Stored();
+		Stored stored = new Stored(this.records.histories());
 		this.changes.stream().filter((change) -> change.session.equals(session)).forEach(stored::apply);
 		stored.owners.values().retainAll(Set.of(this.records.owner(session)));
 		for (LedgerIdentity history : stored.owners.keySet()) {
@@ -195,39 +209,24 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 		private final OwnerRecords records = ProvidedOwners.this.records;
 
-		private final Map<LedgerIdentity, String> owners = new HashMap<>(this.records.histories());
+		private final SessionEngines engines = ProvidedOwners.this.engines;
 
 		private final Map<String, BrokerClient> accepted = this.records.accepted();
 
-		/** The sessions whose later changes wait behind one that has failed. */
-		private final Set<String> failed = new HashSet<>();
+		private final Map<LedgerIdentity, String> owners;
 
-		boolean tryToApply(Change change) {
-			try {
-				if (!this.failed.contains(change.session)) {
-					apply(change);
-				}
-			}
-			catch (RuntimeException ex) {
-				logger.debug("Session '{}' cannot be recorded as an owner", change.session, ex);
-				this.failed.add(change.session);
-			}
-			return this.failed.isEmpty();
+		Stored(Map<LedgerIdentity, String> owners) {
+			this.owners = new HashMap<>(owners);
 		}
 
+		/** Stores a change and takes it from the queue, unless it has to wait. */
 		void apply(Change change) {
-			String owner = this.records.owner(change.session);
-			for (LedgerIdentity history : change.histories) {
-				// Anybody can enter another's address and client identifier, so only the
-				// broker's acceptance earns an existing history.
-				if ((change.kind == Kind.ACCEPTED) ? !owner.equals(this.owners.get(history)) : isUnused(history)) {
-					this.records.own(history, change.session);
-					this.owners.put(history, owner);
-				}
-			}
 			BrokerClient recorded = this.accepted.get(change.session);
-			if (change.kind == Kind.ACCEPTED && !change.client.equals(recorded)) {
-				accept(change.session, change.client);
+			if (change.kind == Kind.OPENED && !touchesAnother(change)) {
+				own(change);
+			}
+			else if (change.kind == Kind.ACCEPTED && !accept(change) && isCurrent(change)) {
+				return;
 			}
 			else if (change.kind == Kind.RELEASED && recorded != null && recorded.isSameAs(change.client)) {
 				release(change.session);
@@ -237,27 +236,61 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			ProvidedOwners.this.changes.removeIf((queued) -> queued == change);
 		}
 
-		private boolean isUnused(LedgerIdentity history) {
-			return !this.owners.containsKey(history) && !this.records.store().hasHistory(history);
+		private boolean isCurrent(Change change) {
+			SessionEngine engine = this.engines.set().find(change.session);
+			return engine != null && !engine.isLeaving() && BrokerClient.of(engine.settings()).equals(change.client);
 		}
 
 		/**
-		 * Records a client in place of its earlier sessions, which may have been removed
-		 * or changed while no instance ran. A session whose entry is only refused keeps
-		 * it.
+		 * Whether a session's histories may hold another's subscriptions, since anybody
+		 * can enter another's address and client identifier. They count together, because
+		 * a {@code cluster-id} moves subscriptions between them.
 		 */
-		private void accept(String session, BrokerClient client) {
-			SessionEngines engines = ProvidedOwners.this.engines;
+		private boolean touchesAnother(Change change) {
+			List<String> known = change.histories.stream()
+				.flatMap((history) -> Stream.ofNullable(this.owners.get(history)))
+				.toList();
+			return known.isEmpty() ? change.histories.stream().anyMatch(this.records.store()::hasHistory)
+					: !known.stream().allMatch(this.records.owner(change.session)::equals);
+		}
+
+		private void own(Change change) {
+			String owner = this.records.owner(change.session);
+			// Another replica may already have erased a session that is removed.
+			if (this.engines.isDeclared(change.session)
+					|| change.histories.stream().anyMatch(this.records.store()::hasHistory)) {
+				for (LedgerIdentity history : change.histories) {
+					if (!owner.equals(this.owners.get(history))) {
+						this.records.own(history, change.session);
+						this.owners.put(history, owner);
+					}
+				}
+			}
+		}
+
+		/**
+		 * Gives a session its client and histories. Their earlier sessions may have been
+		 * removed or changed while no instance ran.
+		 * @return {@code false} if an earlier session keeps them, whose entry is only
+		 * refused
+		 */
+		private boolean accept(Change change) {
 			List<String> earlier = this.accepted.entrySet()
 				.stream()
-				.filter((entry) -> !entry.getKey().equals(session) && entry.getValue().isSameAs(client))
+				.filter((entry) -> !entry.getKey().equals(change.session) && entry.getValue().isSameAs(change.client))
 				.map(Map.Entry::getKey)
 				.toList();
-			if (earlier.stream().noneMatch((name) -> engines.isDeclared(name) && engines.set().find(name) == null)) {
-				earlier.forEach(this::release);
-				this.records.accept(session, client);
-				this.accepted.put(session, client);
+			if (earlier.stream()
+				.anyMatch((name) -> this.engines.isDeclared(name) && this.engines.set().find(name) == null)) {
+				return false;
 			}
+			own(change);
+			earlier.forEach(this::release);
+			if (this.engines.isDeclared(change.session) && !change.client.equals(this.accepted.get(change.session))) {
+				this.records.accept(change.session, change.client);
+				this.accepted.put(change.session, change.client);
+			}
+			return true;
 		}
 
 		void release(String session) {

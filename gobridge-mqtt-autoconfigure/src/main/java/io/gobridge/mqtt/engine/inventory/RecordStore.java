@@ -28,9 +28,6 @@ public interface RecordStore {
 	/** Returns the owners that have stored retries. Creates no file or table. */
 	Collection<String> retryOwners();
 
-	/** Returns the sessions that have dead letters. Fails if their table is missing. */
-	Collection<String> deadLetterSessions();
-
 	/**
 	 * Reads subscription histories. A database, which applications may share, returns
 	 * only the given ones; an embedded store returns all.

@@ -39,7 +39,7 @@ final class SessionEraser implements AutoCloseable {
 	 * For how many pauses an erasure holds a replica's lease before it deletes. Standbys
 	 * notice it in that time, and stop publishing to the outbox.
 	 */
-	private static final int NOTICE = 4;
+	private static final int NOTICE_PAUSES = 4;
 
 	/** The longest wait for another instance to ask its providers. */
 	private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
@@ -56,7 +56,7 @@ final class SessionEraser implements AutoCloseable {
 	private final Duration patience;
 
 	private final Executor thread = Threads.pool(1, Duration.ofSeconds(1),
-			(task) -> Threads.daemon("gobridge-mqtt-erasure", null, task));
+			(task) -> Threads.detached("gobridge-mqtt-erasure", null, task));
 
 	private final Map<String, Request> requests = new ConcurrentHashMap<>();
 
@@ -133,7 +133,7 @@ final class SessionEraser implements AutoCloseable {
 			}
 			try {
 				this.held = this.erasure.hold() ? this.held + 1 : 0;
-				if (this.held > (inventory.provided().settings().isReplicated() ? NOTICE : 0)) {
+				if (this.held > (inventory.provided().settings().isReplicated() ? NOTICE_PAUSES : 0)) {
 					SessionEraser.this.deletion.accept(this.erasure);
 					return true;
 				}

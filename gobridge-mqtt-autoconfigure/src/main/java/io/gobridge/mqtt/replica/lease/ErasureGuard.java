@@ -4,6 +4,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.SessionClock;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,8 @@ public final class ErasureGuard {
 
 	private static final CompletableFuture<Boolean> PROVIDED = CompletableFuture.completedFuture(true);
 
+	private final SessionClock clock;
+
 	private volatile Supplier<CompletableFuture<Boolean>> question = () -> PROVIDED;
 
 	/** The lease number of the row that has raised the present doubt. */
@@ -24,6 +28,12 @@ public final class ErasureGuard {
 
 	/** The answer for which the session's first row waits. */
 	private @Nullable CompletableFuture<Boolean> beforeCreation;
+
+	private volatile long answeredAt;
+
+	ErasureGuard(SessionClock clock) {
+		this.clock = clock;
+	}
 
 	/**
 	 * Makes this the guard of a provided session. Other sessions cannot be erased.
@@ -65,10 +75,11 @@ public final class ErasureGuard {
 			this.beforeCreation = null;
 			return wanted;
 		}
-		CompletableFuture<Boolean> asked = Objects.requireNonNullElseGet(this.beforeCreation, this.question);
+		CompletableFuture<Boolean> asked = Objects.requireNonNullElseGet(this.beforeCreation,
+				() -> this.question.get().whenComplete((provided, failure) -> this.answeredAt = this.clock.nanoTime()));
 		boolean provided = asked.getNow(false);
 		this.beforeCreation = provided ? null : asked;
-		return provided;
+		return provided && this.clock.nanoTime() - this.answeredAt < Lease.DURATION.toNanos();
 	}
 
 }

@@ -10,10 +10,10 @@ import io.gobridge.mqtt.store.JdbcText;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The lease of a removed session, held in order to erase that session. Each transaction
- * of the erasure renews it first, and so locks its row: nothing is deleted once a replica
- * has taken the lease. The lease is never freed. It is deleted, or runs out with a holder
- * that tells standbys of the unfinished erasure. For one thread at a time.
+ * The lease of a removed session, held in order to erase that session. A deletion in the
+ * same database renews it in its own transaction, and so fails once a replica has taken
+ * the lease. The lease is never freed. It is deleted, or runs out with a holder that
+ * tells standbys of the unfinished erasure. For one thread at a time.
  */
 public final class ErasureLease {
 

@@ -79,7 +79,7 @@ public final class Lease {
 	 */
 	private final AtomicReference<@Nullable Runnable> dueReport = new AtomicReference<>();
 
-	private volatile ErasureGuard guard = new ErasureGuard();
+	private volatile ErasureGuard guard;
 
 	/** Completes with whether the session still exists, after the tenure has ended. */
 	private volatile CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
@@ -129,6 +129,7 @@ public final class Lease {
 		this.clock = clock;
 		this.askedAt = askedAt;
 		this.renewals = renewals;
+		this.guard = new ErasureGuard(clock);
 	}
 
 	/**

@@ -49,7 +49,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final LeaseWatch watch = new LeaseWatch();
 
-	private final ErasureGuard guard = new ErasureGuard();
+	private final ErasureGuard guard;
 
 	/** Whether this replica has ever seen the lease's row. */
 	private boolean seenRow;
@@ -71,6 +71,8 @@ public final class LeaseCandidate implements AutoCloseable {
 	 * the lease, or {@code null}.
 	 */
 	private @Nullable LostRenewals lost;
+
+	private volatile @Nullable Lease latest;
 
 	private long highestNumber;
 
@@ -105,6 +107,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.connections = group.connections();
 		this.clock = group.clock();
 		this.identity = identity;
+		this.guard = new ErasureGuard(this.clock);
 		this.table = new LeaseTable(this.connections, identity);
 		this.brokers = new BrokerTable(this.connections, identity, group.brokerSchema());
 	}
@@ -116,6 +119,12 @@ public final class LeaseCandidate implements AutoCloseable {
 	/** The lease's database, with connections outside the application's pool. */
 	public DataSource dataSource() {
 		return this.connections;
+	}
+
+	/** Whether this replica certainly holds the lease. Any thread. */
+	public boolean isConfirmed() {
+		Lease lease = this.latest;
+		return lease != null && lease.isConfirmed();
 	}
 
 	public ErasureGuard guard() {
@@ -353,6 +362,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.guard.saw(taken);
 		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, renewals);
 		lease.guardWith(this.guard);
+		this.latest = lease;
 		Function<Lease, RequestWatch> watches = this.requestWatches;
 		if (watches != null) {
 			lease.watchRequestsWith(watches.apply(lease));

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.WebApplicationType;
@@ -177,9 +178,29 @@ class ErasureTests {
 				.disown(LedgerIdentity.of(this.sites.broker.url(), "same"));
 		}
 		this.sites.broker.stop();
-		this.sites.enter("b", same);
+		// The cluster-id moves the history before the session dials.
+		this.sites.enter("b", Map.of("url", this.sites.broker.url(), "client-id", "same", "cluster-id", "main"));
+		eventually().until(() -> this.sites.engine("b").session().snapshot().lastError() != null);
 		this.sites.erase("b").join();
 		assertThat(this.sites.stored()).anyMatch((record) -> record.contains("meters/#"));
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void manyDeadLettersAreErasedIncludingThoseOfAPurgeButNoneOfAnotherApplication(DatabaseKind database) {
+		start("replicated", database);
+		List<String> sessions = List.of("a", "a/purged", "A/purged", "ab/purged", "a");
+		this.sites.sql.batchUpdate("""
+				INSERT INTO GOBRIDGE_DEAD_LETTER (ID, SESSION_NAME, APPLICATION_NAME, TOPIC, QOS, RETAINED, ERROR_CODE,
+				ATTEMPTS, RECEIVED_AT, FAILED_AT, PAYLOAD_SIZE, PAYLOAD, PROPERTIES)
+				VALUES (?, ?, ?, 't', 1, FALSE, 'HANDLER_FAILED', 1, 0, 0, 0, '', '')""", IntStream.range(0, 1500)
+			.mapToObj((row) -> new Object[] { "id" + row, sessions.get(row % 5), (row % 5 == 4) ? "other" : "fleet" })
+			.toList());
+		this.sites.erase("a").join();
+		assertThat(this.sites.sql
+			.queryForList("SELECT CONCAT(APPLICATION_NAME, ' ', SESSION_NAME) FROM GOBRIDGE_DEAD_LETTER", String.class))
+			.hasSize(900)
+			.containsOnly("fleet A/purged", "fleet ab/purged", "other a");
 	}
 
 	/**

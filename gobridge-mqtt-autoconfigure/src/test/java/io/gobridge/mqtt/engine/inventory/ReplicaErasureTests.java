@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AfterEach;
@@ -108,6 +109,8 @@ class ReplicaErasureTests {
 		this.first.erase("a").join();
 		this.link.welcome();
 		assertSecondWaitsForAnAnswer("a");
+		Outbox outbox = this.second.bean(StoreInventory.class).provided("a").orElseThrow().store().outbox();
+		assertThat(outbox.hold().join()).as("A sender that wakes late gets no lease").isFalse();
 		assertThat(this.first.stored()).isEmpty();
 		this.second.rows.clear();
 		this.second.providerFails = false;
@@ -123,6 +126,17 @@ class ReplicaErasureTests {
 		assertThatThrownBy(() -> engine.template().publishDurably("out", "1").stored().join())
 			.hasMessageContaining("may have been erased");
 		eventually().during(LONGER_THAN_A_LEASE).until(() -> !engine.leadership().isHeld());
+	}
+
+	@Test
+	void aStandbyThatHasNotAskedItsProvidersYetDoesNotHoldUpAnErasure() throws IOException {
+		this.first.connect("a");
+		this.first.leaveBacklog("a");
+		standBy("a");
+		this.second.rows.clear();
+		this.first.erase("a").join();
+		eventually().until(() -> this.second.sessions().isEmpty());
+		assertThat(this.first.stored()).isEmpty();
 	}
 
 	@Test

@@ -146,6 +146,20 @@ class RivalSessionsTests {
 	}
 
 	@Test
+	void aNewcomerEarnsNothingOfARefusedSessionUntilThatOneIsRemoved() throws IOException {
+		start("resilient");
+		establish("m", this.same);
+		this.sites.rows.put("m", Map.of("no-such-key", "1"));
+		this.sites.start();
+		this.sites.connect("a", this.same);
+		this.sites.erase("a").join();
+		assertThat(this.sites.stored()).anyMatch((record) -> record.contains("meters/#"));
+		this.sites.connect("b", this.same);
+		this.sites.remove("m");
+		eventually().untilAsserted(() -> assertThat(this.sites.accepted()).containsOnlyKeys("b"));
+	}
+
+	@Test
 	void aConfiguredSessionWinsAgainstAnAcceptedOne() {
 		start("resilient");
 		establish("m", this.same);
@@ -164,6 +178,8 @@ class RivalSessionsTests {
 			this.sites.start();
 			this.sites.connect("z");
 			assertThat(this.sites.sessions()).containsExactly("z");
+			assertThatThrownBy(() -> this.sites.bean(MqttTopologyManager.class).session("m"))
+				.hasMessageContaining("Both wait");
 		}
 		awaitSessions("m", "z");
 	}
