@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +29,6 @@ import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.TransactionTracker;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -285,14 +285,12 @@ public final class JdbcOutbox implements Outbox {
 	 * @return that name, or {@code null} if the connection does not reach the table
 	 */
 	private @Nullable String insert(OutboxRow row, @Nullable String known) {
-		ConnectionCallback<@Nullable String> search = (connection) -> this.table.nameOn(connection, this.name);
-		return this.store.<@Nullable String>join((template) -> {
-			String reached = (known != null) ? known : template.<@Nullable String>execute(search);
-			if (reached != null) {
-				row.insert(template, reached);
-			}
+		return this.store.<Optional<String>>join((template) -> {
+			Optional<String> reached = (known != null) ? Optional.of(known) : template
+				.execute((Connection connection) -> Optional.ofNullable(this.table.nameOn(connection, this.name)));
+			reached.ifPresent((table) -> row.insert(template, table));
 			return reached;
-		});
+		}).orElse(null);
 	}
 
 	@Override
