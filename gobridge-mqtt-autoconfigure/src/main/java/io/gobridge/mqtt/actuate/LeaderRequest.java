@@ -28,6 +28,7 @@ import org.springframework.util.StringUtils;
 record LeaderRequest(int format, String endpoint, OperationType type, int selectors, boolean hasBody,
 		Map<String, String> arguments, Caller caller, RunParts.@Nullable Whole partOf) {
 
+	/** Format 2 is taken by {@code RequestRelay}. */
 	static final int FORMAT = 1;
 
 	boolean isFor(WebOperation operation) {

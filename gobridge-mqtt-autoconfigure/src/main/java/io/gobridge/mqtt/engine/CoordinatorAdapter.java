@@ -47,7 +47,8 @@ record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 
 	@Override
 	public @Nullable String askLeaderForError() {
-		try (InputStream answer = Objects.requireNonNull(this.owner.leadership).askLeader(false, new byte[0])) {
+		try (InputStream answer = Objects.requireNonNull(this.owner.leadership)
+			.askLeader(false, RequestRelay.errorRequest())) {
 			String error = RequestRelay.readError(answer);
 			if (error != null) {
 				// The leader answers with what it would show to the customer.

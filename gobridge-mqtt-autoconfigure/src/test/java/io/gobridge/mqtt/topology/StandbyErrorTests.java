@@ -1,9 +1,12 @@
 package io.gobridge.mqtt.topology;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+
+import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -17,6 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -95,6 +101,29 @@ class StandbyErrorTests extends SiteFixture {
 			mosquitto.restart();
 			awaitNoError("north");
 		}
+	}
+
+	@Test
+	void aLeaderAnswersTheStoredRequestOfFormat2WithoutNamingItsDatabase() throws IOException {
+		site("north", this.broker.url());
+		Instance leader = subscribed(start(with("replicated")), "north");
+		JdbcTemplate sql = new JdbcTemplate(leader.bean(DataSource.class));
+		sql.execute("drop table GOBRIDGE_LEDGER_FILTER");
+		site("north", this.broker.url(), "username", "changed");
+		leader.refresh().join();
+		await().until(() -> !manager(leader).session("north").snapshot().errors().isEmpty());
+
+		sql.update(
+				"INSERT INTO GOBRIDGE_OPERATOR_REQUEST (INBOX_ID, REQUEST_ID, LEASE_NUMBER, IS_WRITE, STEP, CONTENT) "
+						+ "SELECT INBOX_ID, 1, LEASE_NUMBER, FALSE, 2, ? FROM GOBRIDGE_SESSION_LEASE",
+				fixture("request.json"));
+		await().untilAsserted(() -> assertThat(
+				sql.queryForList("SELECT CONTENT FROM GOBRIDGE_OPERATOR_REQUEST WHERE STEP = 3", byte[].class))
+			.containsExactly(fixture("answer.bin")));
+	}
+
+	private static byte[] fixture(String name) throws IOException {
+		return new ClassPathResource("released-data/request-2/" + name).getContentAsByteArray();
 	}
 
 	@Test

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,10 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestRelay {
 
-	/**
-	 * Begins the answer to an empty request, which asks for the leader's last error.
-	 * Earlier releases answer that request with JSON.
-	 */
+	/** Begins the answer to {@link #errorRequest()}, unless there is no error. */
 	private static final String ERROR = "error:";
 
 	private final LeaseCandidate candidate;
@@ -46,7 +44,7 @@ public final class RequestRelay {
 	public void answerWith(Function<byte[], InputStream> operations) {
 		BrokerSchema schema = this.candidate.brokerSchema();
 		this.candidate.watchRequestsWith((lease) -> new RequestResponder(lease, schema,
-				(request) -> (request.length > 0) ? operations.apply(request) : writeError()));
+				(request) -> Arrays.equals(request, errorRequest()) ? writeError() : operations.apply(request)));
 	}
 
 	/**
@@ -65,7 +63,15 @@ public final class RequestRelay {
 		return new ByteArrayInputStream(((error != null) ? ERROR + error : "").getBytes(StandardCharsets.UTF_8));
 	}
 
-	/** Reads the leader's answer to an empty request. */
+	/**
+	 * Returns the request for the leader's last error. Earlier releases refuse its format
+	 * with JSON, which {@link #readError} ignores.
+	 */
+	public static byte[] errorRequest() {
+		return "{\"format\":2}".getBytes(StandardCharsets.UTF_8);
+	}
+
+	/** Reads the leader's answer to {@link #errorRequest()}. */
 	public static @Nullable String readError(InputStream answer) throws IOException {
 		String text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
 		return text.startsWith(ERROR) ? text.substring(ERROR.length()) : null;
