@@ -33,13 +33,19 @@ final class ConnectTextCheck {
 
 	private final SessionProtocol protocol;
 
-	private final Set<String> warned = ConcurrentHashMap.newKeySet();
+	private final Set<String> warned;
 
 	/**
 	 * Creates the check of one session.
 	 * @param prefix the prefix of the session's properties
 	 */
 	ConnectTextCheck(String prefix, SessionProtocol protocol) {
+		this(prefix, protocol, ConcurrentHashMap.newKeySet());
+	}
+
+	/** Creates a check that shares the subjects of its warnings with earlier checks. */
+	ConnectTextCheck(String prefix, SessionProtocol protocol, Set<String> warned) {
+		this.warned = warned;
 		this.prefix = prefix;
 		this.protocol = protocol;
 	}

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.autoconfigure.properties.BirthProperties;
@@ -103,6 +105,8 @@ final class PropertiesMapper {
 
 	private @Nullable LaneTurns turns;
 
+	private Set<String> warned = ConcurrentHashMap.newKeySet();
+
 	PropertiesMapper(String session, ConnectionProperties properties, @Nullable String applicationName) {
 		this.session = session;
 		this.properties = properties;
@@ -124,6 +128,11 @@ final class PropertiesMapper {
 
 	PropertiesMapper provided(boolean provided) {
 		this.provided = provided;
+		return this;
+	}
+
+	PropertiesMapper alreadyWarnedOf(Set<String> subjects) {
+		this.warned = subjects;
 		return this;
 	}
 
@@ -157,7 +166,7 @@ final class PropertiesMapper {
 			}
 			NetworkSettings network = details.isStandIn() ? NetworkSettings.DIRECT
 					: NetworkMapper.map(this.properties.getProxy(), this.properties.getSsl(), settings);
-			new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol()).checkProxy(network.proxy());
+			textCheck(settings).checkProxy(network.proxy());
 			return new EngineSettings(settings, network, router(settings, durable, inbox), reconcile(durable),
 					publish(), replyTopic(settings), this.properties.getRoute().isErrorReplies(),
 					lanes(settings, handlers, inbox.enabled()), declared(), this.properties.getSession().isNoLocal(),
@@ -167,6 +176,10 @@ final class PropertiesMapper {
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);
 		}
+	}
+
+	private ConnectTextCheck textCheck(SessionSettings settings) {
+		return new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol(), this.warned);
 	}
 
 	private boolean ownConnection() {
@@ -226,7 +239,7 @@ final class PropertiesMapper {
 		// configured one.
 		try {
 			SessionSettings settings = builder.build();
-			ConnectTextCheck check = new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol());
+			ConnectTextCheck check = textCheck(settings);
 			check.checkText("client-id", settings.clientId());
 			settings = builder.credentials(check.checked(settings.credentials())).build();
 			if (bundle != null) {

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -36,6 +38,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.thread.Threading;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ConcurrentLruCache;
 
 /**
  * Creates the settings of a session from its properties and the beans that apply to it. A
@@ -44,6 +47,8 @@ import org.springframework.core.env.Environment;
  * invalid settings.
  */
 final class SettingsFactory {
+
+	private static final int REMEMBERED_ENTRIES = 4096;
 
 	private final MqttSessionNames names;
 
@@ -59,6 +64,13 @@ final class SettingsFactory {
 	private final InboundMemory memory;
 
 	private final @Nullable LaneTurns turns;
+
+	/**
+	 * The subjects of past warnings, by the hash of a provided entry, since a refused
+	 * entry is checked at each poll.
+	 */
+	private final ConcurrentLruCache<Integer, Set<String>> warned = new ConcurrentLruCache<>(REMEMBERED_ENTRIES,
+			(entry) -> ConcurrentHashMap.newKeySet());
 
 	SettingsFactory(MqttSessionNames names, MqttProperties properties, Environment environment,
 			ConfigurableListableBeanFactory beanFactory, List<MqttSessionCustomizer> customizers) {
@@ -121,6 +133,7 @@ final class SettingsFactory {
 			MqttConnectionDetails forAll = this.beanFactory.getBeanProvider(MqttConnectionDetails.ForAllSessions.class)
 				.getIfAvailable();
 			EngineSettings settings = mapper(name, bound).provided(true)
+				.alreadyWarnedOf(this.warned.get(Objects.hash(name, keys)))
 				.identifiedBy(optedIn(MqttCredentialsProvider.class, (bean) -> bean.appliesToProvidedSession(name)),
 						optedIn(MqttAuthenticator.class, (bean) -> bean.appliesToProvidedSession(name)))
 				.map((forAll != null) ? forAll : details(name, bound),
