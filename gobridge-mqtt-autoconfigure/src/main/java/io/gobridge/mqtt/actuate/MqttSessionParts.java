@@ -106,14 +106,7 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 	 */
 	List<Degradation> degradations() {
 		SessionSnapshot snapshot = this.session.fullSnapshot();
-		List<Degradation> all = new ArrayList<>();
-		if (snapshot.state() == SessionState.DEGRADED) {
-			this.reconciler.snapshot()
-				.problems()
-				.forEach((problem) -> all
-					.add(new Degradation(Degradation.Reason.SUBSCRIPTIONS, "", problem, "", snapshot.since())));
-			all.addAll(this.router.problems());
-		}
+		List<Degradation> all = new ArrayList<>(unlistedProblems(snapshot));
 		all.addAll(snapshot.degradations());
 		all.addAll(this.router.watch().troubles());
 		all.addAll(this.publishing.get());
@@ -126,6 +119,23 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 			all.removeIf((problem) -> problem.reason() == Degradation.Reason.PUBLISH_CONNECTION);
 		}
 		return Consequences.removeFrom(all).stream().map(this::withWindow).toList();
+	}
+
+	/**
+	 * Explains a degraded state with the problems that the full snapshot does not list.
+	 * @param snapshot the session's full snapshot
+	 * @return the problems of its subscriptions and waiting messages
+	 */
+	public List<Degradation> unlistedProblems(SessionSnapshot snapshot) {
+		List<Degradation> all = new ArrayList<>();
+		if (snapshot.state() == SessionState.DEGRADED) {
+			this.reconciler.snapshot()
+				.problems()
+				.forEach((problem) -> all
+					.add(new Degradation(Degradation.Reason.SUBSCRIPTIONS, "", problem, "", snapshot.since())));
+			all.addAll(this.router.problems());
+		}
+		return all;
 	}
 
 	/** While nothing is acknowledged, the window tells how much time is left. */

@@ -43,7 +43,7 @@ final class EngineFactory implements ProvidedSessions.Factory {
 				settings.provided() ? this.ports.forProvided(name) : this.ports);
 		if (settings.provided()) {
 			engine.degradations().useBareKeys();
-			engine.degradations().customerView().enable();
+			engine.degradations().customerView().enable(engine.parts()::unlistedProblems);
 		}
 		this.reloads.follow(engine.session());
 		return engine;

@@ -17,9 +17,14 @@ import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.CustomerView;
+import io.gobridge.mqtt.session.SessionConnectException;
+import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.util.Assert;
 
@@ -28,6 +33,8 @@ import org.springframework.util.Assert;
  * a bounded pool. Thread-safe.
  */
 public final class ConnectionTrials implements AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(ConnectionTrials.class);
 
 	/** The session name that the application's beans see during a trial. */
 	private static final String NAME = "connection-test";
@@ -88,10 +95,19 @@ public final class ConnectionTrials implements AutoCloseable {
 		try {
 			return this.settings.apply(NAME, keys);
 		}
-		catch (RuntimeException ex) {
-			throw new IllegalArgumentException(
-					LogText.escaped("The session would be refused: " + SessionAdmission.cause(NAME, ex).summary()));
+		catch (MqttConfigurationException ex) {
+			throw refusal(SessionAdmission.cause(NAME, ex).summary());
 		}
+		catch (RuntimeException ex) {
+			Cause cause = SessionAdmission.cause(NAME, ex);
+			logger.warn("A connection test has failed: {}",
+					LogText.escaped(LogText.sentences(cause.summary(), cause.text())));
+			throw refusal(cause.forCustomer());
+		}
+	}
+
+	private static IllegalArgumentException refusal(String reason) {
+		return new IllegalArgumentException(LogText.escaped("The session would be refused: " + reason));
 	}
 
 	private synchronized CompletableFuture<Void> enqueue(Map<String, String> keys, EngineSettings checked) {
@@ -110,6 +126,13 @@ public final class ConnectionTrials implements AutoCloseable {
 			new ConnectionTrial(Objects.requireNonNullElse(this.connector, network), checked.session(),
 					checked.needOfMqtt5())
 				.run();
+		}
+		catch (SessionConnectException ex) {
+			// The customer is sent to the operator, who has only the log.
+			if (!CustomerView.mayShow(ex.reason())) {
+				logger.warn("A connection test has failed: {}", LogText.escaped(ex.reason().message()));
+			}
+			throw ex;
 		}
 		finally {
 			synchronized (this) {

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +39,19 @@ public final class CustomerView {
 
 	private volatile Map<String, String> refusals = Map.of();
 
-	private volatile boolean enabled;
+	/** Set only for a provided session. */
+	private volatile @Nullable Function<SessionSnapshot, List<Degradation>> unlisted;
 
 	CustomerView() {
 	}
 
-	/** Marks the session as provided. Otherwise its snapshots stay whole. */
-	public void enable() {
-		this.enabled = true;
+	/**
+	 * Marks the session as provided. Otherwise its snapshots stay whole.
+	 * @param unlisted returns the problems that explain a snapshot's state, but are not
+	 * in its list. Operators find them in health
+	 */
+	public void enable(Function<SessionSnapshot, List<Degradation>> unlisted) {
+		this.unlisted = unlisted;
 	}
 
 	/** Declares that an error concerns only the session and its broker. */
@@ -63,7 +70,7 @@ public final class CustomerView {
 	}
 
 	private synchronized void put(String error, String shown) {
-		if (this.enabled) {
+		if (this.unlisted != null) {
 			Map<String, String> next = new LinkedHashMap<>(this.errors);
 			if (next.remove(error) == null && next.size() == MAX_ERRORS) {
 				next.remove(next.keySet().iterator().next());
@@ -87,7 +94,7 @@ public final class CustomerView {
 	 * Whether the broker, the network or a setting has ended a connection, and not a
 	 * store or a bean of the application.
 	 */
-	private static boolean mayShow(Disconnection reason) {
+	public static boolean mayShow(Disconnection reason) {
 		return switch (reason.kind()) {
 			case STORE_FAILED, NO_CREDENTIALS -> false;
 			case REFUSED, SERVER_DISCONNECT, LOST, KEEP_ALIVE_TIMEOUT, PROTOCOL_ERROR, CLOSED -> true;
@@ -105,7 +112,8 @@ public final class CustomerView {
 
 	/** Returns the version of a snapshot that the application gets. */
 	public SessionSnapshot of(SessionSnapshot full) {
-		if (!this.enabled) {
+		Function<SessionSnapshot, List<Degradation>> unlisted = this.unlisted;
+		if (unlisted == null) {
 			return full;
 		}
 		String last = full.lastError();
@@ -118,7 +126,7 @@ public final class CustomerView {
 				full.epoch(), full.connectedAt(), full.connAck(), full.reconnects(), full.sessionsLost(),
 				full.takeovers(), (last != null) ? shown(last) : null, earlier,
 				(migration != null) ? new MigrationRequired(MIGRATION, migration.filters(), WAYS_OUT) : null,
-				full.degradations().stream().map(this::of).toList());
+				Stream.concat(unlisted.apply(full).stream(), full.degradations().stream()).map(this::of).toList());
 	}
 
 	private String shown(String error) {
@@ -128,8 +136,10 @@ public final class CustomerView {
 	private Degradation of(Degradation full) {
 		String subject = full.subject();
 		return switch (full.reason()) {
-			// These quote only the session's routes, topics and reason codes.
-			case PUBLISH_STALLED, REDELIVERY_REPEATS, ROUTE_LAG, HOLD_LIMIT, ABANDONED_CALL -> full;
+			// These quote only the session's routes and topics, and its broker.
+			case SUBSCRIPTIONS, MESSAGES_WAIT, PUBLISH_STALLED, REDELIVERY_REPEATS, ROUTE_LAG, HOLD_LIMIT,
+					ABANDONED_CALL ->
+				full;
 			case PUBLISH_CONNECTION -> {
 				// A fixed text, which an error may follow.
 				String[] parts = full.problem().split(": ", 2);

@@ -59,15 +59,16 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 				refusedRoutes.put(id, Cause.open("its session '" + session + "' is refused"));
 			}
 		});
+		Map<String, MqttRouteDefinitionBuilder> entries = routesOf(answer);
 		ProvidedRoutes.Outcome routes = this.registry.provided()
-			.apply(answer.mark, routesOf(answer), refusedRoutes.keySet(), prepared.changing());
+			.apply(answer.mark, entries, refusedRoutes.keySet(), prepared.changing());
 		this.sessions.start();
 		routes.refused()
 			.forEach((id, failure) -> refusedRoutes.putIfAbsent(id, Cause.of("its registration threw", failure)));
 		List<Refusal> refusals = new ArrayList<>();
 		refusedSessions.forEach((name, cause) -> refusals
 			.add(new Refusal(Kind.SESSION, name, cause, prepared.present().contains(name) ? name : null, name)));
-		refusedRoutes.forEach((id, cause) -> refusals.add(refusalOfRoute(id, answer.routes.valid.get(id), cause)));
+		refusedRoutes.forEach((id, cause) -> refusals.add(refusalOfRoute(id, entries.get(id), cause)));
 		refusals.forEach(AnswerApplier::log);
 		return new Applied(refusals, routes);
 	}

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.topology;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -12,15 +13,22 @@ import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.actuate.ReconcileJournal;
+import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.PacketType;
+import io.gobridge.mqtt.broker.Packets;
+import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
+import io.gobridge.mqtt.session.ReasonCodes;
+import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -129,6 +138,39 @@ class SnapshotPrivacyTests extends SiteFixture {
 	}
 
 	@Test
+	void aFilterThatTheBrokerRefusesIsShownOnceToTheCustomerAndOnceToOperators() {
+		this.broker.respondWith((packet) -> (packet.type() == PacketType.SUBSCRIBE)
+				? Optional.of(Packets.suback(packet.subscribe().packetId(), ReasonCodes.NOT_AUTHORIZED))
+				: Responder.standard().answer(packet));
+		site("a", this.broker.url());
+		Instance instance = subscribed(start(), "a");
+
+		assertThat(snapshot(instance, "a", has(Reason.SUBSCRIPTIONS)).toString()).containsOnlyOnce("'t/#' is refused");
+		MqttSessionParts parts = instance.bean(SessionEngines.class).get("a").parts();
+		assertThat(new MqttSessionHealthIndicator(parts, SessionClock.SYSTEM).health().toString())
+			.containsOnlyOnce("'t/#' is refused");
+
+		this.broker.autoRespond();
+		assertThat(snapshot(instance, "a", (snapshot) -> snapshot.state() == SessionState.ACTIVE).degradations())
+			.isEmpty();
+	}
+
+	@Test
+	void aRouteWhoseCallbackThrowsDegradesTheSessionThatItHasNamed() {
+		this.answer = (topology) -> {
+			topology.session("a", (keys) -> keys.put("url", this.broker.url()));
+			topology.route("a", (route) -> {
+				route.session("a");
+				throw new IllegalStateException();
+			});
+		};
+		Instance instance = subscribed(start(), "a");
+
+		snapshot(instance, "a", has(Reason.TOPOLOGY_ENTRY));
+		assertOnlyOperatorsRead(instance, "a", "IllegalStateException");
+	}
+
+	@Test
 	void aCustomerLearnsThatItsTopicFilterIsInvalid() {
 		site("a", this.broker.url());
 		Instance instance = subscribed(start(), "a");
@@ -167,12 +209,37 @@ class SnapshotPrivacyTests extends SiteFixture {
 	}
 
 	@Test
-	void aConnectionTestDoesNotTellWhatTheApplicationThrows() {
+	void aConnectionTestDoesNotTellWhatTheApplicationThrows(CapturedOutput log) {
 		MqttTopologyManager manager = manager(start(application(FailingCredentials.class)));
 
 		assertThatThrownBy(() -> manager.testConnection((keys) -> keys.put("url", this.broker.url())).join())
 			.hasMessageContaining("operator")
 			.hasMessageNotContaining("SQLTransient");
+		assertThat(log).contains("SQLTransient");
+	}
+
+	@Test
+	void aConnectionTestDoesNotTellWhatACustomizerThrows(CapturedOutput log) {
+		MqttTopologyManager manager = manager(start(application(FailingCustomizer.class)));
+
+		assertThatThrownBy(() -> manager.testConnection((keys) -> keys.put("url", this.broker.url())).join())
+			.hasMessageContaining("operator")
+			.hasMessageNotContaining("Jdbc");
+		assertThat(log).contains("CannotGetJdbcConnectionException");
+	}
+
+	static class FailingCustomizer implements MqttSessionCustomizer {
+
+		@Override
+		public boolean appliesToProvidedSession(String session) {
+			return true;
+		}
+
+		@Override
+		public void customize(String session, SessionSettings.Builder builder) {
+			throw new CannotGetJdbcConnectionException("down");
+		}
+
 	}
 
 	static class FailingCredentials implements MqttCredentialsProvider {
