@@ -294,7 +294,7 @@ final class KeyTable {
 
 	/** Reads the keys that expire first in a period, in a transaction of its own. */
 	List<ExpiredKey> findExpired(long from, long to, int limit) {
-		List<ExpiredKey> expired = this.store.call((template) -> {
+		List<ExpiredKey> expired = this.store.callHere((template) -> {
 			String avoidSorting = this.schema.database().sql().avoidSorting();
 			if (avoidSorting != null) {
 				// Force the use of the index. With outdated statistics, the database
@@ -320,7 +320,7 @@ final class KeyTable {
 		Object[] arguments = Stream.concat(keys.stream(), Stream.of(expired.get(keys.size() - 1).expiresAt()))
 			.toArray();
 		// The "+ 0" keeps the database from choosing the index on EXPIRES_AT.
-		this.store.call((template) -> template.update(deleteOf(keys) + " AND EXPIRES_AT + 0 <= ?", arguments));
+		this.store.callHere((template) -> template.update(deleteOf(keys) + " AND EXPIRES_AT + 0 <= ?", arguments));
 	}
 
 	/**
@@ -328,7 +328,7 @@ final class KeyTable {
 	 * transaction of its own.
 	 */
 	void updateCensus() {
-		this.store.call((template) -> template.execute((ConnectionCallback<Boolean>) (connection) -> {
+		this.store.callHere((template) -> template.execute((ConnectionCallback<Boolean>) (connection) -> {
 			this.census.update(connection);
 			return true;
 		}));

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.outbox;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.Map;
@@ -151,8 +152,9 @@ public final class OutboxTable {
 		}
 		catch (SQLException ex) {
 			// Class 25 is an invalid state of the transaction, such as read-only.
+			// Classes 57 and 70 are cancels, as after a timeout.
 			if (DatabaseFailures.isOutage(ex) || DatabaseFailures.isLockConflict(ex)
-					|| String.valueOf(ex.getSQLState()).startsWith("25")) {
+					|| ex instanceof SQLTimeoutException || String.valueOf(ex.getSQLState()).matches("(25|57|70).*")) {
 				throw ex;
 			}
 			refusal = ex;

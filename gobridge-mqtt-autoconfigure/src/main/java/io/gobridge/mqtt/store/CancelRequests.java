@@ -55,7 +55,7 @@ public final class CancelRequests {
 	/** Runs a request on a thread of its own, or drops it. Never blocks. */
 	void offer(Runnable request) {
 		AtomicBoolean postponed = new AtomicBoolean();
-		Thread thread = Threads.daemon("gobridge-mqtt-jdbc-cancel", null, () -> {
+		Thread thread = Threads.detached("gobridge-mqtt-jdbc-cancel", null, () -> {
 			try {
 				if (!postponed.get()) {
 					request.run();

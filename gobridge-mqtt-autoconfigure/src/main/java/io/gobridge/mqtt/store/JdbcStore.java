@@ -76,7 +76,7 @@ public final class JdbcStore {
 	}
 
 	/**
-	 * Runs an operation on the executor.
+	 * Runs an operation on the executor, unless its future has ended by then.
 	 * @param <T> the type of the result
 	 * @param operation uses the template; may be run more than once
 	 * @return its result, once the transaction is committed; fails with what it threw, or
@@ -107,7 +107,10 @@ public final class JdbcStore {
 		try {
 			this.executor.execute(() -> {
 				try {
-					result.complete(operation.get());
+					// In an outage, each abandoned operation would wait for the pool.
+					if (!result.isDone()) {
+						result.complete(operation.get());
+					}
 				}
 				catch (RuntimeException | Error ex) {
 					result.completeExceptionally(ex);
@@ -175,7 +178,8 @@ public final class JdbcStore {
 				: StoreThreads.<T>callDetached(() -> callHere(operation));
 	}
 
-	private <T extends @Nullable Object> T callHere(Function<JdbcTemplate, T> operation) {
+	/** Like {@link #call}, on the calling thread, which must select no tenant. */
+	public <T extends @Nullable Object> T callHere(Function<JdbcTemplate, T> operation) {
 		return callWithRetries((template) -> {
 			learnLocation(template);
 			IdleTransactionTimeout.apply(template);

@@ -4,20 +4,19 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.transaction.PoolBypass;
-import io.gobridge.mqtt.transaction.RoutingTargets;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /**
  * Gives an application's thread access to the <i>home</i> of a store: the place that the
@@ -103,7 +102,8 @@ public final class StoreHome {
 		if (last != null && schema != null && last.hasServerOf(caller)) {
 			return last;
 		}
-		try (Connection connection = connectWithoutPool(this.pool)) {
+		DataSource unpooled = PoolBypass.of(this.pool);
+		try (Connection connection = (unpooled != null) ? unpooled.getConnection() : null) {
 			if (connection == null) {
 				return null;
 			}
@@ -120,16 +120,6 @@ public final class StoreHome {
 		}
 	}
 
-	/** A router is asked for its target, which need not be its default one. */
-	private static @Nullable Connection connectWithoutPool(DataSource source) throws SQLException {
-		DataSource inner = (source instanceof DelegatingDataSource proxy) ? proxy.getTargetDataSource() : source;
-		if (inner instanceof AbstractRoutingDataSource router) {
-			return connectWithoutPool(RoutingTargets.selectedBy(router));
-		}
-		DataSource unpooled = PoolBypass.of(source);
-		return (unpooled != null) ? unpooled.getConnection() : null;
-	}
-
 	/**
 	 * Has a store's thread commit a write, and waits for that. A write that has not begun
 	 * in time is never made. Once it has begun, the deadlines of its statements apply.
@@ -137,13 +127,17 @@ public final class StoreHome {
 	 */
 	public void write(Consumer<JdbcTemplate> write) {
 		CompletableFuture<Boolean> begun = new CompletableFuture<>();
+		AtomicReference<@Nullable Consumer<JdbcTemplate>> queued = new AtomicReference<>(write);
 		CompletableFuture<Void> done = this.store.update((template) -> {
 			begun.complete(true);
 			if (begun.join()) {
-				write.accept(template);
+				Objects.requireNonNull(queued.get()).accept(template);
 			}
 		});
 		if (!succeeds(done, TIMEOUT) && !done.isDone() && begun.complete(false)) {
+			// The task stays in the queue, and must not retain payloads there.
+			queued.set(null);
+			done.cancel(false);
 			throw timedOut();
 		}
 		Futures.join(done);

@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -42,7 +43,12 @@ public final class StoreThreads implements Executor, AutoCloseable {
 	 */
 	static <T extends @Nullable Object> T callDetached(Supplier<T> work) {
 		FutureTask<T> task = new FutureTask<>(work::get);
-		Thread thread = Threads.detached("gobridge-mqtt-jdbc-call", null, task);
+		AtomicBoolean taken = new AtomicBoolean();
+		Thread thread = Threads.detached("gobridge-mqtt-jdbc-call", null, () -> {
+			if (taken.compareAndSet(false, true)) {
+				task.run();
+			}
+		});
 		Threads.start(thread);
 		boolean interrupted = false;
 		try {
@@ -51,8 +57,13 @@ public final class StoreThreads implements Executor, AutoCloseable {
 					return task.get();
 				}
 				catch (InterruptedException ex) {
-					// Ends a wait for the pool. The caller still needs the outcome.
 					interrupted = true;
+					if (thread.getState() == Thread.State.NEW && taken.compareAndSet(false, true)) {
+						throw new StoreException(StoreException.Kind.UNAVAILABLE, "in the default database",
+								"got no thread before its caller was interrupted",
+								"Raise the limit on processes or memory.", ex);
+					}
+					// Ends a wait for the pool. The caller still needs the outcome.
 					thread.interrupt();
 				}
 				catch (ExecutionException ex) {

@@ -16,6 +16,7 @@ import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAResource;
 
+import com.alibaba.druid.pool.DruidDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.engine.OutboxChoice;
@@ -30,6 +31,7 @@ import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.Tenants;
 import io.gobridge.mqtt.store.TestDatabase;
+import io.gobridge.mqtt.store.WriteBlock;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.TransactionTracker;
 import jakarta.persistence.Entity;
@@ -247,6 +249,45 @@ class TenantOutboxTests {
 		server.startAgain();
 		await().ignoreExceptions().until(() -> count("GOBRIDGE_OUTBOX") == 1);
 		assertJoins("GOBRIDGE_OUTBOX");
+	}
+
+	@ParameterizedTest
+	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
+	void aPublishJoinsBehindDruidsFirewall(DatabaseKind kind) throws SQLException {
+		this.main = kind.create();
+		DruidDataSource pool = closing(new DruidDataSource());
+		try (Connection connection = this.main.getConnection()) {
+			pool.setUrl(connection.getMetaData().getURL());
+			pool.setUsername(connection.getMetaData().getUserName());
+		}
+		pool.setFilters("wall");
+		start(pool);
+		assertJoins("GOBRIDGE_OUTBOX");
+		commit(() -> publish("committed"));
+		assertStored("committed");
+	}
+
+	@Test
+	void aTenantsSchemaJoinsAfterItsFirstPublishHasTimedOut() throws SQLException {
+		this.main = DatabaseKind.POSTGRESQL.create();
+		start(Tenants.router(this.main, DatabaseKind.POSTGRESQL.createEmpty()));
+		Tenants.selectNorth();
+		WriteBlock block = WriteBlock.byLock(this.main, "LOCK TABLE GOBRIDGE_OUTBOX");
+		try (block) {
+			assertThatRuntimeException().isThrownBy(() -> rollBack(() -> {
+				this.sql.execute("SET LOCAL statement_timeout = 500");
+				publish("blocked");
+			}));
+		}
+		assertJoins(Tenants.schemaOf(this.main) + ".GOBRIDGE_OUTBOX");
+	}
+
+	@Test
+	void aRollbackOnlyTransactionOfATenantPublishesNothing() throws SQLException {
+		startWithTenant(DatabaseKind.H2, true);
+		manageWith(Tenants.jpa(this.source, Map.of()));
+		assertThatRuntimeException().isThrownBy(() -> commit(() -> rollBack(() -> publish("inner"))));
+		assertStored();
 	}
 
 	@Test

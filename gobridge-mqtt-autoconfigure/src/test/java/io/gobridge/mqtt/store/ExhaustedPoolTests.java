@@ -33,6 +33,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 
@@ -59,7 +60,7 @@ class ExhaustedPoolTests {
 	 * The server waits ten minutes for an absent standby, so only a cancel ends a wait.
 	 */
 	@ParameterizedTest
-	@ValueSource(strings = { "shared", "hikari", "routing", "unknown" })
+	@ValueSource(strings = { "shared", "hikari", "routing", "lazy routing", "unknown" })
 	@EnabledIfMariaDb
 	void aBlockedCommitIsCancelledWhileItsPoolStaysExhausted(String kind) throws Exception {
 		assumeFalse(MariaDb.isMySql(), "MySQL's driver cannot cancel a commit");
@@ -126,6 +127,9 @@ class ExhaustedPoolTests {
 		router.setTargetDataSources(Map.of());
 		router.setDefaultTargetDataSource(this.pool);
 		router.initialize();
+		if (kind.equals("lazy routing")) {
+			return new LazyConnectionDataSourceProxy(router);
+		}
 		UserCredentialsDataSourceAdapter opaque = new UserCredentialsDataSourceAdapter();
 		opaque.setTargetDataSource(this.pool);
 		return kind.equals("routing") ? router : opaque;

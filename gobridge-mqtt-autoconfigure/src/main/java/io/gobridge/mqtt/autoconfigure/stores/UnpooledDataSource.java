@@ -18,6 +18,7 @@ import com.zaxxer.hikari.util.DriverDataSource;
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.store.ConnectTimeout;
 import io.gobridge.mqtt.store.JdbcStatements;
+import io.gobridge.mqtt.transaction.RoutingTargets;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.jdbc.DataSourceBuilder;
@@ -73,15 +74,30 @@ public final class UnpooledDataSource extends AbstractDataSource {
 	 * pool's network timeout, and runs no migration, which would borrow from the pool.
 	 */
 	static @Nullable DataSource bypassing(DataSource pool) {
-		// The stores' threads select no target of a routing data source.
-		DataSource target = (pool instanceof AbstractRoutingDataSource routing) ? routing.getResolvedDefaultDataSource()
-				: pool;
+		DataSource target = selectedBehind(pool);
 		Connector connector = (target != null) ? connector(target) : null;
 		return (connector == null) ? null : new UnpooledDataSource(connector, (connection) -> {
 			if (connection.getNetworkTimeout() == 0) {
 				connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
 			}
 		});
+	}
+
+	/** Follows proxies and routers to the target of the calling thread. */
+	private static @Nullable DataSource selectedBehind(@Nullable DataSource source) {
+		if (source instanceof DelegatingDataSource proxy && !(source instanceof UserCredentialsDataSourceAdapter)) {
+			return selectedBehind(proxy.getTargetDataSource());
+		}
+		if (source instanceof AbstractRoutingDataSource router) {
+			try {
+				return selectedBehind(RoutingTargets.selectedBy(router));
+			}
+			catch (RuntimeException ex) {
+				// A router may refuse a thread that has no tenant.
+				return selectedBehind(router.getResolvedDefaultDataSource());
+			}
+		}
+		return source;
 	}
 
 	private static @Nullable Connector connector(DataSource source) {
