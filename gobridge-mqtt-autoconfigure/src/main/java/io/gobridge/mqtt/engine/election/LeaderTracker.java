@@ -139,8 +139,7 @@ public final class LeaderTracker {
 		}
 		BrokerRow row = this.table.isMissing() ? null : this.table.read();
 		this.outdated = false;
-		boolean unlikely = row == null || !row.holder().equals(leader)
-				|| (withoutSecond(facts, row) && (!followed || row.connection() == Connection.CONNECTED));
+		boolean unlikely = row == null || !row.holder().equals(leader) || withoutSecond(facts, row);
 		this.nextRead = now + (unlikely ? this.whileUnlikely : this.whileAwaited).next().toNanos();
 		return row;
 	}
