@@ -108,7 +108,8 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 				this.checks.add(reporting(unread::find, unread.isHome()));
 			}
 			inventory.stores()
-				.forEach((store) -> this.checks.add(new RemovedRecords(inventory, store, engines)::check));
+				.forEach(
+						(store) -> this.checks.add(new RemovedRecords(inventory, store, engines, this::isBusy)::check));
 		}
 	}
 
@@ -174,6 +175,11 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 		return this.engines.isDeclared(session) && !this.inventory.sessions().contains(session);
 	}
 
+	private boolean isBusy(String session) {
+		return (this.eraser != null && this.eraser.isErasing(session))
+				|| this.leases.stream().anyMatch((unread) -> unread.isHeld(session));
+	}
+
 	/** Returns a check that keeps the problems of one store up to date. */
 	private Runnable reporting(Supplier<List<UnreadInbox>> inboxes, boolean home) {
 		Set<String> reported = new HashSet<>();
@@ -204,7 +210,7 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 		if (!home) {
 			return OTHER_STORE + ". " + Runbook.INBOX_STRANDED;
 		}
-		return isProvided(session) ? null : remedyForRemoved(session);
+		return (isProvided(session) || isBusy(session)) ? null : remedyForRemoved(session);
 	}
 
 	@Override

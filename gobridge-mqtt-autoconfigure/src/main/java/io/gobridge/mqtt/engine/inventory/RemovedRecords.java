@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,15 +28,19 @@ final class RemovedRecords {
 
 	private final SessionEngines engines;
 
+	/** Whether a removed session still runs elsewhere, or is being erased. */
+	private final Predicate<String> busy;
+
 	/** Sessions that have stopped or are refused, and may have records. */
 	private final Set<String> absent = ConcurrentHashMap.newKeySet();
 
 	private boolean counted;
 
-	RemovedRecords(StoreInventory inventory, RecordStore store, SessionEngines engines) {
+	RemovedRecords(StoreInventory inventory, RecordStore store, SessionEngines engines, Predicate<String> busy) {
 		this.inventory = inventory;
 		this.store = store;
 		this.engines = engines;
+		this.busy = busy;
 		engines.set().map((engine) -> engine.session().name()).watch(this.absent::remove, this.absent::add);
 	}
 
@@ -54,7 +59,7 @@ final class RemovedRecords {
 	 */
 	void check() {
 		Set<String> removed = this.absent.stream()
-			.filter((session) -> !this.engines.isDeclared(session))
+			.filter((session) -> !this.engines.isDeclared(session) && !this.busy.test(session))
 			.collect(Collectors.toSet());
 		if (!this.store.isAwaited() && (!this.counted || (!removed.isEmpty() && isUsed()))) {
 			this.inventory.unclaimed(this.store)

@@ -82,6 +82,10 @@ final class SessionEraser implements AutoCloseable {
 		}).result;
 	}
 
+	boolean isErasing(String session) {
+		return this.requests.containsKey(session);
+	}
+
 	@Override
 	public void close() {
 		this.closed = true;

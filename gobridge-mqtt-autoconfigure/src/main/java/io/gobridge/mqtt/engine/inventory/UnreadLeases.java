@@ -93,6 +93,13 @@ final class UnreadLeases {
 		return next.values().stream().flatMap((sighting) -> Stream.ofNullable(sighting.content())).toList();
 	}
 
+	/** Whether a replica or an erasure held a session's lease at the last checks. */
+	boolean isHeld(String session) {
+		Sighting last = this.sightings.getOrDefault(ReplicaIdentity.ofProvided(this.inventory.application(), session),
+				Sighting.NONE);
+		return last.lease() != null && last.content() == null;
+	}
+
 	private boolean isOurs(ReplicaIdentity identity) {
 		return identity.application().equals(this.inventory.application());
 	}

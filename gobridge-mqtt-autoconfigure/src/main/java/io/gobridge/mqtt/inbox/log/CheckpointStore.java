@@ -83,6 +83,11 @@ final class CheckpointStore {
 				frame = read(index);
 			}
 			catch (IOException ex) {
+				if (this.directory.shared() != null) {
+					// Such a volume fails only when its lease has ended, which is no
+					// damage.
+					throw ex;
+				}
 				// If the other checkpoint file is intact, the volume works, and this file
 				// is simply created again.
 				this.salts[index] = null;

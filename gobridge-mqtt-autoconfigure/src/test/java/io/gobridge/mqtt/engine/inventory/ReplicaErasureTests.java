@@ -9,10 +9,14 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.outbox.Outbox;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.lease.Lease;
+import io.gobridge.mqtt.replica.volume.InboxVolume;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.StoreException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,13 +87,16 @@ class ReplicaErasureTests {
 	}
 
 	@Test
-	void anErasureWaitsForTheLeaderForABoundedTimeAndDeletesNothingOfIt() throws IOException {
+	void anErasureWaitsForTheLeaderForABoundedTimeAndDeletesNothingOfIt(CapturedOutput log) throws IOException {
 		this.second.connect("a");
 		this.second.leaveDeadLetter("a");
 		this.second.leaveBacklog("a");
+		this.first.rows.putAll(this.second.rows);
 		this.first.start("topology.refresh-interval=1s");
+		this.first.stranded();
 		assertThatThrownBy(this.first.erase("a")::join).hasMessageContaining("an instance still runs it");
 		assertThat(this.second.deadLetters("a")).hasSize(1);
+		assertThat(log).doesNotContain("no session reads");
 		CompletableFuture<Void> erased = this.first.erase("a");
 		this.second.resume("a");
 		eventually().until(() -> this.second.handled.contains("a:1"));
@@ -137,6 +144,19 @@ class ReplicaErasureTests {
 		this.first.erase("a").join();
 		eventually().until(() -> this.second.sessions().isEmpty());
 		assertThat(this.first.stored()).isEmpty();
+	}
+
+	@Test
+	void aTakeoverThatIsCutShortReportsNoDamagedCheckpoint(CapturedOutput log) throws IOException {
+		this.first.connect("a");
+		this.first.leaveBacklog("a");
+		EngineSettings settings = this.first.engine("a").settings();
+		this.first.remove("a");
+		Lease lease = Lease.readOnly(this.first.sql.getDataSource(), ReplicaIdentity.ofProvided("fleet", "a"));
+		Path inbox = InboxVolume.open(lease).directory();
+		lease.release();
+		assertThatThrownBy(() -> UnreadInbox.read("a", "a", inbox, settings)).isInstanceOf(StoreException.class);
+		assertThat(log).doesNotContain("damaged");
 	}
 
 	@Test
