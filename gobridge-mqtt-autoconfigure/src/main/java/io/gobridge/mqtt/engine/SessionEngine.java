@@ -150,13 +150,22 @@ public final class SessionEngine implements AutoCloseable {
 
 	/**
 	 * Sets callbacks, which must not block. Called before the start.
-	 * @param opened called each time that this instance opens the session's stores
+	 * @param opened called each time that this instance opens the session's stores. A new
+	 * history waits for its future, which must not fail
 	 * @param accepted called after that, when the broker first accepts the session
 	 */
-	public void onUse(Runnable opened, Runnable accepted) {
+	public void onUse(Supplier<CompletableFuture<?>> opened, Runnable accepted) {
 		this.opened = () -> {
-			opened.run();
+			CompletableFuture<?> owned = opened.get();
+			if (this.assembly.history != null) {
+				this.assembly.history.beginAfter(owned);
+			}
 			this.assembly.onNextConnection.set(accepted);
+			if (session().fullSnapshot().connAck() != null) {
+				// The connection has outlasted a failover, which may have lost the
+				// record.
+				accepted.run();
+			}
 		};
 	}
 
@@ -495,6 +504,7 @@ public final class SessionEngine implements AutoCloseable {
 			await(router().suspendInbox());
 			grant.prepare();
 			await(router().reopenInbox(grant.inbox(InboxName.directory(settings())), this.assembly.inboxThread));
+			this.opened.run();
 			reconciler().recordAgain();
 			// A stop must not hand over without them.
 			CompletableFuture.anyOf(this.assembly.pauses.storeAgain(), grant.interrupted()).join();

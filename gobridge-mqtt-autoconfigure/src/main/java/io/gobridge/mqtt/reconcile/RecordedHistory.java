@@ -76,6 +76,8 @@ public final class RecordedHistory implements SessionHistory {
 
 	private Supplier<SubscriptionPlan> plan = SubscriptionPlan::empty;
 
+	private volatile CompletableFuture<?> owned = CompletableFuture.completedFuture(null);
+
 	private @Nullable LastSeen lastSeen;
 
 	/** According to the ledger. */
@@ -124,6 +126,13 @@ public final class RecordedHistory implements SessionHistory {
 		this.loadOthers = load;
 	}
 
+	/**
+	 * Makes a new history wait for the record of its owner, by which an erasure finds it.
+	 */
+	public void beginAfter(CompletableFuture<?> owned) {
+		this.owned = owned;
+	}
+
 	@Override
 	public void renew() {
 		this.renewOthers.run();
@@ -141,6 +150,8 @@ public final class RecordedHistory implements SessionHistory {
 		}
 		SubscriptionPlan adopted = this.adopting ? this.plan.get() : null;
 		return inLoop(this.ledger.read(this.identity, this.earlier)
+			.thenCompose((history) -> history.isPresent() ? CompletableFuture.completedFuture(history)
+					: this.owned.thenApply((done) -> history))
 			.thenCompose(this::withBaseline)
 			.thenCompose((history) -> (adopted != null && history.isEmpty()) ? adopt(adopted)
 					: CompletableFuture.completedFuture(history)))

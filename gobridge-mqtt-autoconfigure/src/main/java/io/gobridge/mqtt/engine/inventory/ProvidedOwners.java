@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,23 +18,29 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.engine.AcceptedClients;
 import io.gobridge.mqtt.engine.BrokerClient;
+import io.gobridge.mqtt.engine.Leadership;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
+import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Threads;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link OwnerRecords} up to date while provided sessions connect and leave.
- * Writes in the background, and repeats what fails, so that no session waits for its
+ * Writes in the background, and repeats what fails, so that no session depends on its
  * record. Only the instance that runs a session records it, since a standby's record
  * could arrive after an erasure. Thread-safe.
  */
 final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ProvidedOwners.class);
+
+	/** How long a session with a new history waits until its owner is recorded. */
+	private static final long HEAD_START_SECONDS = 3;
 
 	private final StoreInventory inventory;
 
@@ -77,8 +84,12 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 				.concat(histories.stream(), Stream.ofNullable(hasLedger ? stores.store().pauses().history() : null))
 				.toList();
 			BrokerClient client = BrokerClient.of(stores.settings());
-			engine.onUse(() -> add(new Change(Kind.OPENED, stores.session(), client, histories)),
-					() -> add(new Change(Kind.ACCEPTED, stores.session(), client, withPauses)));
+			LeaseCandidate lease = stores.store().lease();
+			engine.onUse(() -> {
+				add(new Change(Kind.OPENED, stores.session(), client, histories, lease));
+				// A read follows the changes that are queued before it.
+				return read().completeOnTimeout(Map.of(), HEAD_START_SECONDS, TimeUnit.SECONDS);
+			}, () -> add(new Change(Kind.ACCEPTED, stores.session(), client, withPauses, lease)));
 		}
 	}
 
@@ -90,7 +101,7 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	public void release(String session, BrokerClient client) {
 		// While another process has the directory, that process keeps the records.
 		if (!this.records.store().isAwaited()) {
-			add(new Change(Kind.RELEASED, session, client, List.of()));
+			add(new Change(Kind.RELEASED, session, client, List.of(), null));
 		}
 	}
 
@@ -128,6 +139,7 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			// Only log this: any session that needs the store reports the failure itself.
 			logger.debug("The owners of provided sessions' histories cannot be read", ex);
 		}
+		this.reads.removeIf(CompletableFuture::isDone);
 		boolean done = this.changes.isEmpty() && this.reads.isEmpty();
 		// A back-off while another process has the directory would delay rivals after the
 		// takeover.
@@ -157,7 +169,6 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 				failed.add(change.session);
 			}
 		}
-		this.reads.removeAll(asked);
 		asked.forEach((read) -> read.complete(stored.accepted));
 	}
 
@@ -201,7 +212,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 	}
 
-	private record Change(Kind kind, String session, BrokerClient client, List<LedgerIdentity> histories) {
+	private record Change(Kind kind, String session, BrokerClient client, List<LedgerIdentity> histories,
+			@Nullable LeaseCandidate lease) {
 	}
 
 	/** The records as one pass has read and changed them. */
@@ -222,10 +234,17 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 		/** Stores a change and takes it from the queue, unless it has to wait. */
 		void apply(Change change) {
 			BrokerClient recorded = this.accepted.get(change.session);
-			if (change.kind == Kind.OPENED && !touchesAnother(change)) {
+			if (change.lease != null && !change.lease.isConfirmed()) {
+				// Another replica may have erased the session. Its next leader records it
+				// anew.
+				if (current(change).map(SessionEngine::leadership).filter(Leadership::isHeld).isPresent()) {
+					return;
+				}
+			}
+			else if (change.kind == Kind.OPENED && !touchesAnother(change)) {
 				own(change);
 			}
-			else if (change.kind == Kind.ACCEPTED && !accept(change) && isCurrent(change)) {
+			else if (change.kind == Kind.ACCEPTED && !accept(change) && current(change).isPresent()) {
 				return;
 			}
 			else if (change.kind == Kind.RELEASED && recorded != null && recorded.isSameAs(change.client)) {
@@ -236,9 +255,13 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			ProvidedOwners.this.changes.removeIf((queued) -> queued == change);
 		}
 
-		private boolean isCurrent(Change change) {
-			SessionEngine engine = this.engines.set().find(change.session);
-			return engine != null && !engine.isLeaving() && BrokerClient.of(engine.settings()).equals(change.client);
+		/**
+		 * The session of a change, unless it has since been removed or got another
+		 * client.
+		 */
+		private Optional<SessionEngine> current(Change change) {
+			return Optional.ofNullable(this.engines.set().find(change.session))
+				.filter((engine) -> !engine.isLeaving() && BrokerClient.of(engine.settings()).equals(change.client));
 		}
 
 		/**
@@ -256,14 +279,10 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 		private void own(Change change) {
 			String owner = this.records.owner(change.session);
-			// Another replica may already have erased a session that is removed.
-			if (this.engines.isDeclared(change.session)
-					|| change.histories.stream().anyMatch(this.records.store()::hasHistory)) {
-				for (LedgerIdentity history : change.histories) {
-					if (!owner.equals(this.owners.get(history))) {
-						this.records.own(history, change.session);
-						this.owners.put(history, owner);
-					}
+			for (LedgerIdentity history : change.histories) {
+				if (!owner.equals(this.owners.get(history))) {
+					this.records.own(history, change.session);
+					this.owners.put(history, owner);
 				}
 			}
 		}
@@ -286,7 +305,7 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			}
 			own(change);
 			earlier.forEach(this::release);
-			if (this.engines.isDeclared(change.session) && !change.client.equals(this.accepted.get(change.session))) {
+			if (!change.client.equals(this.accepted.get(change.session))) {
 				this.records.accept(change.session, change.client);
 				this.accepted.put(change.session, change.client);
 			}

@@ -160,6 +160,17 @@ class ReplicaErasureTests {
 	}
 
 	@Test
+	void theOwnerOfANewHistoryIsRecordedFirstEvenIfThatIsSlow() {
+		this.first.sql.execute(
+				"""
+						CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NULL; END';
+						CREATE TRIGGER slow AFTER INSERT ON GOBRIDGE_LEDGER_OWNER EXECUTE FUNCTION slow()""");
+		this.first.connect("a");
+		assertThat(this.first.sql.queryForList("SELECT * FROM GOBRIDGE_LEDGER NATURAL JOIN GOBRIDGE_LEDGER_OWNER"))
+			.hasSize(1);
+	}
+
+	@Test
 	void aReplicaThatNeverSawTheLeaseDoesNotBringTheSessionBack() throws IOException {
 		this.first.connect("a");
 		cutOffSecond();

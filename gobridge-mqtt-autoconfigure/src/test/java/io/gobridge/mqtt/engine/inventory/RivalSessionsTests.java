@@ -160,6 +160,16 @@ class RivalSessionsTests {
 	}
 
 	@Test
+	void aLeaderRecordsItsAcceptanceAgainAfterTheDatabaseHasLostCommits() {
+		start("replicated");
+		establish("m", this.same);
+		eventually()
+			.until(() -> this.sites.sql.queryForObject("SELECT BEAT > 2 FROM GOBRIDGE_SESSION_LEASE", Boolean.class));
+		this.sites.sql.execute("DELETE FROM GOBRIDGE_LEDGER_OWNER; UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = 0");
+		eventually().until(() -> this.sites.accepted().containsKey("m"));
+	}
+
+	@Test
 	void aConfiguredSessionWinsAgainstAnAcceptedOne() {
 		start("resilient");
 		establish("m", this.same);
