@@ -258,7 +258,8 @@ class TenantOutboxTests {
 		DruidDataSource pool = closing(new DruidDataSource());
 		try (Connection connection = this.main.getConnection()) {
 			pool.setUrl(connection.getMetaData().getURL());
-			pool.setUsername(connection.getMetaData().getUserName());
+			// MySQL appends the host to the name.
+			pool.setUsername(connection.getMetaData().getUserName().split("@")[0]);
 		}
 		pool.setFilters("wall");
 		start(pool);

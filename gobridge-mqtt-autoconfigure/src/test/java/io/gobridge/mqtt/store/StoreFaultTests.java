@@ -122,7 +122,7 @@ class StoreFaultTests {
 			.map(Path::of)
 			.toList()) {
 			String name = root.getFileName().toString();
-			if (name.startsWith("slf4j-api") || name.startsWith("jspecify")) {
+			if (name.startsWith("slf4j-api") || name.startsWith("jspecify") || name.startsWith("spring-core")) {
 				Files.copy(root, classes.resolve(name));
 			}
 			for (String folder : List.of("io/gobridge/mqtt/store", "io/gobridge/mqtt/runtime")) {

@@ -102,9 +102,10 @@ class ManyOutagesTests extends RouterFixture {
 			.isGreaterThan(Duration.ofMillis(500));
 		this.loop.advance(Duration.ofMinutes(2));
 		assertThat(this.router.watch().troubles()).as("no stuck handler").isEmpty();
-		await().until(() -> this.degradations.current().size() == 100);
+		await().until(() -> this.degradations.current().size() == OutageReports.NAMED_ROUTES + 1);
 		this.degradations.begin(Degradation.Reason.WINDOW_FULL, "", "another problem", "Solve it.");
-		assertThat(this.degradations.current()).as("other problems still have room").hasSize(101);
+		assertThat(this.degradations.current()).as("other problems still have room")
+			.hasSize(OutageReports.NAMED_ROUTES + 2);
 		this.degradations.end(Degradation.Reason.WINDOW_FULL, "");
 		this.down = false;
 		await().until(() -> this.threads.get() == 0);
