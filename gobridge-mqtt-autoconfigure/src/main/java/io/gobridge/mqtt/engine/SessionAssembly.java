@@ -184,7 +184,7 @@ final class SessionAssembly {
 		this.store = store;
 		this.registry = ports.registry();
 		this.registry.configure(name, settings.declared(), settings.noLocal());
-		this.loop = SessionLoop.singleThread(name);
+		this.loop = SessionLoop.pooled(name);
 		this.callers = new CallerThreads(name);
 		this.inboxThread = Threads.pool(1, Duration.ofSeconds(10),
 				(task) -> Threads.daemon("gobridge-mqtt-" + name + "-inbox", null, task));

@@ -6,21 +6,22 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread of a session: its tasks need no locks among themselves. They run in the
- * order in which they were submitted; a task that throws is logged and does not end the
- * loop. After {@link #close()} tasks are dropped.
+ * Runs the tasks of a session one at a time, so they need no locks among themselves. They
+ * run in the order in which they were submitted; a task that throws is logged and does
+ * not end the loop. After {@link #close()} tasks are dropped.
+ * <p>
+ * Sessions share a few threads, so a task must neither block nor call the application.
  */
 public interface SessionLoop extends Executor, AutoCloseable {
 
 	/**
-	 * A loop on a daemon thread of its own, which starts with the first task and ends
-	 * when the loop is closed.
-	 * @param session the name of the session; the thread is called
+	 * Creates a loop on the threads that all sessions share.
+	 * @param session the name of the session; during its tasks, a thread is called
 	 * {@code gobridge-mqtt-<session>}
 	 * @return the loop, open
 	 */
-	static SessionLoop singleThread(String session) {
-		return new SingleThreadSessionLoop("gobridge-mqtt-" + session);
+	static SessionLoop pooled(String session) {
+		return new PooledSessionLoop("gobridge-mqtt-" + session);
 	}
 
 	/**
@@ -52,7 +53,7 @@ public interface SessionLoop extends Executor, AutoCloseable {
 	}
 
 	/**
-	 * Whether the caller is the thread of this session.
+	 * Whether the caller is a task of this loop.
 	 * @return whether the current thread is the owner
 	 */
 	boolean inLoop();
@@ -75,8 +76,8 @@ public interface SessionLoop extends Executor, AutoCloseable {
 	}
 
 	/**
-	 * Drops tasks that have not begun. The thread ends; a running task is not
-	 * interrupted, and may be the caller.
+	 * Drops tasks that have not begun. A running task is not interrupted, and may be the
+	 * caller.
 	 */
 	@Override
 	void close();

@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.util.Assert;
 
@@ -64,6 +65,23 @@ public final class Threads {
 	static void startNow(Thread thread) {
 		ThreadStarter.admission.run();
 		thread.start();
+	}
+
+	/** Runs a task of a shared thread, and logs its failure instead of throwing it. */
+	static void survive(Runnable task) {
+		try {
+			task.run();
+		}
+		catch (Throwable failure) {
+			try {
+				LoggerFactory.getLogger(Threads.class)
+					.error("A task of {} failed unexpectedly. The next ones still run",
+							Thread.currentThread().getName(), failure);
+			}
+			catch (Throwable ex) {
+				// The heap is too full for logging.
+			}
+		}
 	}
 
 	/** Returns an executor that starts a virtual thread for each task. Needs Java 21. */

@@ -1,10 +1,13 @@
 package io.gobridge.mqtt.runtime;
 
+import java.util.concurrent.ThreadFactory;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows the threads that read and write the socket. They make room for what others wait
- * for, so they must wait for nothing but the socket.
+ * Knows the threads that keep connections going: readers, writers, the timer and the
+ * threads of the session loops. They make room for what others wait for, so they must
+ * wait for nothing but a socket of their own.
  */
 public final class WireThreads {
 
@@ -13,19 +16,22 @@ public final class WireThreads {
 	private WireThreads() {
 	}
 
-	/**
-	 * The calling thread reads or writes the socket from now on, until it ends.
-	 */
+	/** Marks the calling thread, until it ends. */
 	public static void enter() {
 		CURRENT.set(Boolean.TRUE);
 	}
 
-	/**
-	 * Whether the calling thread reads or writes a socket.
-	 * @return whether it does
-	 */
+	/** Returns whether the calling thread is marked. */
 	public static boolean isCurrent() {
 		return CURRENT.get() != null;
+	}
+
+	/** Creates marked threads that inherit nothing, since they serve all sessions. */
+	static ThreadFactory shared(String name) {
+		return (work) -> Threads.detached(name, WireThreads.class.getClassLoader(), () -> {
+			enter();
+			work.run();
+		});
 	}
 
 }

@@ -110,7 +110,7 @@ class ReadmeBrokerOutageTests {
 				.withBean(JdbcTemplate.class, () -> jdbc)
 				.withBean(handler)
 				.run((context) -> {
-					skipping.verify(() -> SessionLoop.singleThread("default"));
+					skipping.verify(() -> SessionLoop.pooled("default"));
 					MqttSession session = context.getBean(MqttSession.class);
 					await().atMost(PATIENCE).until(() -> session.state() == SessionState.ACTIVE);
 					broker.stop();

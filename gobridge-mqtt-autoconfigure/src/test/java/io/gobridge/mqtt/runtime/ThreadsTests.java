@@ -108,25 +108,15 @@ class ThreadsTests {
 	}
 
 	@Test
-	void aSessionLoopThatReopensInAShortageStillWaitsForItsOldThread() throws Exception {
-		SessionLoop loop = new SingleThreadSessionLoop("reopened-loop");
-		CompletableFuture<Void> gate = new CompletableFuture<>();
+	void aSessionLoopThatReopensInAShortageNeedsNoNewThread() {
+		SessionLoop loop = SessionLoop.pooled("reopened");
 		loop.execute(() -> {
 			this.shortage.begin();
 			loop.close();
 			loop.open();
 			loop.execute(() -> this.ran.add(2));
-			gate.join();
 			this.ran.add(1);
 		});
-		this.shortage.awaitRetries();
-		this.shortage.close();
-		await().until(() -> Thread.getAllStackTraces()
-			.keySet()
-			.stream()
-			.filter((thread) -> thread.getName().equals("reopened-loop") && thread.getState() != Thread.State.RUNNABLE)
-			.count() == 2);
-		gate.complete(null);
 		await().until(() -> this.ran, List.of(1, 2)::equals);
 		assertThat(loop.failure()).isNull();
 		loop.close();

@@ -192,7 +192,7 @@ class SessionStormTests {
 		return new ManagedSession(new SessionHandle(settings.name(), SessionClock.SYSTEM, null), settings,
 				this.connector, this.identifiers, inbound, outbound, SessionHistory.NONE,
 				(epoch) -> CompletableFuture.completedFuture(Reconciler.Outcome.CONVERGED), SessionClock.SYSTEM,
-				SessionLoop.singleThread(settings.name()), listener, ForkJoinPool.commonPool());
+				SessionLoop.pooled(settings.name()), listener, ForkJoinPool.commonPool());
 	}
 
 	private static Set<String> threads(String session) {

@@ -3,11 +3,14 @@ package io.gobridge.mqtt.runtime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
@@ -17,11 +20,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests for {@link SingleThreadSessionLoop}.
+ * Tests for {@link PooledSessionLoop}.
  */
-class SingleThreadSessionLoopTests {
+class PooledSessionLoopTests {
 
-	private final SessionLoop loop = SessionLoop.singleThread("looptest");
+	private final SessionLoop loop = SessionLoop.pooled("looptest");
 
 	@AfterEach
 	void close() {
@@ -32,33 +35,45 @@ class SingleThreadSessionLoopTests {
 		return future.get(60, TimeUnit.SECONDS);
 	}
 
-	private Thread thread() throws Exception {
-		CompletableFuture<Thread> thread = new CompletableFuture<>();
-		this.loop.execute(() -> thread.complete(Thread.currentThread()));
-		return get(thread);
+	private <T> T ask(Supplier<T> question) throws Exception {
+		return get(CompletableFuture.supplyAsync(question, this.loop));
 	}
 
 	@Test
-	void runsInOrderOnOneDaemonThread() throws Exception {
-		List<Integer> order = Collections.synchronizedList(new ArrayList<>());
-		IntStream.range(0, 1000).forEach((n) -> this.loop.execute(() -> order.add(n)));
-		Thread thread = thread();
-		assertThat(order).containsExactlyElementsOf(IntStream.range(0, 1000).boxed().toList());
-		assertThat(thread.isDaemon()).isTrue();
-		assertThat(thread.getName()).isEqualTo("gobridge-mqtt-looptest");
-		assertThat(thread()).isSameAs(thread);
+	void manyLoopsShareFewThreadsThatNameTheSessionAndMayNotWait() throws Exception {
+		List<SessionLoop> loops = IntStream.range(0, 100).mapToObj((n) -> SessionLoop.pooled("s" + n)).toList();
+		Set<Thread> threads = new HashSet<>();
+		for (SessionLoop other : loops) {
+			get(CompletableFuture.runAsync(() -> {
+				threads.add(Thread.currentThread());
+				assertThat(Thread.currentThread().getName()).isEqualTo("gobridge-mqtt-s" + loops.indexOf(other));
+				assertThat(WireThreads.isCurrent()).isTrue();
+				assertThat(this.loop.inLoop()).isFalse();
+			}, other));
+		}
+		assertThat(threads.stream().filter(Thread::isAlive)).hasSizeBetween(1, PooledSessionLoop.MAX_THREADS)
+			.allMatch(Thread::isDaemon);
+		loops.forEach(SessionLoop::close);
 	}
 
 	@Test
-	void survivesTasksThatThrow() throws Exception {
-		Thread thread = thread();
+	void anErrorFailsOnlyItsOwnLoopUntilThatIsReopened() throws Exception {
+		Error error = new AssertionError("wanted by the test");
 		this.loop.execute(() -> {
-			throw new IllegalStateException("wanted by the test");
+			throw error;
 		});
-		this.loop.execute(() -> {
-			throw new AssertionError("wanted by the test");
-		});
-		assertThat(thread()).isSameAs(thread);
+		assertThat(ask(this.loop::failure)).isSameAs(error);
+		try (SessionLoop other = SessionLoop.pooled("other")) {
+			other.execute(() -> {
+				throw new IllegalStateException("wanted by the test");
+			});
+			assertThat(get(CompletableFuture.supplyAsync(other::failure, other))).isNull();
+		}
+		this.loop.open();
+		assertThat(this.loop.failure()).isSameAs(error);
+		this.loop.close();
+		this.loop.open();
+		assertThat(this.loop.failure()).isNull();
 	}
 
 	@Test
@@ -73,22 +88,23 @@ class SingleThreadSessionLoopTests {
 	void scheduledTasksRunByTimeAndCanBeTakenBack() throws Exception {
 		List<String> order = Collections.synchronizedList(new ArrayList<>());
 		CompletableFuture<Void> done = new CompletableFuture<>();
-		SessionLoop.Cancellable cancelled = this.loop.schedule(() -> order.add("cancelled"), Duration.ofMillis(20));
-		this.loop.schedule(() -> {
-			order.add("late");
-			done.complete(null);
-		}, Duration.ofMillis(60));
-		this.loop.schedule(() -> order.add("early"), Duration.ofMillis(10));
-		cancelled.cancel();
+		this.loop.execute(() -> {
+			SessionLoop.Cancellable cancelled = this.loop.schedule(() -> order.add("cancelled"), Duration.ofNanos(1));
+			this.loop.schedule(() -> order.add("early"), Duration.ofMillis(10));
+			this.loop.schedule(() -> {
+				order.add("late");
+				done.complete(null);
+			}, Duration.ofMillis(60));
+			cancelled.cancel();
+		});
 		get(done);
 		assertThat(order).containsExactly("early", "late");
 	}
 
 	@Test
-	void closeFromWithinDropsTheRestAndEndsTheThread() throws Exception {
+	void tasksThatACloseHasDroppedDoNotRunAfterReopening() throws Exception {
 		AtomicInteger ran = new AtomicInteger();
 		CountDownLatch queued = new CountDownLatch(1);
-		Thread thread = thread();
 		CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
 		this.loop.execute(() -> {
 			try {
@@ -104,15 +120,14 @@ class SingleThreadSessionLoopTests {
 		this.loop.schedule(ran::incrementAndGet, Duration.ofMillis(1));
 		queued.countDown();
 		assertThat(get(interrupted)).isFalse();
-		thread.join(10_000);
-		assertThat(thread.isAlive()).isFalse();
 		this.loop.execute(ran::incrementAndGet);
 		this.loop.schedule(ran::incrementAndGet, Duration.ZERO).cancel();
-		assertThat(ran).hasValue(0);
+		this.loop.open();
+		assertThat(ask(ran::get)).isZero();
 	}
 
 	@Test
-	void openedAgainItsNewThreadWaitsForTheOldOne() throws Exception {
+	void aReopenedLoopWaitsForTheTaskThatClosedIt() throws Exception {
 		CountDownLatch closed = new CountDownLatch(1);
 		CountDownLatch release = new CountDownLatch(1);
 		List<String> order = Collections.synchronizedList(new ArrayList<>());
@@ -132,13 +147,6 @@ class SingleThreadSessionLoopTests {
 		this.loop.execute(() -> order.add("new"));
 		release.countDown();
 		await().untilAsserted(() -> assertThat(order).containsExactly("old", "new"));
-	}
-
-	@Test
-	void openOnAnOpenLoopChangesNothing() throws Exception {
-		Thread thread = thread();
-		this.loop.open();
-		assertThat(thread()).isSameAs(thread);
 	}
 
 }
