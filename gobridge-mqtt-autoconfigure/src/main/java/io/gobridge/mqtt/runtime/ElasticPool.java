@@ -22,6 +22,8 @@ public final class ElasticPool {
 
 	private final long idleNanos;
 
+	private final boolean inherits;
+
 	private final Queue<Task> waiting = new ArrayDeque<>();
 
 	/** The latest is reused first, so that surplus threads stay idle and end. */
@@ -40,6 +42,16 @@ public final class ElasticPool {
 	 * @param idle how long an idle thread is kept
 	 */
 	public ElasticPool(String initialPrefix, Duration idle) {
+		this(initialPrefix, idle, true);
+	}
+
+	/**
+	 * Creates a pool without threads.
+	 * @param inherits whether a new thread gets the inheritable thread-local values of
+	 * its creator
+	 */
+	ElasticPool(String initialPrefix, Duration idle, boolean inherits) {
+		this.inherits = inherits;
 		this.initialPrefix = initialPrefix;
 		this.idleNanos = idle.toNanos();
 	}
@@ -137,7 +149,9 @@ public final class ElasticPool {
 
 		private String prefix = ElasticPool.this.initialPrefix;
 
-		private final Thread thread = Threads.daemon(this.prefix + this.number, null, this::work);
+		private final Thread thread = ElasticPool.this.inherits
+				? Threads.daemon(this.prefix + this.number, null, this::work)
+				: Threads.detached(this.prefix + this.number, null, this::work);
 
 		private volatile @Nullable Task next;
 

@@ -106,7 +106,8 @@ public final class SerialQueue implements Executor {
 	}
 
 	private boolean isPoolNeededByOthers() {
-		return this.pool instanceof ThreadPoolExecutor bounded && !bounded.getQueue().isEmpty();
+		return (this.pool instanceof ThreadPoolExecutor bounded && !bounded.getQueue().isEmpty())
+				|| (this.pool instanceof StorePool store && store.hasWaiting());
 	}
 
 	private synchronized void endTurn() {
