@@ -58,8 +58,17 @@ public final class Threads {
 	 * {@link Thread#join()} does not wait for it.
 	 */
 	public static void start(Thread thread) {
+		start(thread, () -> {
+		});
+	}
+
+	/** Like {@link #start(Thread)}, with a callback that must not block or throw. */
+	public static void start(Thread thread, Runnable started) {
 		Assert.state(thread.getState() == Thread.State.NEW, "The thread has already been started");
-		ThreadStarter.SHARED.run(() -> startNow(thread));
+		ThreadStarter.SHARED.run(() -> {
+			startNow(thread);
+			started.run();
+		});
 	}
 
 	static void startNow(Thread thread) {

@@ -49,7 +49,8 @@ public final class StoreThreads implements Executor, AutoCloseable {
 				task.run();
 			}
 		});
-		Threads.start(thread);
+		AtomicBoolean started = new AtomicBoolean();
+		Threads.start(thread, () -> started.set(true));
 		boolean interrupted = false;
 		try {
 			while (true) {
@@ -58,7 +59,8 @@ public final class StoreThreads implements Executor, AutoCloseable {
 				}
 				catch (InterruptedException ex) {
 					interrupted = true;
-					if (thread.getState() == Thread.State.NEW && taken.compareAndSet(false, true)) {
+					// Only a refused thread is given up, not one that is about to run.
+					if (!started.get() && taken.compareAndSet(false, true)) {
 						throw new StoreException(StoreException.Kind.UNAVAILABLE, "in the default database",
 								"got no thread before its caller was interrupted",
 								"Raise the limit on processes or memory.", ex);
