@@ -118,7 +118,7 @@ public final class JdbcOutbox implements Outbox {
 
 	private final OutboxWatch watch;
 
-	private volatile OutboxTable table;
+	private final OutboxTable table;
 
 	private volatile @Nullable OutboxBroker broker;
 
@@ -159,29 +159,23 @@ public final class JdbcOutbox implements Outbox {
 	 * @param clock the time
 	 */
 	public JdbcOutbox(JdbcStore store, String name, int maxRecords, String keys, SessionClock clock) {
-		this(store, new OutboxWatch(() -> store, clock), name, maxRecords, keys, clock);
+		this(store, new OutboxWatch(() -> store, clock), new OutboxTable(store.home(), clock), name, maxRecords, keys,
+				clock);
 	}
 
 	/** Creates one of several outboxes in a database. */
-	public JdbcOutbox(JdbcStore store, OutboxWatch watch, String name, int maxRecords, String keys,
+	public JdbcOutbox(JdbcStore store, OutboxWatch watch, OutboxTable table, String name, int maxRecords, String keys,
 			SessionClock clock) {
 		this.store = store;
 		this.watch = watch;
 		this.transactions = new OutboxTransactions(store.transactions(), true);
-		this.table = new OutboxTable(store.home(), clock);
+		this.table = table;
 		this.plainName = name;
 		this.name = text("OUTBOX", name);
 		this.maxRecords = maxRecords;
 		this.keys = keys;
 		this.clock = clock;
 		this.lease = new JdbcLease(name, clock::nanoTime, LEAVES_RECEIPTS);
-	}
-
-	/**
-	 * Shares the findings and warnings of other outboxes. Called before the first use.
-	 */
-	public void shares(OutboxTable table) {
-		this.table = table;
 	}
 
 	/** Has each tenure begin by recording its broker. Called before the first use. */

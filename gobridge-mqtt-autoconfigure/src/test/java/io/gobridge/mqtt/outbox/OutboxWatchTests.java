@@ -35,8 +35,9 @@ class OutboxWatchTests {
 		this.sql = new JdbcTemplate(database);
 		JdbcStore store = new JdbcStore(database, Runnable::run);
 		OutboxWatch watch = new OutboxWatch(() -> store, this.clock);
+		OutboxTable table = new OutboxTable(store.home(), this.clock);
 		List<JdbcOutbox> outboxes = Stream.of(names)
-			.map((name) -> new JdbcOutbox(store, watch, name, 10, "", this.clock))
+			.map((name) -> new JdbcOutbox(store, watch, table, name, 10, "", this.clock))
 			.toList();
 		outboxes.forEach((outbox) -> assertThat(outbox.hold().join()).isTrue());
 		return outboxes;

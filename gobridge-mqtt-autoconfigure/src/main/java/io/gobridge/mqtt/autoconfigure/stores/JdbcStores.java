@@ -176,9 +176,8 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 					"is 'jdbc', but the application has no DataSource, whose transactions an outbox takes part in",
 					"Configure spring.datasource.url; if there are several DataSources, mark one as @Primary.");
 		}
-		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, choice.name(), choice.maxRecords(),
-				keys, SessionClock.SYSTEM);
-		outbox.shares(this.outboxTable);
+		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, this.outboxTable, choice.name(),
+				choice.maxRecords(), keys, SessionClock.SYSTEM);
 		if (broker != null) {
 			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema()
 					: this.applicationSchema;
