@@ -61,12 +61,7 @@ public final class ClosedInbox implements AutoCloseable {
 
 	/** The arrival time of the oldest message that may still reach a handler. */
 	public Optional<Instant> oldestArrival() {
-		return this.queues.backlogs()
-			.stream()
-			.filter((backlog) -> backlog.key().kind() != QueueKey.Kind.GIVEN_UP
-					&& backlog.key().kind() != QueueKey.Kind.DEAD_LETTER)
-			.map(QueueBacklog::oldest)
-			.min(Instant::compareTo);
+		return QueueBacklog.oldestArrival(this.queues.backlogs());
 	}
 
 	/**

@@ -21,8 +21,6 @@ public final class ApplicationPools {
 	/** An instance without pools, for handlers that use none. */
 	public static final ApplicationPools NONE = new ApplicationPools(List::of);
 
-	private final Supplier<Collection<DataSource>> sources;
-
 	private final ReadOnlyConnections readOnly;
 
 	/**
@@ -30,7 +28,6 @@ public final class ApplicationPools {
 	 * failure.
 	 */
 	public ApplicationPools(Supplier<Collection<DataSource>> sources) {
-		this.sources = sources;
 		this.readOnly = new ReadOnlyConnections(sources, SessionClock.SYSTEM);
 	}
 
@@ -55,8 +52,7 @@ public final class ApplicationPools {
 
 	private void awaitStatements(String route, long calledAt) {
 		try {
-			new AbandonedStatements(calledAt).await(route,
-					this.sources.get().stream().flatMap(ReadOnlyConnections::targets).distinct().toList());
+			new AbandonedStatements(calledAt).await(route, this.readOnly.pools());
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.transaction;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -88,11 +89,16 @@ public final class ReadOnlyConnections implements Consumer<Throwable> {
 			Thread.currentThread().interrupt();
 		}
 		this.due.set(false);
-		this.sources.get().stream().flatMap(ReadOnlyConnections::targets).distinct().forEach(Hikari::evict);
+		pools().forEach(Hikari::evict);
+	}
+
+	/** The pools behind all data sources, each once. */
+	List<DataSource> pools() {
+		return this.sources.get().stream().flatMap(ReadOnlyConnections::targets).distinct().toList();
 	}
 
 	/** The pools behind a proxy or a routing data source. */
-	static Stream<DataSource> targets(DataSource source) {
+	private static Stream<DataSource> targets(DataSource source) {
 		return SPRING_JDBC ? Spring.targets(source) : Stream.of(source);
 	}
 

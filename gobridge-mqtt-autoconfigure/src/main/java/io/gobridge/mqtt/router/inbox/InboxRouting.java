@@ -617,12 +617,7 @@ public final class InboxRouting {
 	 * The earliest arrival time of the stored messages that may still reach a handler.
 	 */
 	public Optional<Instant> oldestArrival() {
-		return this.inbox.backlogs()
-			.stream()
-			.filter((backlog) -> backlog.key().kind() != QueueKey.Kind.GIVEN_UP
-					&& backlog.key().kind() != QueueKey.Kind.DEAD_LETTER)
-			.map(QueueBacklog::oldest)
-			.min(Instant::compareTo);
+		return QueueBacklog.oldestArrival(this.inbox.backlogs());
 	}
 
 	public BacklogControl control() {
