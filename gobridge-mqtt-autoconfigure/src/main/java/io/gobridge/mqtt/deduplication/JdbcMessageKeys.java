@@ -11,8 +11,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import javax.sql.DataSource;
-
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 
@@ -47,8 +45,6 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	private final HandlerTransaction transaction;
 
-	private final DataSource dataSource;
-
 	private final byte[] application;
 
 	private final SortedKeyFormat sorted;
@@ -72,7 +68,6 @@ final class JdbcMessageKeys implements MessageKeys {
 			LongSupplier expiry) {
 		this.databases = databases;
 		this.transaction = transaction;
-		this.dataSource = transaction.dataSource();
 		this.application = application.getBytes(StandardCharsets.UTF_8);
 		this.sorted = new SortedKeyFormat(application);
 		this.kind = kind;

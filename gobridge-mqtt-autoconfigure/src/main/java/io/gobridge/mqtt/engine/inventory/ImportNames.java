@@ -24,10 +24,6 @@ record ImportNames(List<String> values) {
 		return application.isEmpty() ? session : application + "/" + session;
 	}
 
-	boolean isEmpty() {
-		return this.values.isEmpty();
-	}
-
 	/**
 	 * Whether the records or the inbox with this name are to be imported from a database.
 	 */

@@ -238,12 +238,12 @@ public final class InboxReader {
 		return room;
 	}
 
-	void recalled(long sequence, @Nullable InboxEntry entry) {
+	void recalled(@Nullable InboxEntry entry) {
 		if (entry != null) {
 			this.recalledBytes.addAndGet(entry.weight);
 			this.memory.add(entry.weight);
 		}
-		this.recalled.add(new Recalled(sequence, entry));
+		this.recalled.add(new Recalled(entry));
 	}
 
 	boolean hasUnread() {
@@ -332,10 +332,9 @@ public final class InboxReader {
 	/**
 	 * The answer to a recall.
 	 *
-	 * @param sequence the sequence number that was recalled
 	 * @param entry {@code null} if the record is gone, as after damage
 	 */
-	public record Recalled(long sequence, @Nullable InboxEntry entry) {
+	public record Recalled(@Nullable InboxEntry entry) {
 	}
 
 	/** How a reader reaches the thread of the inbox, from any other. */

@@ -128,12 +128,12 @@ final class RecordRecall implements InboxReader.Parking {
 			if (queue.isParked(sequence)) {
 				InboxEntry entry = read(reader, queue, sequence);
 				if (entry != null) {
-					reader.recalled(sequence, entry);
+					reader.recalled(entry);
 				}
 				return entry != null;
 			}
 		}
-		reader.recalled(sequence, null);
+		reader.recalled(null);
 		return true;
 	}
 

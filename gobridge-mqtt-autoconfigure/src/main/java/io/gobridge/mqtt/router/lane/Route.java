@@ -142,10 +142,6 @@ public final class Route {
 		return Arrays.stream(this.lanes);
 	}
 
-	public Lane lane(int index) {
-		return this.lanes[index];
-	}
-
 	/**
 	 * What deliveries that this route handles in order have in common.
 	 * @param topic the topic of one of them, which is also the result unless the route
