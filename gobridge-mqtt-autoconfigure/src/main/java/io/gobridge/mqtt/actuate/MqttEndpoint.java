@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.actuate;
 
 import java.time.OffsetDateTime;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,26 +56,6 @@ public final class MqttEndpoint {
 	private final boolean sanitized;
 
 	private final ValueAccess access;
-
-	/**
-	 * Creates an endpoint that shows no values of messages.
-	 * @param sessions all sessions
-	 * @param journal remembers reconciliations
-	 * @param clock the time
-	 * @param retirements ends sessions, or {@code null} if there is no broker
-	 */
-	public MqttEndpoint(Collection<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
-			@Nullable Retirements retirements) {
-		this(sessions, journal, clock, retirements, List.of(), Show.NEVER, Set.of());
-	}
-
-	/** Creates an endpoint for sessions that never change. */
-	public MqttEndpoint(Collection<MqttSessionParts> sessions, ReconcileJournal journal, SessionClock clock,
-			@Nullable Retirements retirements, Iterable<SanitizingFunction> sanitizers, Show showValues,
-			Set<String> roles) {
-		this(SessionSet.of(sessions, MqttSessionParts::name), null, journal, clock, retirements, sanitizers, showValues,
-				roles);
-	}
 
 	/**
 	 * Creates the endpoint.

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.actuate;
 
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +32,6 @@ public final class MqttMeters implements MeterBinder, ApplicationListener<MqttRe
 	private final List<BoundRegistry> registries = new CopyOnWriteArrayList<>();
 
 	private final ManyRoutesWarning manyRoutes = new ManyRoutesWarning();
-
-	/** Creates the meters of sessions that never change. */
-	public MqttMeters(Collection<MqttSessionParts> sessions, SessionClock clock) {
-		this(SessionSet.of(sessions, MqttSessionParts::name), new LateTimerFilter(), clock);
-	}
 
 	/**
 	 * Creates the meters.

@@ -50,25 +50,6 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 	private volatile @Nullable BulkRun run;
 
 	/**
-	 * Creates it. Touches no store.
-	 * @param stores the stores that can be read, each once
-	 * @param redrives gives a dead letter to its route, by the name of the session
-	 * @param topicFilters turns a topic filter into a test for topics, or throws an
-	 * {@link IllegalArgumentException}
-	 * @param threads run what blocks on the stores
-	 * @param clock the time of day
-	 * @param nanoTime the time for intervals
-	 */
-	public StoredDeadLetters(Collection<DeadLetterStore> stores, Map<String, Redrive> redrives,
-			Function<String, Predicate<String>> topicFilters, Executor threads, InstantSource clock,
-			LongSupplier nanoTime) {
-		this(stores,
-				SessionSet.of(redrives.entrySet(), Map.Entry::getKey)
-					.map((entry) -> new RedriveTarget(entry.getKey(), false, entry.getValue())),
-				(topic) -> Map.of(), topicFilters, threads, clock, nanoTime);
-	}
-
-	/**
 	 * Creates an instance that can redrive to other routes. Touches no store.
 	 * @param stores the stores that can be read
 	 * @param sessions the sessions that take dead letters again

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.runtime;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,13 +54,6 @@ public interface SessionSet<T> {
 			}
 
 		};
-	}
-
-	/** Returns a set that never changes. */
-	static <T> SessionSet<T> of(Collection<T> sessions, Function<T, String> name) {
-		MutableSessionSet<T> set = new MutableSessionSet<>();
-		sessions.forEach((session) -> set.put(name.apply(session), session));
-		return set;
 	}
 
 }

@@ -8,7 +8,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.UnansweredRequestException;
 import org.junit.jupiter.api.Test;
@@ -57,8 +56,7 @@ class LeaderViewTests {
 	}
 
 	private JsonNode view(List<String> described) {
-		Leaders leaders = new Leaders(SessionSet.of(SITES.stream().map(this::parts).toList(), MqttSessionParts::name),
-				JsonMapper.shared());
+		Leaders leaders = new Leaders(FixedSessions.of(SITES.stream().map(this::parts).toList()), JsonMapper.shared());
 		LeaderRequest request = new LeaderRequest(LeaderRequest.FORMAT, "mqtt", OperationType.READ, 0, false, Map.of(),
 				new LeaderRequest.Caller(null, List.of(), null), null);
 		return new LeaderView(leaders, request).ofAll(Map.of("sessions", describe(described, "STANDBY"))).body();

@@ -18,7 +18,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -78,7 +77,7 @@ class MqttDeadLettersEndpointTests {
 		this.other = new EmbeddedStore(this.temporary.resolve("other"));
 		this.store = new EmbeddedDeadLetterStore(this.embedded, 1000, "gobridge.mqtt.");
 		this.otherStore = new EmbeddedDeadLetterStore(this.other, 100, "gobridge.mqtt.");
-		this.deadLetters = new StoredDeadLetters(List.of(this.store, this.otherStore), Map.of("a", this::redrive),
+		this.deadLetters = FixedSessions.deadLetters(List.of(this.store, this.otherStore), Map.of("a", this::redrive),
 				(filter) -> TopicFilter.of(filter)::matches, new SimpleAsyncTaskExecutor(), InstantSource.system(),
 				System::nanoTime);
 	}

@@ -15,7 +15,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
 import io.gobridge.mqtt.deadletter.Redrive;
-import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -62,7 +61,7 @@ class RedriveOperationTests {
 			return CompletableFuture.failedFuture(new IllegalStateException("hush"));
 		};
 		this.endpoint = new MqttDeadLettersEndpoint(
-				new StoredDeadLetters(List.of(store), Map.of("default", redrive), (filter) -> (topic) -> true,
+				FixedSessions.deadLetters(List.of(store), Map.of("default", redrive), (filter) -> (topic) -> true,
 						Runnable::run, InstantSource.system(), System::nanoTime),
 				Duration.ofSeconds(30), List.of(), Show.WHEN_AUTHORIZED, Set.of("OPERATOR"));
 	}

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +36,7 @@ class ReplicatedRunsTests {
 		LeaderRequest request = new LeaderRequest(LeaderRequest.FORMAT, "mqttdeadletters", OperationType.WRITE, 0, true,
 				Map.of("action", "redrive"), new LeaderRequest.Caller(null, List.of(), null), null);
 
-		Leaders leaders = new Leaders(SessionSet.of(List.of(parts), MqttSessionParts::name), JsonMapper.shared());
+		Leaders leaders = new Leaders(FixedSessions.of(List.of(parts)), JsonMapper.shared());
 		Object answer = new ReplicatedRuns(leaders).act(request, false, this::run);
 
 		assertThat(((WebEndpointResponse<?>) answer).getStatus()).isEqualTo(202);

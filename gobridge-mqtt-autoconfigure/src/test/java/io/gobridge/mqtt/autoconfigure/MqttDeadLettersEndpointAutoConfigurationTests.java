@@ -3,9 +3,9 @@ package io.gobridge.mqtt.autoconfigure;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttDeadLettersEndpoint;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.deadletter.StoredDeadLetters;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
@@ -53,7 +53,7 @@ class MqttDeadLettersEndpointAutoConfigurationTests {
 
 	@Test
 	void showsTheDeadLettersOfTheApplicationWhereItHasItsOwn() {
-		MqttDeadLetters own = new StoredDeadLetters(List.of(), Map.of(), (filter) -> (topic) -> true, Runnable::run,
+		MqttDeadLetters own = FixedSessions.deadLetters(List.of(), Map.of(), (filter) -> (topic) -> true, Runnable::run,
 				() -> {
 					throw new IllegalStateException("No run");
 				}, () -> 0);

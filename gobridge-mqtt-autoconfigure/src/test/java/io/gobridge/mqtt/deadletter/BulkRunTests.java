@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
@@ -44,8 +45,9 @@ class BulkRunTests {
 			}
 			return time.addAndGet(Duration.ofSeconds(7).toNanos());
 		};
-		StoredDeadLetters letters = new StoredDeadLetters(List.of(new JdbcDeadLetterStore(database, sevenSecondsEach)),
-				Map.of(), (filter) -> (topic) -> true, Runnable::run, InstantSource.system(), System::nanoTime);
+		StoredDeadLetters letters = FixedSessions.deadLetters(
+				List.of(new JdbcDeadLetterStore(database, sevenSecondsEach)), Map.of(), (filter) -> (topic) -> true,
+				Runnable::run, InstantSource.system(), System::nanoTime);
 
 		assertThatIllegalStateException().isThrownBy(() -> letters.deleteAll(DeadLetterFilter.ALL, 1000))
 			.withMessageContaining("stop it there");
@@ -60,8 +62,9 @@ class BulkRunTests {
 		try (EmbeddedStore files = new EmbeddedStore(directory)) {
 			DeadLetterStore store = new EmbeddedDeadLetterStore(files, 10, "gobridge.mqtt.");
 			IntStream.range(0, 3).forEach((i) -> store.write(DeadLetterFixture.letter(i)).join());
-			new StoredDeadLetters(List.of(store), Map.of(), (filter) -> (topic) -> true, Runnable::run,
-					InstantSource.system(), System::nanoTime)
+			FixedSessions
+				.deadLetters(List.of(store), Map.of(), (filter) -> (topic) -> true, Runnable::run,
+						InstantSource.system(), System::nanoTime)
 				.deleteMatching(DeadLetterQuery.ALL, 10_000)
 				.join();
 			assertThat(output).contains("Deleting the selected dead letters, 3 in all.").doesNotContain("a second");
@@ -80,8 +83,9 @@ class BulkRunTests {
 				time.addAndGet(TimeUnit.SECONDS.toNanos(2));
 				return CompletableFuture.completedFuture(null);
 			};
-			DeadLetterRun run = new StoredDeadLetters(List.of(store), Map.of("default", twoSeconds),
-					(filter) -> (topic) -> true, Runnable::run, InstantSource.system(), time::get)
+			DeadLetterRun run = FixedSessions
+				.deadLetters(List.of(store), Map.of("default", twoSeconds), (filter) -> (topic) -> true, Runnable::run,
+						InstantSource.system(), time::get)
 				.redriveAll(DeadLetterFilter.ALL, 1000)
 				.join();
 			assertThat(run.state()).isEqualTo(DeadLetterRun.State.FAILED);

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -251,7 +252,7 @@ class DeadLetterCausesTests {
 	}
 
 	private MqttDeadLetters letters() {
-		return new StoredDeadLetters(List.of(this.store), Map.of("default", (letter) -> this.handler.get()),
+		return FixedSessions.deadLetters(List.of(this.store), Map.of("default", (letter) -> this.handler.get()),
 				(filter) -> TopicFilter.of(filter)::matches, new SimpleAsyncTaskExecutor(), this.clock::now,
 				System::nanoTime);
 	}

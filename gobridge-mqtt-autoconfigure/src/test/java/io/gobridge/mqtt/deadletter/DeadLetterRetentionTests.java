@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.deadletter.DeadLetterRetention.Rule;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -46,7 +47,7 @@ class DeadLetterRetentionTests {
 	void open(@TempDir Path directory) {
 		this.embedded = new EmbeddedStore(directory);
 		this.store = new EmbeddedDeadLetterStore(this.embedded, 1000, "gobridge.mqtt.");
-		this.letters = new StoredDeadLetters(List.of(this.store), Map.of("short", (letter) -> this.handling),
+		this.letters = FixedSessions.deadLetters(List.of(this.store), Map.of("short", (letter) -> this.handling),
 				(filter) -> (topic) -> true, Runnable::run, this.clock::now, this.clock::nanoTime);
 	}
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.deadletter.DeadLetterTopics.Count;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -62,7 +63,7 @@ class DeadLetterTopicsTests {
 	}
 
 	private void check(DeadLetterStore store) {
-		MqttDeadLetters letters = new StoredDeadLetters(List.of(store), Map.of("default", this::redrive),
+		MqttDeadLetters letters = FixedSessions.deadLetters(List.of(store), Map.of("default", this::redrive),
 				(filter) -> TopicFilter.of(filter)::matches, new SimpleAsyncTaskExecutor(), InstantSource.system(),
 				System::nanoTime);
 		DeadLetterFilter route = DeadLetterFilter.ALL.withRoute("r");

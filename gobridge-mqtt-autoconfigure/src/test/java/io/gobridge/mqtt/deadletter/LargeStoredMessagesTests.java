@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -93,8 +94,9 @@ class LargeStoredMessagesTests {
 			runner.compareAndSet(null, thread);
 			thread.start();
 		};
-		CompletableFuture<DeadLetterRun> run = new StoredDeadLetters(List.of(store), Map.of("default", slow),
-				(filter) -> (topic) -> true, threads, InstantSource.system(), System::nanoTime)
+		CompletableFuture<DeadLetterRun> run = FixedSessions
+			.deadLetters(List.of(store), Map.of("default", slow), (filter) -> (topic) -> true, threads,
+					InstantSource.system(), System::nanoTime)
 			.redriveAll(DeadLetterFilter.ALL, 1_000_000);
 		// Finish a handler only when the redrive's thread is blocked, so that the redrive
 		// holds as many messages in memory as it can.

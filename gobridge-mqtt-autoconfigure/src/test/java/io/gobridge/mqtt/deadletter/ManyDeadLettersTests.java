@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
@@ -70,7 +71,7 @@ class ManyDeadLettersTests {
 	}
 
 	private static void check(String name, DeadLetterStore store, int size) {
-		MqttDeadLetters letters = new StoredDeadLetters(List.of(store), Map.of(),
+		MqttDeadLetters letters = FixedSessions.deadLetters(List.of(store), Map.of(),
 				(filter) -> TopicFilter.of(filter)::matches, Runnable::run, InstantSource.system(), System::nanoTime);
 		store.recordRedrive(store.list(null, 1).get(0).id(), new FailedRedrive(Instant.EPOCH, "m", null, null, false));
 		List<DeadLetterGroup> groups = timed(name + " summary", () -> letters.summary(DeadLetterQuery.ALL));

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.deadletter.DeadLetterRun.State;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -66,7 +67,7 @@ class StoredDeadLettersTests {
 		this.two = new EmbeddedStore(this.temporary.resolve("two"));
 		this.stores = List.of(new EmbeddedDeadLetterStore(this.one, 10_000, "gobridge.mqtt."),
 				new EmbeddedDeadLetterStore(this.two, 10_000, "gobridge.mqtt."));
-		this.deadLetters = new StoredDeadLetters(this.stores, Map.of("default", this::redrive),
+		this.deadLetters = FixedSessions.deadLetters(this.stores, Map.of("default", this::redrive),
 				StoredDeadLettersTests::topics, new SimpleAsyncTaskExecutor(), InstantSource.fixed(NOW),
 				System::nanoTime);
 	}

@@ -12,10 +12,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.actuate.MqttEndpoint;
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
-import io.gobridge.mqtt.actuate.ReconcileJournal;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
@@ -211,9 +210,7 @@ abstract class ProviderFixture {
 
 		JsonNode endpoint(Show values) {
 			return JsonMapper.shared()
-				.valueToTree(new MqttEndpoint(List.of(parts()), new ReconcileJournal(), SessionClock.SYSTEM, null,
-						List.of(), values, Set.of())
-					.session("default"));
+				.valueToTree(FixedSessions.endpoint(List.of(parts()), null, values).session("default"));
 		}
 
 	}

@@ -4,15 +4,14 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
-import io.gobridge.mqtt.actuate.ReconcileJournal;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -63,8 +62,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 
 	private static void assertOnlyOperatorsRead(Instance instance, String session, String... texts) {
 		MqttSessionParts parts = instance.bean(SessionEngines.class).get(session).parts();
-		MqttEndpoint endpoint = new MqttEndpoint(List.of(parts), new ReconcileJournal(), SessionClock.SYSTEM, null,
-				List.of(), Show.NEVER, Set.of());
+		MqttEndpoint endpoint = FixedSessions.endpoint(List.of(parts), null, Show.NEVER);
 		await().untilAsserted(() -> {
 			assertThat(new MqttSessionHealthIndicator(parts, SessionClock.SYSTEM).health().toString()).contains(texts);
 			assertThat(JsonMapper.shared().writeValueAsString(endpoint.session(session))).contains(texts);

@@ -9,17 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.actuate.ReconcileJournal;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.runtime.SessionClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,8 +104,8 @@ class UrlSecretTests extends SiteFixture {
 	@Test
 	void aPurgeAtAnUnknownBrokerDoesNotRepeatItsAddress() {
 		Instance instance = start("url=" + this.broker.url());
-		MqttEndpoint endpoint = new MqttEndpoint(List.of(instance.parts()), new ReconcileJournal(), SessionClock.SYSTEM,
-				instance.bean(Retirements.class), List.of(), Show.NEVER, Set.of());
+		MqttEndpoint endpoint = FixedSessions.endpoint(List.of(instance.parts()), instance.bean(Retirements.class),
+				Show.NEVER);
 
 		assertThat(endpoint.confirm("default", "purge", "old", "ws://127.0.0.1?" + SECRET, null).getBody()).asString()
 			.contains("none to be ended")

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttHealthAutoConfiguration;
@@ -197,7 +197,7 @@ class InboxActuatorTests {
 			context.getBean(MqttRouteRegistry.class).pause("readings").get();
 			SteppedClock clock = new SteppedClock();
 			MeterRegistry registry = new SimpleMeterRegistry();
-			new MqttMeters(context.getBean(SessionEngines.class).parts(), clock).bindTo(registry);
+			FixedSessions.meters(context.getBean(SessionEngines.class).parts(), clock).bindTo(registry);
 			assertThat(gauge(registry, "unrouted")).isZero();
 			publish(context, 3);
 			assertThat(gauge(registry, "backlog")).isZero();

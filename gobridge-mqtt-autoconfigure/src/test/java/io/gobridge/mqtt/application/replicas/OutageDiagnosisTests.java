@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -101,7 +102,7 @@ class OutageDiagnosisTests {
 		MeterRegistry registry = new SimpleMeterRegistry();
 		registry.config().commonTags("job", "fleet", "instance", "leader");
 		List<Map<String, String>> series;
-		try (MqttMeters meters = new MqttMeters(List.of(this.parts), SessionClock.SYSTEM)) {
+		try (MqttMeters meters = FixedSessions.meters(List.of(this.parts), SessionClock.SYSTEM)) {
 			meters.bindTo(registry);
 			sendWithoutDatabase();
 			await().until(() -> registry.get("gobridge.mqtt.settlement.oldest.age").gauge().value() > 1);

@@ -15,10 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttDeadLettersEndpoint;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.actuate.MqttMeters;
-import io.gobridge.mqtt.actuate.ReconcileJournal;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
@@ -137,8 +136,8 @@ class StandbyTests {
 	}
 
 	private static MqttEndpoint endpoint(Instance instance) {
-		return new MqttEndpoint(instance.bean(SessionEngines.class).parts(), new ReconcileJournal(),
-				SessionClock.SYSTEM, instance.bean(Retirements.class));
+		return FixedSessions.endpoint(instance.bean(SessionEngines.class).parts(), instance.bean(Retirements.class),
+				Show.NEVER);
 	}
 
 	private static void assertStoreIsUnavailable(Instance standby) {
@@ -297,7 +296,7 @@ class StandbyTests {
 		DirectoryHolder holder = hold(this.store);
 		Instance standby = start("publish.outbox.store=embedded").route(this.id, true).reach(SessionState.STANDBY);
 		MeterRegistry meters = new SimpleMeterRegistry();
-		new MqttMeters(standby.bean(SessionEngines.class).parts(), SessionClock.SYSTEM).bindTo(meters);
+		FixedSessions.meters(standby.bean(SessionEngines.class).parts(), SessionClock.SYSTEM).bindTo(meters);
 		assertThat(meters.get("gobridge.mqtt.session.state").tag("state", "standby").gauge().value()).isOne();
 		assertThat(meters.get("gobridge.mqtt.session.degradations").gauges()).allMatch((gauge) -> gauge.value() == 0);
 		assertThat(meters.get("gobridge.mqtt.inbox.backlog").gauge().value()).isZero();
