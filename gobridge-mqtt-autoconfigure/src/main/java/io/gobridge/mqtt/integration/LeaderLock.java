@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The lock of an exclusive session, as the leader initiator sees it: each {@code tryLock}
@@ -40,7 +41,8 @@ final class LeaderLock implements Lock {
 
 	private final String key;
 
-	private final Lock lock;
+	/** Obtained on the initiator's thread, since the registry may block. */
+	private final SingletonSupplier<Lock> lock;
 
 	private final Duration timeToLive;
 
@@ -67,7 +69,7 @@ final class LeaderLock implements Lock {
 			Election.Candidate candidate) {
 		this.registry = registry;
 		this.key = key;
-		this.lock = registry.obtain(key);
+		this.lock = SingletonSupplier.of(() -> registry.obtain(key));
 		this.timeToLive = timeToLive;
 		this.clock = clock;
 		this.candidate = candidate;
@@ -154,10 +156,10 @@ final class LeaderLock implements Lock {
 			}
 		}
 		// ZooKeeper's lock refuses even its holder if the server outlasts the wait.
-		boolean locked = ask((this.lock instanceof DistributedLock) ? wait : held.left());
+		boolean locked = ask((this.lock.obtain() instanceof DistributedLock) ? wait : held.left());
 		if (locked) {
 			// Keep a hold count of one, however often the lock is renewed.
-			this.lock.unlock();
+			this.lock.obtain().unlock();
 		}
 		return locked;
 	}
@@ -173,8 +175,8 @@ final class LeaderLock implements Lock {
 	}
 
 	private boolean tryShared(Duration wait) throws InterruptedException {
-		return (this.lock instanceof DistributedLock distributed) ? distributed.tryLock(wait, this.timeToLive)
-				: this.lock.tryLock(wait.toMillis(), TimeUnit.MILLISECONDS);
+		return (this.lock.obtain() instanceof DistributedLock distributed) ? distributed.tryLock(wait, this.timeToLive)
+				: this.lock.obtain().tryLock(wait.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
 	@Override
@@ -238,7 +240,7 @@ final class LeaderLock implements Lock {
 		this.tenure = null;
 		this.holds = 0;
 		try {
-			this.lock.unlock();
+			this.lock.obtain().unlock();
 		}
 		catch (RuntimeException ex) {
 			logger.debug("The lock could not be unlocked: it is lost, or will expire", ex);

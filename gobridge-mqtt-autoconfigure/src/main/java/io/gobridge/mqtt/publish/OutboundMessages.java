@@ -386,8 +386,8 @@ public final class OutboundMessages implements OutboundFlow {
 
 	/**
 	 * Whether the calling thread may wait for something other than the connection. The
-	 * threads of the connection and of the session make room in the buffer, and would
-	 * wait for themselves. A thread on which Reactor forbids blocking serves many others.
+	 * threads of connections and session loops make room in the buffer, and would wait
+	 * for themselves. A thread on which Reactor forbids blocking serves many others.
 	 */
 	public boolean mayWait() {
 		OutboundMessages instead = this.instead;

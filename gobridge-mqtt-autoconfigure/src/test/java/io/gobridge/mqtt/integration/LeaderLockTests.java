@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Tests for {@link LeaderLock} with a lock that others take, or that cannot be reached.
@@ -38,6 +39,19 @@ class LeaderLockTests {
 	private void renew() throws InterruptedException {
 		assertThat(tryLock()).isTrue();
 		this.lock.unlock();
+	}
+
+	@Test
+	void aRegistryThatFailsToSupplyTheLockIsReportedAndAskedAgain() throws InterruptedException {
+		LeaderLock late = new LeaderLock((key) -> {
+			if (this.candidate.told.isEmpty()) {
+				throw new IllegalStateException("away");
+			}
+			return this.shared;
+		}, "key", LIFE, this.clock, this.candidate);
+		assertThatIllegalStateException().isThrownBy(() -> late.tryLock(1, TimeUnit.MILLISECONDS));
+		assertThat(this.candidate.told).containsExactly("away");
+		assertThat(late.tryLock(1, TimeUnit.MILLISECONDS)).isTrue();
 	}
 
 	@Test

@@ -7,6 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
+import io.gobridge.mqtt.runtime.ProcessTimer;
+import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.WireThreads;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -121,6 +123,14 @@ class OverflowTests {
 			});
 			thread.start();
 		});
+	}
+
+	@Test
+	void neitherTheTimerNorTheLoopOfAnotherSessionIsMadeToWait() {
+		assertRefused((publish) -> ProcessTimer.after(Duration.ZERO, publish));
+		try (SessionLoop other = SessionLoop.pooled("other")) {
+			assertRefused(other::execute);
+		}
 	}
 
 	@Test

@@ -139,7 +139,7 @@ public final class ManagedSession implements MqttSession {
 			Reconciler reconciler, SessionClock clock, SessionLoop loop, Consumer<MqttSessionEvent> events,
 			Executor callers) {
 		this(handle, settings, connector, identifiers, inbound, outbound, history, reconciler, clock, loop, events,
-				UserCallbacks.ownThread(settings.name()), callers, () -> ThreadLocalRandom.current().nextDouble());
+				UserCallbacks.eventQueue(settings.name()), callers, () -> ThreadLocalRandom.current().nextDouble());
 	}
 
 	/** For tests. */

@@ -8,9 +8,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.ElasticPool;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,9 @@ final class UserCallbacks {
 
 	static final int MAX_EVENTS = 256;
 
-	private static final Duration IDLE = Duration.ofSeconds(1);
+	/** Grows on demand, so that a listener that hangs delays only its own session. */
+	private static final Executor THREADS = new ElasticPool("gobridge-mqtt-events-", Duration.ofSeconds(1))
+		.executor("gobridge-mqtt-events-", UserCallbacks.class.getClassLoader());
 
 	private final Consumer<MqttSessionEvent> sink;
 
@@ -49,13 +52,12 @@ final class UserCallbacks {
 	}
 
 	/**
-	 * An executor with one daemon thread that ends when there has been nothing to do, so
-	 * that there is nothing to close and a session can be started again.
+	 * Returns an executor that runs a session's events in order, and need not be closed.
 	 * @param name the name of the session
 	 * @return the executor
 	 */
-	static Executor ownThread(String name) {
-		return Threads.pool(1, IDLE, (work) -> Threads.daemon("gobridge-mqtt-" + name + "-events", null, work));
+	static Executor eventQueue(String name) {
+		return new SerialQueue("gobridge-mqtt-" + name + "-events", THREADS);
 	}
 
 	void publish(MqttSessionEvent event) {

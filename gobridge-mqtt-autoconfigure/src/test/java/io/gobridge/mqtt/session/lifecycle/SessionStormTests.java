@@ -77,14 +77,13 @@ class SessionStormTests {
 		try {
 			session.start();
 			session.firstConnection().get(60, TimeUnit.SECONDS);
-			Set<String> before = threads("storm");
 			for (int cycle = 0; cycle < CYCLES; cycle++) {
 				session.reconnect().get(60, TimeUnit.SECONDS);
 			}
 			assertThat(session.snapshot().epoch()).isEqualTo(CYCLES + 1);
 			assertThat(session.snapshot().reconnects()).isEqualTo(CYCLES);
 			assertThat(session.statistics().recoveries()).isEqualTo(CYCLES);
-			assertThat(threads("storm")).isSubsetOf(before);
+			await().untilAsserted(() -> assertThat(threads("storm")).isEmpty());
 			assertThat(this.connector.mostOpen()).isEqualTo(1);
 			assertThat(this.retired).hasValue(CYCLES);
 		}

@@ -37,18 +37,20 @@ class UserCallbacksTests {
 	}
 
 	@Test
-	void deliversInOrderOnAThreadOfItsOwnThatEndsWhenIdle() throws Exception {
+	void deliversInOrderOnANamedThreadThatEndsWhenIdle() throws Exception {
 		CompletableFuture<Thread> thread = new CompletableFuture<>();
+		CompletableFuture<String> name = new CompletableFuture<>();
 		UserCallbacks callbacks = new UserCallbacks((event) -> {
 			see(event);
 			thread.complete(Thread.currentThread());
-		}, UserCallbacks.ownThread("cbtest"), Runnable::run, this.dropped);
+			name.complete(Thread.currentThread().getName());
+		}, UserCallbacks.eventQueue("cbtest"), Runnable::run, this.dropped);
 		IntStream.range(0, 100).forEach((n) -> callbacks.publish(event(n)));
 		CompletableFuture<Integer> behind = new CompletableFuture<>();
 		callbacks.execute(() -> behind.complete(this.seen.size()));
 		assertThat(behind.get(60, TimeUnit.SECONDS)).isEqualTo(100);
 		assertThat(this.seen).containsExactlyElementsOf(IntStream.range(0, 100).boxed().toList());
-		assertThat(thread.join().getName()).isEqualTo("gobridge-mqtt-cbtest-events");
+		assertThat(name.join()).isEqualTo("gobridge-mqtt-cbtest-events");
 		assertThat(thread.join().isDaemon()).isTrue();
 		await().until(() -> !thread.join().isAlive());
 		callbacks.publish(event(100));
@@ -63,7 +65,7 @@ class UserCallbacksTests {
 		UserCallbacks callbacks = new UserCallbacks((event) -> {
 			request.join();
 			waited.complete(true);
-		}, UserCallbacks.ownThread("cbtest"), callers, this.dropped);
+		}, UserCallbacks.eventQueue("cbtest"), callers, this.dropped);
 		callbacks.publish(event(1));
 		callbacks.complete(() -> request.complete(null));
 		assertThat(waited.get(60, TimeUnit.SECONDS)).isTrue();
@@ -97,7 +99,7 @@ class UserCallbacksTests {
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
 			}
-		}, UserCallbacks.ownThread("cbtest"), Runnable::run, this.dropped);
+		}, UserCallbacks.eventQueue("cbtest"), Runnable::run, this.dropped);
 		callbacks.publish(event(-1));
 		assertThat(entered.await(60, TimeUnit.SECONDS)).isTrue();
 		CompletableFuture<Void> completion = new CompletableFuture<>();
