@@ -2,13 +2,13 @@ package io.gobridge.mqtt.replica.volume;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.Runbook;
@@ -24,21 +24,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the files of an inbox as rows of a database, for one tenure (this replica's time
- * as the leader). As on a disk, a change is kept in memory until it is synced. A
- * write-back thread stores unsynced changes ten times a second, and sleeps while the
- * inbox is idle. A file's bytes are always stored before a {@link FileListing} that names
- * the file. Safe for any thread.
+ * as the leader). As on a disk, a change is kept in memory until it is synced. The
+ * {@link WriteBack} stores unsynced changes after a tenth of a second. A file's bytes are
+ * always stored before a {@link FileListing} that names the file. Safe for any thread.
  */
 public final class InboxVolume {
 
 	private static final Logger logger = LoggerFactory.getLogger(InboxVolume.class);
-
-	private static final Duration WRITE_BACK = Duration.ofMillis(100);
-
-	/**
-	 * Unneeded rows are deleted only at every tenth write-back, which saves statements.
-	 */
-	private static final int WRITE_BACKS_PER_DELETION = 10;
 
 	/**
 	 * The file that is created when the listing is lost. The inbox reports files that end
@@ -73,8 +65,10 @@ public final class InboxVolume {
 	 */
 	private volatile @Nullable OpeningReads opening;
 
+	private volatile @Nullable WriteBack writeBack;
+
 	/**
-	 * Opens the volume without a write-back thread, so the caller has to call
+	 * Opens the volume without a {@link WriteBack}, so the caller has to call
 	 * {@link #sync()} and {@link #deleteUnneeded()}.
 	 */
 	InboxVolume(Lease lease, FrameTable table) throws IOException {
@@ -103,7 +97,7 @@ public final class InboxVolume {
 			}
 			table.recordInbox();
 		}
-		this.lag = new WriteBackLag(lease);
+		this.lag = new WriteBackLag(lease, () -> writeBack(WriteBack::now));
 		this.directory = new VolumeFileSystem(this, location).directory();
 	}
 
@@ -117,7 +111,8 @@ public final class InboxVolume {
 		lease.ended().thenRunAsync(table::abort, (task) -> Threads.start("gobridge-mqtt-lease", null, task));
 		try {
 			InboxVolume volume = new InboxVolume(lease, table);
-			Threads.start("gobridge-mqtt-inbox-write-back", null, volume::writeBack);
+			volume.writeBack = new WriteBack(volume);
+			volume.writeBack(WriteBack::soon);
 			return volume;
 		}
 		catch (IOException | RuntimeException ex) {
@@ -140,7 +135,7 @@ public final class InboxVolume {
 	/** Reads or changes the listing, under its lock. */
 	<T extends @Nullable Object> T list(Function<FileListing, T> operation) {
 		T result = this.lock.get(() -> operation.apply(this.listing));
-		this.lag.markUsed();
+		writeBack(WriteBack::soon);
 		return result;
 	}
 
@@ -179,21 +174,30 @@ public final class InboxVolume {
 		if (at == size) {
 			this.opening = null;
 			this.lock.run(() -> file.append(bytes));
-			this.lag.markUsed();
+			writeBack(WriteBack::soon);
 			return;
 		}
 		byte[] content = head(file, Math.max(size, at + bytes.length));
 		this.opening = null;
 		System.arraycopy(bytes, 0, content, (int) at, bytes.length);
 		this.lock.run(() -> this.listing.replace(file, content));
-		this.lag.markUsed();
+		writeBack(WriteBack::soon);
+	}
+
+	/** Appends the bytes of an output stream, which count towards the {@link #lag}. */
+	void append(StoredFile file, byte[] bytes) throws IOException {
+		write(file, size(file), bytes);
+		this.lag.wrote();
+		// Request it again, since a write-back may have begun before the write was
+		// counted.
+		writeBack(WriteBack::soon);
 	}
 
 	void truncate(StoredFile file, long length) throws IOException {
 		if (length < size(file)) {
 			byte[] content = head(file, length);
 			this.lock.run(() -> this.listing.replace(file, content));
-			this.lag.markUsed();
+			writeBack(WriteBack::soon);
 		}
 	}
 
@@ -270,34 +274,24 @@ public final class InboxVolume {
 		}
 	}
 
-	private void writeBack() {
-		this.lease.ended().thenRun(this.lag::markUsed);
-		try {
-			for (long round = 1; !this.lease.isOver(); round++) {
-				this.lag.awaitDemand(WRITE_BACK);
-				sync();
-				if (round % WRITE_BACKS_PER_DELETION == 0) {
-					deleteUnneeded();
-					this.lag.awaitUse();
-				}
-			}
-		}
-		catch (IOException ex) {
-			logger.debug("The tenure is over, and the inbox stores nothing more", ex);
-		}
-		finally {
-			this.lease.release();
-			this.storing.lock();
-			try {
-				this.table.close();
-			}
-			finally {
-				this.storing.unlock();
-			}
+	private void writeBack(Consumer<WriteBack> when) {
+		WriteBack background = this.writeBack;
+		if (background != null) {
+			when.accept(background);
 		}
 	}
 
-	private interface Statements {
+	void close() {
+		this.storing.lock();
+		try {
+			this.table.close();
+		}
+		finally {
+			this.storing.unlock();
+		}
+	}
+
+	interface Statements {
 
 		void run() throws IOException;
 

@@ -79,8 +79,7 @@ final class VolumeProvider extends FileSystemProvider {
 
 			@Override
 			public void write(byte[] bytes, int from, int length) throws IOException {
-				target.write(file, target.size(file), Arrays.copyOfRange(bytes, from, from + length));
-				target.lag.wrote();
+				target.append(file, Arrays.copyOfRange(bytes, from, from + length));
 			}
 
 		};

@@ -10,7 +10,7 @@ import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Tracks how far the database is behind the writes to the output streams of an
- * {@link InboxVolume}, which a write-back thread stores later, and lets threads wait
+ * {@link InboxVolume}, which the {@link WriteBack} stores later, and lets threads wait
  * until it has caught up. The inbox's journal of handled messages is written that way, so
  * the lag is the work that is repeated after a crash. Safe for any thread.
  */
@@ -30,18 +30,13 @@ final class WriteBackLag {
 
 	private final Condition advanced = this.lock.newCondition();
 
-	private final Condition demand = this.lock.newCondition();
-
-	private final Condition use = this.lock.newCondition();
+	/** Asks for a write-back at once. Must not block. */
+	private final Runnable demand;
 
 	/**
-	 * The number of writes so far. {@link #demanded}, {@link #taken} and {@link #stored}
-	 * never exceed it.
+	 * The number of writes so far. {@link #taken} and {@link #stored} never exceed it.
 	 */
 	private long written;
-
-	/** How many of the writes a thread waits for. */
-	private long demanded;
 
 	/** How many of the writes are stored, or being stored. */
 	private long taken;
@@ -54,11 +49,9 @@ final class WriteBackLag {
 	/** The time of the first write that the write-back has not begun to store. */
 	private long untakenSince;
 
-	/** Whether the volume was used since the last {@link #awaitUse}. */
-	private volatile boolean used;
-
-	WriteBackLag(Lease lease) {
+	WriteBackLag(Lease lease, Runnable demand) {
 		this.lease = lease;
+		this.demand = demand;
 	}
 
 	/** Counts a write. Called after the bytes have been appended to the file's buffer. */
@@ -71,30 +64,6 @@ final class WriteBackLag {
 				this.unstoredSince = this.untakenSince;
 			}
 			this.written++;
-		});
-		markUsed();
-	}
-
-	/**
-	 * Wakes the write-back thread if it is idle. Called after any operation that may
-	 * leave work for that thread.
-	 */
-	void markUsed() {
-		if (!this.used) {
-			this.lock.run(() -> {
-				this.used = true;
-				this.use.signal();
-			});
-		}
-	}
-
-	/** Waits until the volume has been used since the last call. */
-	void awaitUse() {
-		this.lock.run(() -> {
-			while (!this.used) {
-				this.use.awaitUninterruptibly();
-			}
-			this.used = false;
 		});
 	}
 
@@ -134,35 +103,21 @@ final class WriteBackLag {
 				if (cancelled.getAsBoolean()) {
 					return false;
 				}
-				this.demanded = this.written;
-				if (this.demanded > this.taken) {
-					this.demand.signal();
+				if (this.written > this.taken) {
+					this.demand.run();
 				}
-				await(this.advanced, Backoff.poll(CHECK, this.lease.clock().nanoTime() - since));
+				awaitAdvance(Backoff.poll(CHECK, this.lease.clock().nanoTime() - since));
 			}
 			return true;
 		});
 	}
 
-	/**
-	 * Pauses the write-back thread for the given time, or until another thread waits for
-	 * writes that are not being stored yet.
-	 */
-	void awaitDemand(Duration time) {
-		this.lock.run(() -> {
-			if (this.demanded <= this.taken) {
-				await(this.demand, time);
-			}
-		});
-	}
-
-	private void await(Condition condition, Duration time) {
+	private void awaitAdvance(Duration time) {
 		try {
-			condition.awaitNanos(this.lease.clock().realTime(time).toNanos());
+			this.advanced.awaitNanos(this.lease.clock().realTime(time).toNanos());
 		}
 		catch (InterruptedException ex) {
-			// Ignored: the callers loop, and check for a cancellation or the end of the
-			// lease themselves.
+			// Ignored: the caller loops, and checks for a cancellation itself.
 		}
 	}
 

@@ -234,13 +234,13 @@ public final class StoredInbox {
 			this.stop = stop;
 		}
 
-		/** Stores the buffered writes, as the write-back thread does in production. */
+		/** Stores the buffered writes, as {@link WriteBack} does in production. */
 		public void writeBack() {
 			unlessOver(InboxVolume::sync);
 		}
 
 		/**
-		 * Deletes the rows of removed files, as the write-back thread does in production.
+		 * Deletes the rows of removed files, as {@link WriteBack} does in production.
 		 */
 		public void deleteUnneeded() {
 			unlessOver(InboxVolume::deleteUnneeded);

@@ -27,7 +27,9 @@ class WriteBackLagTests {
 	private final Lease lease = ManualLeases.of(new DriverManagerDataSource(), new ReplicaIdentity("client", ""),
 			new Fence(1, 1, "leader", 0, 0, 0), this.clock);
 
-	private final WriteBackLag lag = new WriteBackLag(this.lease);
+	private final CompletableFuture<Void> demanded = new CompletableFuture<>();
+
+	private final WriteBackLag lag = new WriteBackLag(this.lease, () -> this.demanded.complete(null));
 
 	@Test
 	void handlersWaitOnlyAtALagOverAQuarterOfASecond() {
@@ -81,7 +83,7 @@ class WriteBackLagTests {
 	void aCallThatMustBeRecordedWakesTheWriteBackAndWaitsForIt() {
 		this.lag.wrote();
 		CompletableFuture<Boolean> call = CompletableFuture.supplyAsync(() -> this.lag.awaitStored(() -> false));
-		this.lag.awaitDemand(Duration.ofSeconds(30));
+		assertThat(this.demanded).succeedsWithin(Duration.ofSeconds(30));
 		long writes = this.lag.storing();
 		this.lag.wrote();
 		assertThat(call).isNotDone();

@@ -1,0 +1,104 @@
+package io.gobridge.mqtt.replica.volume;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import javax.sql.DataSource;
+
+import io.gobridge.mqtt.replica.FaultyStatements;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.replica.SharedConnections;
+import io.gobridge.mqtt.replica.lease.Lease;
+import io.gobridge.mqtt.replica.lease.ManualLeases;
+import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests the background work of volumes that share a replica's connections. */
+class WriteBackTests {
+
+	private final DataSource database = DatabaseKind.H2.create();
+
+	private final Set<Thread> writers = ConcurrentHashMap.newKeySet();
+
+	private final SharedConnections connections = new SharedConnections(
+			new FaultyStatements(this.database).source((rows) -> this.writers.add(Thread.currentThread())));
+
+	private final List<Lease> leases = new ArrayList<>();
+
+	@AfterEach
+	void releaseLeases() {
+		this.leases.forEach(Lease::release);
+	}
+
+	@Test
+	void twentyVolumesAreWrittenBackByAtMostSixThreads() throws IOException {
+		List<Path> files = new ArrayList<>();
+		for (int i = 0; i < 20; i++) {
+			files.add(open("client-" + i).resolve("file"));
+		}
+		this.writers.clear();
+
+		for (Path file : files) {
+			Files.writeString(file, "content");
+		}
+
+		awaitStoredFiles(20);
+		assertThat(this.writers).hasSizeBetween(1, 6);
+	}
+
+	@Test
+	void theRowsOfADeletedFileGoWithoutAFurtherUseOfTheVolume() throws IOException {
+		Path file = Files.writeString(open("client").resolve("file"), "content");
+		awaitStoredFiles(1);
+
+		Files.delete(file);
+
+		awaitStoredFiles(0);
+	}
+
+	@Test
+	void aVolumeWhoseLeaseIsLockedDelaysNoOtherWriteBack() throws IOException, SQLException {
+		Path locked = open("locked");
+		Path other = open("other");
+		try (Connection rival = this.database.getConnection(); Statement lock = rival.createStatement()) {
+			rival.setAutoCommit(false);
+			lock.executeUpdate("UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = BEAT + 1 WHERE CLIENT_ID = 'locked'");
+
+			Files.writeString(locked.resolve("file"), "content");
+			Files.writeString(other.resolve("file"), "content");
+
+			awaitStoredFiles(1);
+		}
+		awaitStoredFiles(2);
+	}
+
+	private Path open(String client) throws IOException {
+		ReplicaIdentity identity = new ReplicaIdentity(client, "test");
+		Lease lease = ManualLeases.of(this.connections, identity, ManualLeases.take(this.database, identity, 0, null),
+				SessionClock.SYSTEM);
+		this.leases.add(lease);
+		this.connections.addSession();
+		return InboxVolume.open(lease).directory();
+	}
+
+	private void awaitStoredFiles(int count) {
+		await().untilAsserted(() -> assertThat(new JdbcTemplate(this.database)
+			.queryForObject("SELECT COUNT(*) FROM GOBRIDGE_INBOX WHERE FILE_ID > 0", Integer.class)).isEqualTo(count));
+	}
+
+}
