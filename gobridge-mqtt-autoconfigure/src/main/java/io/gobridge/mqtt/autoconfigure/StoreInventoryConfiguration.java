@@ -18,6 +18,7 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.TrainingRun;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
+import io.gobridge.mqtt.engine.inventory.LeftInboxWatch;
 import io.gobridge.mqtt.engine.inventory.ProvidedData;
 import io.gobridge.mqtt.engine.inventory.ReplicaImports;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
@@ -60,7 +61,7 @@ final class StoreInventoryConfiguration {
 		// Replicated sessions keep database connections open outside the pool. Reuse
 		// those only if such a session comes from the properties, and so is never
 		// removed.
-		boolean replica = configured(engines).stream().anyMatch((engine) -> engine.leadership() != null);
+		boolean replica = engines.configured().anyMatch((engine) -> engine.leadership() != null);
 		DataSource shared = (stores != null && replica) ? stores.replicaConnections() : null;
 		// A DatabaseStores bean also proves that JDBC is present, where a native image
 		// may not find the class by name.
@@ -91,7 +92,7 @@ final class StoreInventoryConfiguration {
 	@Bean
 	ReplicaImports mqttReplicaImports(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
 			MqttProperties properties) {
-		return new ReplicaImports(mqttStoreInventory, configured(mqttSessionEngines), importFrom(properties));
+		return new ReplicaImports(mqttStoreInventory, mqttSessionEngines.configured().toList(), importFrom(properties));
 	}
 
 	private static Function<String, List<String>> importFrom(MqttProperties properties) {
@@ -101,34 +102,33 @@ final class StoreInventoryConfiguration {
 	@Bean
 	UnclaimedRecordsReporter mqttUnclaimedRecordsReporter(StoreInventory mqttStoreInventory,
 			ObjectProvider<DatabaseStores> database, SessionEngines mqttSessionEngines,
-			ReplicaImports mqttReplicaImports) {
-		return new UnclaimedRecordsReporter(mqttStoreInventory, database.getIfAvailable() != null,
-				configured(mqttSessionEngines), mqttReplicaImports::areRunning, mqttSessionEngines::isAnswered);
+			ReplicaImports mqttReplicaImports, LeftInboxWatch mqttLeftInboxWatch, ProvidedData mqttProvidedData) {
+		return new UnclaimedRecordsReporter(mqttStoreInventory, database.getIfAvailable() != null, mqttSessionEngines,
+				mqttLeftInboxWatch, mqttProvidedData, mqttReplicaImports::areRunning);
+	}
+
+	@Bean
+	LeftInboxWatch mqttLeftInboxWatch(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
+			ApplicationParts mqttApplicationParts) {
+		return new LeftInboxWatch(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.problems(),
+				SessionClock.SYSTEM);
 	}
 
 	@Bean(PROVIDED_DATA)
-	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, ApplicationParts mqttApplicationParts,
-			SessionEngines mqttSessionEngines, ReplicaImports mqttReplicaImports, MqttProperties properties) {
-		return new ProvidedData(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.problems(),
-				mqttReplicaImports::areRunning, properties.getTopology().getRefreshInterval(), SessionClock.SYSTEM);
-	}
-
-	/**
-	 * Returns the sessions that come from properties rather than from a topology
-	 * provider. Only these import records, and they are never removed.
-	 */
-	private static List<SessionEngine> configured(SessionEngines engines) {
-		return engines.all().stream().filter((engine) -> !engine.settings().provided()).toList();
+	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
+			LeftInboxWatch mqttLeftInboxWatch, MqttProperties properties) {
+		return new ProvidedData(mqttStoreInventory, mqttSessionEngines, mqttLeftInboxWatch,
+				properties.getTopology().getRefreshInterval(), SessionClock.SYSTEM);
 	}
 
 	@Bean
 	SmartInitializingSingleton mqttStoreImport(StoreInventory mqttStoreInventory,
 			UnclaimedRecordsReporter mqttUnclaimedRecordsReporter, SessionEngines mqttSessionEngines,
-			MqttProperties properties, ProvidedData mqttProvidedData) {
+			MqttProperties properties) {
+		List<SessionEngine> configured = mqttSessionEngines.configured().toList();
 		Function<String, List<String>> importFrom = importFrom(properties);
 		Consumer<List<SessionEngine>> importer = (engines) -> {
-			new UnclaimedInboxes(mqttStoreInventory, engines, configured(mqttSessionEngines), importFrom)
-				.importOrReport();
+			new UnclaimedInboxes(mqttStoreInventory, engines, configured, importFrom).importOrReport();
 			for (SessionEngine engine : engines) {
 				String session = engine.session().name();
 				if (engine.leadership() == null && !importFrom.apply(session).isEmpty()) {
@@ -141,19 +141,20 @@ final class StoreInventoryConfiguration {
 				return;
 			}
 			List<SessionEngine> now = new ArrayList<>();
-			for (SessionEngine engine : configured(mqttSessionEngines)) {
+			for (SessionEngine engine : configured) {
 				if (!engine.takeover().defer(importer)) {
 					now.add(engine);
 				}
 			}
 			importer.accept(now);
-			mqttProvidedData.start();
 			boolean imported = now.stream().anyMatch((engine) -> !importFrom.apply(engine.session().name()).isEmpty());
 			// If the reporter is not started here, the first connection to a broker
 			// starts it.
-			if (now.size() == configured(mqttSessionEngines).size()
-					&& (imported || mqttSessionEngines.isAutoStartup())) {
+			if (now.size() == configured.size() && (imported || mqttSessionEngines.isAutoStartup())) {
 				mqttUnclaimedRecordsReporter.start();
+			}
+			else if (mqttStoreInventory.hasProvider()) {
+				mqttUnclaimedRecordsReporter.watch();
 			}
 		};
 	}

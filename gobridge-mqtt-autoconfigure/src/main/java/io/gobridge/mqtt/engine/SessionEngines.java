@@ -107,7 +107,8 @@ public final class SessionEngines implements AutoCloseable {
 		return Optional.ofNullable(this.provided);
 	}
 
-	private Stream<SessionEngine> configured() {
+	/** The sessions from the properties, which are never removed. */
+	public Stream<SessionEngine> configured() {
 		return all().stream().filter((engine) -> !engine.settings().provided());
 	}
 

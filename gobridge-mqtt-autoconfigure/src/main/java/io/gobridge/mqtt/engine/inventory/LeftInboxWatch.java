@@ -1,23 +1,26 @@
 package io.gobridge.mqtt.engine.inventory;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.engine.SessionEngine;
-import io.gobridge.mqtt.inbox.ClosedInbox;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
-import io.gobridge.mqtt.replica.lease.LeaseRow;
-import io.gobridge.mqtt.replica.volume.InboxCatalog;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -25,38 +28,159 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports inboxes with messages that no session reads, in two cases: an inbox of this
- * application in a database whose lease no replica renews, and the old inbox on disk of a
- * session that is now replicated. The inboxes of sessions from topology providers are
- * left to {@link ProvidedData}. It only reads. For one thread.
+ * Reports inboxes with messages that no session reads: those in a database whose lease no
+ * replica renews, those in the directory of the provided sessions, and the old inbox on
+ * disk of a session that is now replicated. A configured session reports an inbox that it
+ * could import. Any other inbox is a problem of the application, since the remaining
+ * sessions may belong to other end users. It only reads. The checks are for one thread at
+ * a time.
  */
-final class LeftInboxWatch {
+public final class LeftInboxWatch {
 
 	private static final Logger logger = LoggerFactory.getLogger(LeftInboxWatch.class);
 
-	/**
-	 * The number of consecutive checks, one lease duration apart, in which a lease must
-	 * be unchanged to count as abandoned. Two would not suffice: a database outage
-	 * between them could have kept a live leader from renewing. A handover also counts as
-	 * a change.
-	 */
-	static final int UNCHANGED_LOOKS = 3;
-
 	private final StoreInventory inventory;
 
-	private final List<SessionEngine> engines;
+	private final SessionEngines engines;
 
 	private final List<SessionEngine> replicas;
 
-	/** The watched leases, by the subject under which their inbox is reported. */
-	private final Map<String, Sighting> sightings = new HashMap<>();
+	private final Degradations problems;
+
+	private final @Nullable UnreadDirectories directories;
+
+	private final Map<JdbcRecordStore, UnreadLeases> leases = new LinkedHashMap<>();
+
+	/** Who reports each inbox, by its store and location. */
+	private final Map<RecordStore, Map<String, Degradations>> reported = new HashMap<>();
 
 	private final Set<SessionEngine> countedOnDisk = new HashSet<>();
 
-	LeftInboxWatch(StoreInventory inventory, Collection<SessionEngine> engines) {
+	/**
+	 * Creates the watch without opening a store.
+	 * @param problems receives the problems of the application
+	 */
+	public LeftInboxWatch(StoreInventory inventory, SessionEngines engines, Degradations problems, SessionClock clock) {
 		this.inventory = inventory;
-		this.engines = List.copyOf(engines);
-		this.replicas = engines.stream().filter((engine) -> engine.leadership() != null).toList();
+		this.engines = engines;
+		this.replicas = engines.configured().filter((engine) -> engine.leadership() != null).toList();
+		this.problems = problems;
+		this.directories = inventory.hasProvider() ? new UnreadDirectories(inventory, engines.set()) : null;
+		for (JdbcRecordStore database : inventory.databases()) {
+			this.leases.put(database, new UnreadLeases(inventory, database, this::isProvided, clock));
+		}
+	}
+
+	/** Requires a provider. */
+	UnreadDirectories directories() {
+		return Objects.requireNonNull(this.directories);
+	}
+
+	Stream<UnreadLeases> leases() {
+		return this.leases.values().stream();
+	}
+
+	/**
+	 * Whether the providers have answered, and no other process has their sessions'
+	 * directory.
+	 */
+	boolean knowsProvided() {
+		return this.engines.isAnswered() && this.directories != null
+				&& !(this.directories.isHome() && this.directories.isAwaited());
+	}
+
+	/**
+	 * Whether the providers declare this session. A configured session of the same name
+	 * does not count, since it does not read the provided session's inbox.
+	 */
+	boolean isProvided(String session) {
+		return this.engines.isDeclared(session) && !this.inventory.sessions().contains(session);
+	}
+
+	/** Checks the directory of the provided sessions. Requires {@link #knowsProvided}. */
+	void checkDirectory(Predicate<String> busy) {
+		Map<String, Degradations> current = new HashMap<>();
+		directories().find().forEach((inbox) -> reportToApplication(inbox, directories().isHome(), busy, current));
+		endOthers(this.inventory.providedDirectory(), current);
+	}
+
+	/**
+	 * Checks one database, and returns whether it needs further checks.
+	 * @param imported whether the configured sessions have made their imports
+	 * @param busy whether a removed session still runs elsewhere, or is being erased
+	 */
+	boolean check(JdbcRecordStore database, boolean imported, Predicate<String> busy) {
+		if (!imported && !knowsProvided()) {
+			return true;
+		}
+		UnreadLeases unread = Objects.requireNonNull(this.leases.get(database));
+		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
+		if (home && imported) {
+			// Check the disks together with the replicas' database, since only that
+			// database is checked in every round.
+			this.replicas.forEach(this::checkDisk);
+		}
+		try {
+			Map<String, Degradations> current = new HashMap<>();
+			unread.find().forEach((identity, inbox) -> {
+				SessionEngine heir = heirOf(identity).orElse(null);
+				if (heir == null && knowsProvided()) {
+					reportToApplication(inbox, unread.isHome(), busy, current);
+				}
+				else if (heir != null && imported && inbox.messages() != 0) {
+					reportToHeir(heir, database, identity, inbox);
+					current.put(inbox.location(), heir.degradations().ofProcess());
+				}
+			});
+			endOthers(database, current);
+			return home || unread.isHome() || !unread.isEmpty();
+		}
+		catch (RuntimeException ex) {
+			logger.debug("The {} cannot be searched for abandoned inboxes", database, ex);
+			return this.inventory.hasProvider() || !this.replicas.isEmpty()
+					|| !leases().allMatch(UnreadLeases::isEmpty);
+		}
+	}
+
+	/** Ends the reports of a store's inboxes that are read again, or were deleted. */
+	private void endOthers(RecordStore store, Map<String, Degradations> current) {
+		this.reported.getOrDefault(store, Map.of()).forEach((location, reporter) -> {
+			if (!current.containsKey(location)) {
+				reporter.end(Degradation.Reason.INBOX_STRANDED, location);
+			}
+		});
+		this.reported.put(store, current);
+	}
+
+	/** Reports an inbox, unless it is empty or its session is going to read it. */
+	private void reportToApplication(UnreadInbox inbox, boolean home, Predicate<String> busy,
+			Map<String, Degradations> current) {
+		String session = inbox.session();
+		if (inbox.messages() == 0 || (session != null && home && (isProvided(session) || busy.test(session)))) {
+			return;
+		}
+		this.problems.begin(Degradation.Reason.INBOX_STRANDED, inbox.location(), inbox.problem("session"),
+				remedy(session, home));
+		current.put(inbox.location(), this.problems);
+	}
+
+	private static String remedy(@Nullable String session, boolean home) {
+		if (session == null) {
+			return "It is that of a configured session. Configure that again until its backlog is handled. "
+					+ Runbook.INBOX_STRANDED;
+		}
+		return home ? ProvidedData.remedyForRemoved(session) : ProvidedData.OTHER_STORE + ". " + Runbook.INBOX_STRANDED;
+	}
+
+	private void reportToHeir(SessionEngine heir, JdbcRecordStore database, ReplicaIdentity identity,
+			UnreadInbox inbox) {
+		String session = heir.session().name();
+		boolean own = owns(heir, identity);
+		offerImport(heir, inbox.location(), inbox.problem("replica"),
+				own ? this.inventory.importName(session, database,
+						ImportNames.of(this.inventory.application(), session)) : LogText.escaped(identity.name()),
+				own ? "" : identity.isProvided() ? "Or provide its session again. "
+						: "Or start a replica with that client id again: the broker may keep messages for it too. ");
 	}
 
 	/**
@@ -74,7 +198,7 @@ final class LeftInboxWatch {
 		}
 		String content = this.countedOnDisk.contains(replica) ? null : describeOnDisk(inbox, replica);
 		if (content != null) {
-			report(replica, inbox.toString(),
+			offerImport(replica, inbox.toString(),
 					"the inbox " + inbox + " " + content + ", but the session keeps its inbox in the database now",
 					ImportNames.of(this.inventory.application(), session), "");
 		}
@@ -82,7 +206,7 @@ final class LeftInboxWatch {
 
 	private @Nullable String describeOnDisk(Path inbox, SessionEngine replica) {
 		try {
-			long backlog = backlog(inbox, replica);
+			long backlog = UnreadInbox.read(inbox.toString(), null, inbox, replica.settings()).messages();
 			this.countedOnDisk.add(replica);
 			return (backlog > 0) ? "holds " + backlog + " messages" : null;
 		}
@@ -91,108 +215,22 @@ final class LeftInboxWatch {
 		}
 	}
 
-	private static long backlog(Path inbox, SessionEngine engine) {
-		if (!Inbox.hasSegments(inbox)) {
-			return 0;
+	/** Returns the configured session that could import an inbox, if there is one. */
+	private Optional<SessionEngine> heirOf(ReplicaIdentity inbox) {
+		if (inbox.isProvided() && this.inventory.hasProvider()) {
+			return Optional.empty();
 		}
-		try (ClosedInbox closed = FormerInboxes.open(inbox, engine.settings())) {
-			return closed.backlog();
-		}
-	}
-
-	/**
-	 * Checks the inboxes in one database, and returns whether that database needs further
-	 * checks.
-	 */
-	boolean check(JdbcRecordStore database) {
-		if (this.engines.isEmpty()) {
-			return false;
-		}
-		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
-		if (home) {
-			// Check the disks together with the replicas' database, since only that
-			// database is checked in every round.
-			this.replicas.forEach(this::checkDisk);
-		}
-		try {
-			List<InboxCatalog.Entry> inboxes = this.inventory.unclaimedInboxes(database)
-				.stream()
-				.filter((inbox) -> inbox.identity().application().equals(this.inventory.application()))
-				.filter((inbox) -> !inbox.identity().isProvided() || !this.inventory.hasProvider())
-				.toList();
-			Set<String> subjects = new HashSet<>();
-			inboxes.forEach((inbox) -> subjects.add(check(database, inbox)));
-			// End the reports of inboxes that are no longer listed, since an operator has
-			// deleted them.
-			for (Sighting sighting : List.copyOf(this.sightings.values())) {
-				if (sighting.database == database && !subjects.contains(sighting.subject)) {
-					this.sightings.remove(sighting.subject);
-					sighting.end();
-				}
-			}
-			return home || !inboxes.isEmpty();
-		}
-		catch (RuntimeException ex) {
-			logger.debug("The {} cannot be searched for abandoned inboxes", database, ex);
-			this.sightings.values()
-				.stream()
-				.filter((sighting) -> sighting.database == database)
-				.forEach((sighting) -> sighting.looks = 0);
-			return !this.replicas.isEmpty() || !this.sightings.isEmpty();
-		}
-	}
-
-	/** Checks one inbox, and returns the subject under which it is reported. */
-	private String check(JdbcRecordStore database, InboxCatalog.Entry inbox) {
-		String subject = "'" + LogText.escaped(inbox.identity().name()) + "' in the " + database;
-		Sighting sighting = this.sightings.get(subject);
-		if (sighting == null || !sighting.lease.equals(inbox.lease())) {
-			if (sighting != null) {
-				sighting.end();
-			}
-			sighting = new Sighting(database, subject, inbox.lease(), heirOf(inbox.identity().clientId()));
-			this.sightings.put(subject, sighting);
-		}
-		if (++sighting.looks == UNCHANGED_LOOKS) {
-			reportIfItHoldsMessages(sighting, inbox.identity());
-		}
-		return subject;
-	}
-
-	private SessionEngine heirOf(String clientId) {
-		return this.engines.stream()
-			.filter((engine) -> engine.settings().session().clientId().equals(clientId))
+		return this.engines.configured()
+			.filter((engine) -> owns(engine, inbox))
 			.findFirst()
-			.orElse((this.replicas.isEmpty() ? this.engines : this.replicas).get(0));
+			.or(() -> Stream.concat(this.replicas.stream(), this.engines.configured()).findFirst());
 	}
 
-	private void reportIfItHoldsMessages(Sighting sighting, ReplicaIdentity identity) {
-		SessionEngine heir = sighting.heir;
-		String content;
-		try {
-			long backlog = sighting.database.inboxes().read(identity, (directory) -> backlog(directory, heir));
-			if (backlog == 0) {
-				sighting.end();
-				return;
-			}
-			content = "holds " + backlog + " messages";
-		}
-		catch (IOException | StoreException ex) {
-			// A write torn by a crash can make the inbox unreadable here, since only the
-			// holder of the lease may repair it.
-			logger.debug("The inbox {} cannot be counted", sighting.subject, ex);
-			content = "may hold messages";
-		}
-		String session = heir.session().name();
-		boolean own = heir.settings().session().clientId().equals(identity.clientId());
-		report(heir, sighting.subject, "the inbox " + sighting.subject + " " + content + ", but no replica reads it",
-				own ? this.inventory.importName(session, sighting.database,
-						ImportNames.of(this.inventory.application(), session)) : LogText.escaped(identity.name()),
-				own ? "" : identity.isProvided() ? "Or provide its session again. "
-						: "Or start a replica with that client id again: the broker may keep messages for it too. ");
+	private static boolean owns(SessionEngine engine, ReplicaIdentity inbox) {
+		return engine.settings().session().clientId().equals(inbox.clientId());
 	}
 
-	private static void report(SessionEngine engine, String subject, String problem, String name, String more) {
+	private static void offerImport(SessionEngine engine, String subject, String problem, String name, String more) {
 		String session = engine.session().name();
 		engine.degradations()
 			.ofProcess()
@@ -200,32 +238,6 @@ final class LeftInboxWatch {
 					"To move its messages to session '" + session + "', add '" + name + "' to "
 							+ SessionSettings.prefix(session) + "store.import-from and restart. " + more
 							+ Runbook.INBOX_STRANDED);
-	}
-
-	/** The state of a lease, and in how many consecutive checks it was unchanged. */
-	private static final class Sighting {
-
-		private final JdbcRecordStore database;
-
-		private final String subject;
-
-		private final LeaseRow lease;
-
-		private final SessionEngine heir;
-
-		private long looks;
-
-		Sighting(JdbcRecordStore database, String subject, LeaseRow lease, SessionEngine heir) {
-			this.database = database;
-			this.subject = subject;
-			this.lease = lease;
-			this.heir = heir;
-		}
-
-		void end() {
-			this.heir.degradations().ofProcess().end(Degradation.Reason.INBOX_STRANDED, this.subject);
-		}
-
 	}
 
 }

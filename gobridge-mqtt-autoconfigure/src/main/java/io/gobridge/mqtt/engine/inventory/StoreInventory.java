@@ -107,7 +107,7 @@ public final class StoreInventory {
 		return this.application;
 	}
 
-	boolean hasProvider() {
+	public boolean hasProvider() {
 		return this.provided != null;
 	}
 

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.engine.inventory;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -12,11 +11,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.deadletter.WriteFailure;
-import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
-import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
@@ -31,10 +29,13 @@ import org.springframework.context.ApplicationListener;
 
 /**
  * Warns once about stored records that no session reads, as after a rename, and keeps
- * watching for abandoned inboxes. Has its own threads, so that an unavailable database
- * does not delay the start.
+ * watching for abandoned inboxes and the records of removed sessions. Has its own
+ * threads, so that an unavailable database does not delay the start.
  */
 public final class UnclaimedRecordsReporter implements ApplicationListener<MqttSessionConnectedEvent>, AutoCloseable {
+
+	/** The pause between two checks of the inboxes, which is no shorter than a lease. */
+	static final Duration WATCH_INTERVAL = Duration.ofSeconds(3);
 
 	private static final Logger logger = LoggerFactory.getLogger(UnclaimedRecordsReporter.class);
 
@@ -50,29 +51,51 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	private final CountDownLatch closed = new CountDownLatch(1);
 
-	private final List<Thread> threads = List.of(Threads.daemon("gobridge-mqtt-inventory", null, this::report),
-			Threads.daemon("gobridge-mqtt-left-inboxes", null, this::watchInboxes));
+	private final AtomicBoolean watching = new AtomicBoolean();
+
+	private final Thread reporter = Threads.daemon("gobridge-mqtt-inventory", null, this::report);
+
+	private final Thread watcher = Threads.daemon("gobridge-mqtt-left-inboxes", null,
+			() -> repeat(this::watchOnce, WATCH_INTERVAL));
 
 	private final BooleanSupplier importing;
 
-	private final BooleanSupplier answered;
+	private final SessionEngines engines;
 
-	private final LeftInboxWatch inboxes;
+	/** The checks of the watcher. Each returns whether it is finished. */
+	private final List<BooleanSupplier> watches = new ArrayList<>();
 
 	/**
 	 * Creates the reporter without starting its threads.
-	 * @param engines the configured sessions
 	 * @param importing whether a replica has yet to finish an import
-	 * @param answered whether the topology providers have answered, so that their
-	 * sessions are known
 	 */
-	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, Collection<SessionEngine> engines,
-			BooleanSupplier importing, BooleanSupplier answered) {
-		this.answered = answered;
-		this.importing = importing;
-		this.inboxes = new LeftInboxWatch(inventory, engines);
+	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, SessionEngines engines,
+			LeftInboxWatch inboxes, ProvidedData provided, BooleanSupplier importing) {
 		this.inventory = inventory;
 		this.usesDatabase = usesDatabase;
+		this.engines = engines;
+		this.importing = importing;
+		if (inventory.hasProvider()) {
+			watchProvided(inboxes, () -> inboxes.checkDirectory(provided::isBusy));
+		}
+		for (JdbcRecordStore database : inventory.databases()) {
+			this.watches.add(() -> !inboxes.check(database, this.started.get(), provided::isBusy));
+		}
+		if (inventory.hasProvider()) {
+			// After the leases, which tell whether a removed session is busy.
+			for (RecordStore store : inventory.stores()) {
+				watchProvided(inboxes, new RemovedRecords(inventory, store, engines, provided::isBusy)::check);
+			}
+		}
+	}
+
+	private void watchProvided(LeftInboxWatch inboxes, Runnable check) {
+		this.watches.add(() -> {
+			if (inboxes.knowsProvided()) {
+				check.run();
+			}
+			return false;
+		});
 	}
 
 	/**
@@ -86,7 +109,17 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	public void start() {
 		if (this.started.compareAndSet(false, true)) {
-			this.threads.forEach(Threads::start);
+			Threads.start(this.reporter);
+			watch();
+		}
+	}
+
+	/**
+	 * Starts the watcher, which leaves out the configured sessions until {@link #start}.
+	 */
+	public void watch() {
+		if (this.watching.compareAndSet(false, true)) {
+			Threads.start(this.watcher);
 		}
 	}
 
@@ -100,26 +133,41 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 						.collect(Collectors.groupingBy(RecordGroup::name, TreeMap::new, Collectors.toList()))
 						.forEach((name, groups) -> reportMessages(store, name, groups))));
 			BooleanSupplier histories = once(store, () -> reportHistories(store));
-			checks.add(() -> this.answered.getAsBoolean() && histories.getAsBoolean());
+			checks.add(() -> this.engines.isAnswered() && histories.getAsBoolean());
 			if (this.inventory.isShared(store)) {
 				AbandonedSessionDetector detector = new AbandonedSessionDetector(this.inventory, store);
-				checks.add(() -> this.answered.getAsBoolean() && detector.check(SessionClock.SYSTEM.now()));
+				checks.add(() -> this.engines.isAnswered() && detector.check(SessionClock.SYSTEM.now()));
 			}
 		}
-		repeat(checks, this::finishes, RETRY);
+		repeat(() -> runOnce(checks, this::isOutage), RETRY);
 	}
 
-	private void watchInboxes() {
-		repeat(new ArrayList<>(this.inventory.databases()),
-				(database) -> !this.importing.getAsBoolean() && !this.inboxes.check(database), Lease.DURATION);
+	synchronized boolean watchOnce() {
+		return !this.importing.getAsBoolean() && runOnce(this.watches, (failure) -> true);
 	}
 
-	private <T> void repeat(List<T> tasks, Predicate<T> finishes, Duration interval) {
-		try {
-			do {
-				tasks.removeIf((task) -> this.closed.getCount() == 0 || finishes.test(task));
+	/** Runs the checks, removes the finished ones, and returns whether none is left. */
+	private boolean runOnce(List<BooleanSupplier> checks, Predicate<RuntimeException> retried) {
+		checks.removeIf((check) -> {
+			try {
+				return this.closed.getCount() == 0 || check.getAsBoolean();
 			}
-			while (!tasks.isEmpty() && !SessionClock.SYSTEM.await(this.closed, interval));
+			catch (RuntimeException ex) {
+				// Only log this: any session that needs the store reports the failure
+				// itself.
+				logger.debug("Failed to check a store for unclaimed records", ex);
+				return !retried.test(ex);
+			}
+		});
+		return checks.isEmpty();
+	}
+
+	private void repeat(BooleanSupplier finishes, Duration interval) {
+		try {
+			boolean done = false;
+			while (!done) {
+				done = finishes.getAsBoolean() || SessionClock.SYSTEM.await(this.closed, interval);
+			}
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -136,16 +184,9 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		};
 	}
 
-	private boolean finishes(BooleanSupplier check) {
-		try {
-			return check.getAsBoolean();
-		}
-		catch (RuntimeException ex) {
-			// Only log this: any session that needs the store reports the failure itself.
-			logger.debug("Failed to check a store for unclaimed records", ex);
-			return !(this.usesDatabase && WriteFailure.of(ex).cause() instanceof StoreException failure
-					&& failure.getKind() == StoreException.Kind.UNAVAILABLE);
-		}
+	private boolean isOutage(RuntimeException ex) {
+		return this.usesDatabase && WriteFailure.of(ex).cause() instanceof StoreException failure
+				&& failure.getKind() == StoreException.Kind.UNAVAILABLE;
 	}
 
 	private void reportMessages(RecordStore store, String name, List<RecordGroup> groups) {
@@ -248,9 +289,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	public void close() {
 		this.closed.countDown();
 		try {
-			for (Thread thread : this.threads) {
-				thread.join(CLOSE_MILLIS);
-			}
+			this.reporter.join(CLOSE_MILLIS);
+			this.watcher.join(CLOSE_MILLIS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

@@ -40,9 +40,9 @@ record UnreadInbox(String location, @Nullable String session, long messages, @Nu
 		return this.messages >= 0;
 	}
 
-	String problem() {
+	String problem(String reader) {
 		return "the inbox " + this.location + (isCounted() ? " holds " + this.messages : " may hold")
-				+ " messages, but no session reads it";
+				+ " messages, but no " + reader + " reads it";
 	}
 
 }

@@ -3,12 +3,11 @@ package io.gobridge.mqtt.engine.inventory;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.lease.ArrivalTable;
@@ -22,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the inboxes in one database that belong to provided sessions (from topology
- * providers) and have no leading replica. An inbox changes only while a leader renews its
+ * Finds the inboxes in one database that belong to this application, to no configured
+ * session, and have no leading replica. An inbox changes only while a leader renews its
  * lease, so it is read once each time that the lease stops changing.
  * <p>
  * The age of their messages decides which de-duplication keys must be kept. A provided
@@ -31,6 +30,14 @@ import org.slf4j.LoggerFactory;
  * the oldest one that a leader or an earlier read has found.
  */
 final class UnreadLeases {
+
+	/**
+	 * The number of consecutive checks, one lease duration apart, in which a lease must
+	 * be unchanged to count as abandoned. Two would not suffice: a database outage
+	 * between them could have kept a live leader from renewing. A handover also counts as
+	 * a change.
+	 */
+	static final int UNCHANGED_LOOKS = 3;
 
 	private static final Logger logger = LoggerFactory.getLogger(UnreadLeases.class);
 
@@ -56,8 +63,6 @@ final class UnreadLeases {
 	 */
 	private volatile boolean arrivalsWanted;
 
-	private boolean looked;
-
 	UnreadLeases(StoreInventory inventory, JdbcRecordStore database, Predicate<String> declared, SessionClock clock) {
 		this.inventory = inventory;
 		this.database = database;
@@ -67,30 +72,42 @@ final class UnreadLeases {
 
 	/** Whether the provided sessions keep their inboxes in this database. */
 	boolean isHome() {
-		return this.inventory.provided().settings().isReplicated() && this.inventory.isHomeOfReplicas(this.database);
+		return this.inventory.hasProvider() && this.inventory.provided().settings().isReplicated()
+				&& this.inventory.isHomeOfReplicas(this.database);
 	}
 
 	/**
 	 * Checks the leases, and returns the leaderless inboxes whose content has been read.
 	 * Called once per lease duration, by one thread at a time.
 	 */
-	List<UnreadInbox> find() {
-		if (this.looked && !isHome() && this.sightings.isEmpty()) {
-			return List.of();
-		}
+	Map<ReplicaIdentity, UnreadInbox> find() {
 		Instant now = this.clock.now();
-		// Include the inboxes of former configured sessions only if no session is
-		// configured. Otherwise LeftInboxWatch reports them.
-		boolean alone = this.inventory.sessions().isEmpty();
 		Map<ReplicaIdentity, Sighting> next = new HashMap<>();
-		for (InboxCatalog.Entry entry : this.inventory.unclaimedInboxes(this.database)) {
-			if (isOurs(entry.identity()) && (alone || entry.identity().isProvided())) {
-				next.put(entry.identity(), look(entry, now));
+		try {
+			for (InboxCatalog.Entry entry : this.inventory.unclaimedInboxes(this.database)) {
+				if (isOurs(entry.identity())) {
+					next.put(entry.identity(), look(entry, now));
+				}
 			}
 		}
-		this.sightings = next;
-		this.looked = true;
-		return next.values().stream().flatMap((sighting) -> Stream.ofNullable(sighting.content())).toList();
+		catch (RuntimeException ex) {
+			// Count again, since a live leader may not reach the database either.
+			this.sightings.forEach((identity, last) -> next.put(identity,
+					new Sighting(last.lease(), UNCHANGED_LOOKS, last.content(), last.noneBefore())));
+			throw ex;
+		}
+		finally {
+			this.sightings = next;
+		}
+		Map<ReplicaIdentity, UnreadInbox> found = new HashMap<>();
+		next.forEach((identity, sighting) -> Optional.ofNullable(sighting.content())
+			.ifPresent((content) -> found.put(identity, content)));
+		return found;
+	}
+
+	/** Whether no check has found a lease that is still there. */
+	boolean isEmpty() {
+		return this.sightings.isEmpty();
 	}
 
 	/** Whether a replica or an erasure held a session's lease at the last checks. */
@@ -107,7 +124,7 @@ final class UnreadLeases {
 	private Sighting look(InboxCatalog.Entry entry, Instant now) {
 		Sighting last = this.sightings.getOrDefault(entry.identity(), Sighting.NONE);
 		if (!entry.lease().equals(last.lease())) {
-			return new Sighting(entry.lease(), LeftInboxWatch.UNCHANGED_LOOKS - 1, null, last.noneBefore());
+			return new Sighting(entry.lease(), UNCHANGED_LOOKS - 1, null, last.noneBefore());
 		}
 		UnreadInbox content = last.content();
 		if (content != null && content.isCounted()) {
@@ -124,10 +141,12 @@ final class UnreadLeases {
 
 	private UnreadInbox read(ReplicaIdentity identity) {
 		String location = "'" + LogText.escaped(identity.name()) + "' in the " + this.database;
+		StoreAssignment stores = this.inventory.hasProvider() ? this.inventory.provided()
+				: this.inventory.assignment(this.inventory.sessions().get(0));
 		try {
 			return this.database.inboxes()
 				.read(identity, (directory) -> UnreadInbox.read(location, identity.providedSession(), directory,
-						this.inventory.provided().settings()));
+						stores.settings()));
 		}
 		catch (IOException | StoreException ex) {
 			// A write torn by a crash can make the inbox unreadable here, since only the

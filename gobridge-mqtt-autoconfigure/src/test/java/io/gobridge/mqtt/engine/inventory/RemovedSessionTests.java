@@ -112,11 +112,6 @@ class RemovedSessionTests {
 		this.sites.start("url=" + this.sites.broker.url());
 		this.sites.connect("b");
 		assertReported(output, 1);
-		StoreInventory inventory = this.sites.bean(StoreInventory.class);
-		LeftInboxWatch ofConfigured = new LeftInboxWatch(inventory, List.of(this.sites.engine("default")));
-		for (int look = 0; look < LeftInboxWatch.UNCHANGED_LOOKS; look++) {
-			inventory.databases().forEach(ofConfigured::check);
-		}
 		assertThat(this.sites.bean(SessionEngines.class).all()).flatMap((engine) -> engine.degradations().current())
 			.noneMatch((problem) -> problem.reason() == Degradation.Reason.INBOX_STRANDED);
 		assertThat(this.sites.bean(MqttDeadLetters.class)

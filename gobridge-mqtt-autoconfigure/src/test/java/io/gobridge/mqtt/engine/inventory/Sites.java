@@ -333,10 +333,10 @@ public final class Sites implements AutoCloseable {
 	 * unchanged.
 	 */
 	public List<String> stranded() {
-		for (int look = 0; look <= LeftInboxWatch.UNCHANGED_LOOKS; look++) {
-			bean(ProvidedData.class).check();
+		for (int look = 0; look <= UnreadLeases.UNCHANGED_LOOKS; look++) {
+			bean(UnclaimedRecordsReporter.class).watchOnce();
 		}
-		return ((Degradations) ReflectionTestUtils.getField(bean(ProvidedData.class), "problems")).current()
+		return ((Degradations) ReflectionTestUtils.getField(bean(LeftInboxWatch.class), "problems")).current()
 			.stream()
 			.filter((problem) -> problem.reason() == Degradation.Reason.INBOX_STRANDED)
 			.map(Degradation::text)
