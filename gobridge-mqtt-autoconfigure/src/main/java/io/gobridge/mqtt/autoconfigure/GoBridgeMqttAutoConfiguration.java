@@ -184,21 +184,26 @@ public final class GoBridgeMqttAutoConfiguration {
 			.toList();
 	}
 
+	@Bean
+	SettingsFactory mqttSettingsFactory(MqttSessionNames mqttSessionNames, MqttProperties properties,
+			Environment environment, ConfigurableListableBeanFactory beanFactory,
+			ObjectProvider<MqttSessionCustomizer> customizers) {
+		return new SettingsFactory(mqttSessionNames, properties, environment, beanFactory,
+				customizers.orderedStream().toList());
+	}
+
 	@Bean(SessionBeans.ENGINES)
 	SessionEngines mqttSessionEngines(MqttSessionNames mqttSessionNames, MqttProperties properties,
 			ConfigurableListableBeanFactory beanFactory, Environment environment,
 			DefaultMqttRouteRegistry mqttRouteRegistry, ObjectProvider<SslBundles> sslBundles,
-			PayloadConverters mqttPayloadConverters, ObjectProvider<MqttSessionCustomizer> sessionCustomizers,
+			PayloadConverters mqttPayloadConverters, SettingsFactory settings,
 			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers,
 			ObjectProvider<ReceiveObservations> receiveObservations,
 			ObjectProvider<PublishObservations> publishObservations, ApplicationEventPublisher events,
 			SessionStores mqttSessionStores, ObjectProvider<BrokerConnector> connector,
 			ObjectProvider<SessionElections> elections, ObjectProvider<OutboxDecorator> outboxDecorator,
 			LocalChangeWarning mqttLocalChangeWarning, ProviderPoll mqttProviderPoll) {
-		List<MqttSessionCustomizer> customizers = sessionCustomizers.orderedStream().toList();
 		List<MqttConnectionOptionsCustomizer> options = optionsCustomizers.orderedStream().toList();
-		SettingsFactory settings = new SettingsFactory(mqttSessionNames, properties, environment, beanFactory,
-				customizers);
 		List<EngineSettings> configured = settings.configured();
 		PayloadReader replies = new PayloadReader(mqttPayloadConverters.text(), mqttPayloadConverters.ofApplication(),
 				mqttPayloadConverters.format());

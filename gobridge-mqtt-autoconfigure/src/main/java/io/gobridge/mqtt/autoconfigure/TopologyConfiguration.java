@@ -2,7 +2,6 @@ package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.actuate.ApplicationParts;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
-import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.engine.ConnectionTrials;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
@@ -19,12 +18,10 @@ import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 
 /** The beans that ask the application's {@link MqttTopologyProvider providers}. */
 @Configuration(proxyBeanMethods = false)
@@ -47,14 +44,10 @@ class TopologyConfiguration {
 	}
 
 	@Bean
-	ConnectionTrials mqttConnectionTrials(MqttSessionNames mqttSessionNames, MqttProperties properties,
-			Environment environment, ConfigurableListableBeanFactory beanFactory,
-			ObjectProvider<MqttSessionCustomizer> sessionCustomizers,
+	ConnectionTrials mqttConnectionTrials(SettingsFactory mqttSettingsFactory,
 			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers,
 			ObjectProvider<BrokerConnector> connector) {
-		SettingsFactory settings = new SettingsFactory(mqttSessionNames, properties, environment, beanFactory,
-				sessionCustomizers.orderedStream().toList());
-		return new ConnectionTrials(settings::provided, optionsCustomizers.orderedStream().toList(),
+		return new ConnectionTrials(mqttSettingsFactory::provided, optionsCustomizers.orderedStream().toList(),
 				connector.getIfAvailable());
 	}
 

@@ -85,14 +85,9 @@ public final class ProvidedSessions implements SessionTarget {
 	private final Set<String> erasing = new HashSet<>();
 
 	/**
-	 * The session names in the answer that is being applied, and the names of sessions
-	 * that are still stopping.
-	 */
-	private Set<String> names = Set.of();
-
-	/**
-	 * The value of {@link #names}, published once those sessions have their routes;
-	 * {@code null} before the first answer.
+	 * The names in {@link #entered} and of the sessions that are still stopping,
+	 * published once the sessions have their routes; {@code null} before the first
+	 * answer.
 	 */
 	private volatile @Nullable Set<String> declared;
 
@@ -132,7 +127,6 @@ public final class ProvidedSessions implements SessionTarget {
 					.ifPresent((store) -> this.rivals.lookUp(admitted, store, this::applyAgain));
 			}
 			this.entered = Stream.concat(entries.keySet().stream(), invalid.stream()).collect(Collectors.toSet());
-			this.names = Stream.concat(this.entered.stream(), this.slots.keySet().stream()).collect(Collectors.toSet());
 			Set<String> changing = new HashSet<>(this.wanted.keySet());
 			changing.addAll(this.slots.keySet());
 			this.slots.values()
@@ -231,7 +225,8 @@ public final class ProvidedSessions implements SessionTarget {
 				.stream()
 				.filter(this::isSettled)
 				.forEach((name) -> Objects.requireNonNull(this.unstarted.remove(name)).complete(null));
-			this.declared = this.names;
+			this.declared = Stream.concat(this.entered.stream(), this.slots.keySet().stream())
+				.collect(Collectors.toSet());
 		});
 	}
 

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,6 +41,12 @@ public final class SessionAdmission {
 	private final int maxSessions;
 
 	/**
+	 * The valid entries that have lost a clash, so that each poll need not bind them
+	 * again. Invalid entries are not kept, since a missing SSL bundle may appear.
+	 */
+	private Map<String, Version> outranked = Map.of();
+
+	/**
 	 * Creates the admission rules.
 	 * @param settings builds a session's settings from its name and keys, and throws if
 	 * they are invalid
@@ -55,8 +62,8 @@ public final class SessionAdmission {
 	}
 
 	/**
-	 * Computes the sessions that are to run, without side effects. An unchanged entry
-	 * keeps its {@link Version} object.
+	 * Computes the sessions that are to run. An unchanged entry keeps its {@link Version}
+	 * object.
 	 * @param accepted see {@link Rivals#records}
 	 */
 	Result admit(Map<String, Version> previous, Map<String, Map<String, String>> entries, Set<String> invalid,
@@ -75,7 +82,14 @@ public final class SessionAdmission {
 						+ " provided sessions already. Remove one, or raise gobridge.mqtt.topology.max-sessions",
 				null, "the application has reached gobridge.mqtt.topology.max-sessions");
 		left.keySet().forEach((name) -> round.refused.put(name, full));
+		round.bound.values().removeAll(round.wanted.values());
+		this.outranked = round.bound;
 		return new Result(round.wanted, round.refused, round.rivals, round.isDecided());
+	}
+
+	private Version bind(String name, Map<String, String> keys) {
+		Version known = this.outranked.get(name);
+		return (known != null && known.keys.equals(keys)) ? known : new Version(keys, this.settings.apply(name, keys));
 	}
 
 	/** Says why no provided session can have a name, or returns {@code null}. */
@@ -139,6 +153,8 @@ public final class SessionAdmission {
 
 		private final Map<String, Cause> refused = new HashMap<>();
 
+		private final Map<String, Version> bound = new HashMap<>();
+
 		private final Set<String> rivals = new HashSet<>();
 
 		Round(Map<String, Version> previous, Map<String, Optional<BrokerClient>> accepted) {
@@ -161,7 +177,7 @@ public final class SessionAdmission {
 			}
 			else if (known == null || !known.keys.equals(keys)) {
 				try {
-					this.wanted.put(name, new Version(keys, SessionAdmission.this.settings.apply(name, keys)));
+					this.wanted.put(name, this.bound.computeIfAbsent(name, (absent) -> bind(name, keys)));
 				}
 				catch (MqttConfigurationException ex) {
 					// The entry is at fault: inherited keys were checked at the start.
@@ -205,13 +221,14 @@ public final class SessionAdmission {
 					.ifPresent((cause) -> losers.put(version.name(), cause));
 			}
 			if (losers.isEmpty()) {
-				entered.forEach((version) -> this.wanted.values()
-					.stream()
-					.filter((other) -> other != version)
-					.forEach((other) -> {
+				List<Version> others = new ArrayList<>(this.wanted.values());
+				for (Version version : entered) {
+					others.remove(version);
+					for (Version other : others) {
 						compare(version, other, losers);
 						compare(other, version, losers);
-					}));
+					}
+				}
 			}
 			return losers;
 		}

@@ -145,10 +145,18 @@ public final class JdbcSubscriptionLedger implements SubscriptionLedger {
 	 * @return completes when the change is durable
 	 */
 	public CompletableFuture<Void> delete(LedgerIdentity identity) {
-		return this.store.update((template) -> {
-			template.update("DELETE FROM GOBRIDGE_LEDGER WHERE SESSION_KEY = ?", identity.key());
-			template.update("DELETE FROM GOBRIDGE_LEDGER_FILTER WHERE SESSION_KEY = ?", identity.key());
-		});
+		return this.store.update((template) -> delete(template, identity));
+	}
+
+	/** Deletes a history in the caller's transaction, and leaves its fence. */
+	public static void delete(JdbcTemplate template, LedgerIdentity identity) {
+		template.update("DELETE FROM GOBRIDGE_LEDGER WHERE SESSION_KEY = ?", identity.key());
+		template.update("DELETE FROM GOBRIDGE_LEDGER_FILTER WHERE SESSION_KEY = ?", identity.key());
+	}
+
+	/** The name of the lease that an instance holds while it ends a broker session. */
+	public static String retirementLease(LedgerIdentity identity) {
+		return "retired/" + identity.key();
 	}
 
 	@Override

@@ -34,6 +34,7 @@ import io.gobridge.mqtt.engine.Takeover;
 import io.gobridge.mqtt.engine.inventory.StoreAssignment;
 import io.gobridge.mqtt.ledger.ClusterLedger;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
+import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.EmbeddedOutbox;
@@ -176,7 +177,8 @@ public final class SessionStores implements AutoCloseable {
 	public Supplier<Claim> claims(EngineSettings settings) {
 		SessionSettings session = settings.session();
 		return (settings.stores().ledger() == LedgerStorage.JDBC)
-				? database(session, "ledger.store").claims("retired/" + identity(settings).key()) : () -> Claim.ALONE;
+				? database(session, "ledger.store").claims(JdbcSubscriptionLedger.retirementLease(identity(settings)))
+				: () -> Claim.ALONE;
 	}
 
 	/**

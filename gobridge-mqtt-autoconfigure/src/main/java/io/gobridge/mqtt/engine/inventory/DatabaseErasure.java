@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.JdbcSlice;
+import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
@@ -153,10 +154,12 @@ final class DatabaseErasure {
 
 	/** Deletes a history, with its fence and the lease of a purge. */
 	void deleteHistory(LedgerIdentity history) {
-		fenced(this.database, (transaction) -> Stream
-			.of("GOBRIDGE_LEDGER_FENCE", "GOBRIDGE_LEDGER", "GOBRIDGE_LEDGER_FILTER")
-			.forEach((table) -> transaction.update("DELETE FROM " + table + " WHERE SESSION_KEY = ?", history.key())));
-		deleteOptional(this.database, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX", "retired/" + history.key());
+		fenced(this.database, (transaction) -> {
+			transaction.update("DELETE FROM GOBRIDGE_LEDGER_FENCE WHERE SESSION_KEY = ?", history.key());
+			JdbcSubscriptionLedger.delete(transaction, history);
+		});
+		deleteOptional(this.database, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX",
+				JdbcSubscriptionLedger.retirementLease(history));
 	}
 
 	/** Deletes the leases, and the rows that go with them. Ends the erasure. */
