@@ -1,13 +1,16 @@
 package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedList;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that complete the futures of one session's callers: of publishes,
@@ -18,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * There is one thread, so that futures complete in the order in which the session
  * completed them, and one more whenever all of them are waiting for something. A thread
  * that waits for a socket, as in JDBC, looks like one that computes. So a thread is also
- * added after a second without a completion, up to a bound. An idle thread ends after a
- * while.
+ * added after a second without a completion, up to a bound. All sessions share the idle
+ * threads.
  */
 public final class CallerThreads implements Executor, AutoCloseable {
 
@@ -39,87 +42,114 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	/** A stall adds no thread while this many compute or wait for a socket. */
 	static final int MAX_RUNNING = 16;
 
+	private static final Executor POOL = new ElasticPool("gobridge-mqtt-callers-", Duration.ofSeconds(1))
+		.executor("gobridge-mqtt-callers-", CallerThreads.class.getClassLoader());
+
 	/**
 	 * Completes futures that have no session's threads, as after a shutdown. The JDK's
 	 * common pool would throw if it could not start a thread.
 	 */
 	public static final Executor SHARED = new CallerThreads("shared");
 
+	private final Executor pool;
+
 	private final Executor checks;
 
-	private final ThreadPoolExecutor pool;
+	private final String threadName;
 
-	private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+	private final Queue<Runnable> tasks = new LinkedList<>();
 
-	private final AtomicBoolean watched = new AtomicBoolean();
+	private final Set<Thread> threads = new HashSet<>();
+
+	/** How many threads may work at once. */
+	private int size = 1;
+
+	/** How many threads work, or have been asked for. */
+	private int active;
+
+	private long completed;
+
+	private boolean watched;
+
+	private boolean closed;
 
 	/**
 	 * Makes the threads of a session; none is started before it is needed.
 	 * @param session the name of the session
 	 */
 	public CallerThreads(String session) {
-		this(session, CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+		this(session, POOL, CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
 	}
 
-	CallerThreads(String session, Executor checks) {
+	CallerThreads(String session, Executor pool, Executor checks) {
+		this.pool = pool;
 		this.checks = checks;
-		// A thread inherits the class loader of whoever starts it, which may be anyone.
-		ClassLoader classLoader = CallerThreads.class.getClassLoader();
-		this.pool = Threads.pool(1, Duration.ofSeconds(1),
-				(work) -> Threads.daemon("gobridge-mqtt-" + session + "-callers", classLoader, () -> run(work)));
-	}
-
-	private void run(Runnable work) {
-		this.threads.add(Thread.currentThread());
-		try {
-			work.run();
-		}
-		finally {
-			this.threads.remove(Thread.currentThread());
-		}
+		this.threadName = "gobridge-mqtt-" + session + "-callers";
 	}
 
 	@Override
-	public void execute(Runnable task) {
-		this.pool.execute(task);
-		watchWhereTasksWait();
-	}
-
-	private void watchWhereTasksWait() {
-		if (!this.pool.getQueue().isEmpty() && this.watched.compareAndSet(false, true)) {
-			watch(this.pool.getCompletedTaskCount(), 0, 0);
+	public synchronized void execute(Runnable task) {
+		if (this.closed) {
+			throw new RejectedExecutionException("The session is closed");
+		}
+		this.tasks.add(task);
+		if (this.active < this.size) {
+			borrowThread();
+		}
+		else if (!this.watched) {
+			watch(0, 0);
 		}
 	}
 
-	private void watch(long completed, int calm, int stalls) {
-		this.checks.execute(() -> look(completed, calm, stalls));
+	private void borrowThread() {
+		this.pool.execute(this::work);
+		this.active++;
 	}
 
-	private void look(long before, int calm, int stalls) {
-		long completed = this.pool.getCompletedTaskCount();
-		int size = this.pool.getCorePoolSize();
-		int active = this.pool.getActiveCount();
-		boolean waiting = !this.pool.getQueue().isEmpty();
+	private void work() {
+		Thread thread = Thread.currentThread();
+		String ownName = thread.getName();
+		thread.setName(this.threadName);
+		for (Runnable task = next(thread); task != null; task = next(thread)) {
+			Threads.survive(task);
+			Thread.interrupted();
+		}
+		thread.setName(ownName);
+	}
+
+	private synchronized @Nullable Runnable next(Thread thread) {
+		if (!this.threads.add(thread)) {
+			// The thread comes from its previous task.
+			this.completed++;
+		}
+		if (this.tasks.isEmpty()) {
+			this.threads.remove(thread);
+			this.active--;
+		}
+		return this.tasks.poll();
+	}
+
+	private void watch(int calm, int stalls) {
+		long before = this.completed;
+		this.checks.execute(() -> look(before, calm, stalls));
+		this.watched = true;
+	}
+
+	private synchronized void look(long before, int calm, int stalls) {
+		this.watched = false;
+		boolean waiting = !this.tasks.isEmpty();
 		// While a thread has yet to start, asking for more would only change the order.
-		boolean stalled = waiting && completed == before && Math.min(active, this.threads.size()) >= size;
+		boolean stalled = waiting && this.completed == before && this.threads.size() >= this.size;
 		if (stalled && needsThread(stalls + 1)) {
-			this.pool.setMaximumPoolSize(size + 1);
-			this.pool.setCorePoolSize(size + 1);
-			watch(completed, 0, 0);
+			this.size++;
+			borrowThread();
+			watch(0, 0);
 		}
-		else if (waiting || (size > 1 && !this.pool.isShutdown())) {
-			if (!waiting && calm >= CALM && active + 1 < size) {
-				// Under steady traffic, spare threads would never be idle for long enough
-				// to end.
-				this.pool.setCorePoolSize(active + 1);
-				this.pool.setMaximumPoolSize(active + 1);
+		else if (waiting || (this.size > 1 && !this.closed)) {
+			if (!waiting && calm >= CALM) {
+				this.size = Math.min(this.size, this.active + 1);
 			}
-			watch(completed, Math.min(calm + 1, CALM), stalled ? stalls + 1 : 0);
-		}
-		else {
-			this.watched.set(false);
-			// Tasks that came in the meantime relied on this watch.
-			watchWhereTasksWait();
+			watch(Math.min(calm + 1, CALM), stalled ? stalls + 1 : 0);
 		}
 	}
 
@@ -136,8 +166,8 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	 * Takes no more tasks. Those it has are still carried out; does not wait for them.
 	 */
 	@Override
-	public void close() {
-		this.pool.shutdown();
+	public synchronized void close() {
+		this.closed = true;
 	}
 
 }

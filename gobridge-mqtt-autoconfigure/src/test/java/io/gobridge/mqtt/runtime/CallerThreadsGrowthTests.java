@@ -31,7 +31,8 @@ class CallerThreadsGrowthTests {
 	private final String name = UUID.randomUUID().toString();
 
 	@AutoClose
-	private final CallerThreads callers = new CallerThreads(this.name, this.checks::add);
+	private final CallerThreads callers = new CallerThreads(this.name, (work) -> Threads.start(this.name, null, work),
+			this.checks::add);
 
 	private final List<Pipe> pipes = new ArrayList<>();
 
@@ -97,19 +98,18 @@ class CallerThreadsGrowthTests {
 	}
 
 	@Test
-	void anAddedThreadEndsAlthoughCallbacksKeepComing() throws IOException {
+	void callbacksReturnToOneThreadAfterASecondWithoutWaiting() throws IOException {
 		submitReads(2);
 		awaitBegun(1);
 		check(CallerThreads.STALLED_CHECKS);
 		awaitBegun(2);
 		endReads();
-		await().pollInterval(Duration.ofMillis(1)).until(() -> {
-			if (!this.checks.isEmpty()) {
-				check(1);
-			}
-			CompletableFuture.runAsync(this.begun::incrementAndGet, this.callers).join();
-			return threads().count() == 1;
-		});
+		await().pollInterval(Duration.ofMillis(1)).until(() -> threads().findAny().isEmpty());
+		while (!this.checks.isEmpty()) {
+			check(1);
+		}
+		submitReads(2);
+		assertThat(threads()).hasSize(1);
 	}
 
 	@Test
