@@ -1,8 +1,9 @@
 package io.gobridge.mqtt.engine;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.store.DirectoryClaim;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreException;
@@ -65,11 +66,10 @@ final class DirectoryTurn implements Turn, Grant {
 	}
 
 	@Override
-	public void await() {
-		LockSupport.parkNanos(POLL.toNanos());
-		// Clear the interrupt flag, since an interrupt would close the lock's file
-		// channel.
-		Thread.interrupted();
+	public CompletableFuture<?> nextChance(CompletableFuture<?> withdrawn) {
+		CompletableFuture<Void> due = new CompletableFuture<>();
+		ProcessTimer.after(POLL, () -> due.complete(null));
+		return due;
 	}
 
 	@Override

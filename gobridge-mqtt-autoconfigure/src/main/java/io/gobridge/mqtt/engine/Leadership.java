@@ -6,7 +6,6 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 import io.gobridge.mqtt.Runbook;
@@ -140,23 +139,23 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	@Override
-	public void await() {
-		try (LeaseCandidate standby = this.candidate) {
-			while (this.wanted) {
-				Lease won = attempt(standby);
-				if (won != null) {
-					this.leaderTracker.stopTracking(this.wanted);
-					keep(won);
-					return;
-				}
-				this.looked.complete(null);
-				LockSupport.parkNanos(standby.lookInterval().toNanos());
-				// Clear the interrupt flag, or every later parkNanos would return at
-				// once.
-				Thread.interrupted();
-			}
+	public CompletableFuture<?> nextChance(CompletableFuture<?> withdrawn) {
+		return this.candidate.pollUntil(this::poll);
+	}
+
+	/** Returns whether the lease is won or no longer wanted. */
+	private boolean poll() {
+		if (!this.wanted) {
 			this.leaderTracker.stopTracking(this.wanted);
+			return true;
 		}
+		Lease won = attempt(this.candidate);
+		if (won != null) {
+			this.leaderTracker.stopTracking(this.wanted);
+			keep(won);
+		}
+		this.looked.complete(null);
+		return won != null;
 	}
 
 	private synchronized void keep(Lease won) {
@@ -165,13 +164,12 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			return;
 		}
 		LeaseGrant held = new LeaseGrant(won, Objects.requireNonNull(this.seen), this.precondition,
-				this.leaderTracker.tookLease(this.assembly.callers),
+				this.leaderTracker.tookLease(this.candidate.newQueue()),
 				(cancelled) -> this.candidate.takeAgain(this::renewed, cancelled));
 		held.activation.thenRun(() -> reportLead(held));
 		held.ended().thenRun(() -> reportEnd(held));
 		this.grant = held;
 		held.renewalReporter.renewed(won.number(), held::release);
-		this.looked.complete(null);
 	}
 
 	private void reportLead(LeaseGrant held) {

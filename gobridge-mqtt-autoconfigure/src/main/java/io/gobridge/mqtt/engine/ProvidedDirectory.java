@@ -2,13 +2,9 @@ package io.gobridge.mqtt.engine;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.runtime.Mutex;
@@ -28,11 +24,8 @@ public final class ProvidedDirectory implements Turn {
 
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
-	/**
-	 * The longest single wait for the directory, and so the time for which a standby's
-	 * waiting thread can outlive the stop of its session.
-	 */
-	private static final long LINGER_MILLIS = 1000;
+	/** How often a session looks for a request for the directory, while there is none. */
+	private static final long POLL_MILLIS = 1000;
 
 	private final EmbeddedStores.Use directory;
 
@@ -50,9 +43,9 @@ public final class ProvidedDirectory implements Turn {
 
 	/**
 	 * Completes when this process has the directory. Until the directory is requested,
-	 * this is a placeholder that never completes.
+	 * this is a cancelled future.
 	 */
-	private volatile CompletableFuture<Grant> held = new CompletableFuture<>();
+	private volatile CompletableFuture<Grant> held = Takeover.noReservation();
 
 	/** Whether the context is stopping. Guarded by this. */
 	private boolean stopping;
@@ -126,7 +119,7 @@ public final class ProvidedDirectory implements Turn {
 		Takeover shared = this.takeover;
 		if (shared != null) {
 			shared.endReservation();
-			this.held = new CompletableFuture<>();
+			this.held = Takeover.noReservation();
 		}
 	}
 
@@ -172,19 +165,13 @@ public final class ProvidedDirectory implements Turn {
 	}
 
 	@Override
-	public void await() {
-		try {
-			this.held.get(LINGER_MILLIS, TimeUnit.MILLISECONDS);
+	public CompletableFuture<?> nextChance(CompletableFuture<?> withdrawn) {
+		CompletableFuture<Grant> reservation = this.held;
+		if (reservation.isCancelled()) {
+			return withdrawn.copy().completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS);
 		}
-		catch (CancellationException ex) {
-			// The wait was cancelled because the session is about to stop. Pause, so that
-			// the caller's loop does not spin.
-			LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LINGER_MILLIS));
-		}
-		catch (ExecutionException | TimeoutException | InterruptedException ex) {
-			// The caller calls take() next, which reports a failure, and otherwise waits
-			// again.
-		}
+		// take() reports a failure.
+		return CompletableFuture.anyOf(reservation, withdrawn).exceptionally((failure) -> null);
 	}
 
 	@Override

@@ -752,7 +752,6 @@ public final class SessionEngine implements AutoCloseable {
 	@Override
 	public void close() {
 		publisher().forEach(SessionEngine::close);
-		this.assembly.coordinator.close();
 		this.assembly.pauses.close();
 		this.assembly.connector.close();
 		this.assembly.loop.close();

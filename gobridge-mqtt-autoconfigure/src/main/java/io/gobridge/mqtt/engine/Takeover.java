@@ -2,18 +2,23 @@ package io.gobridge.mqtt.engine;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.runtime.ElasticPool;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -29,11 +34,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Takeover {
 
+	/**
+	 * Has no limit, since a takeover may hang on its store. Its idle threads end soon, to
+	 * make room for those of the new connections.
+	 */
+	private static final Executor THREADS = new ElasticPool("gobridge-mqtt-takeover-", Duration.ofMillis(100))
+		.executor("gobridge-mqtt-takeover-", Takeover.class.getClassLoader());
+
 	final Turn turn;
 
 	private final List<SessionEngine> sessions;
 
 	private final String threadName;
+
+	private final Executor attempts;
 
 	/**
 	 * Held while sessions start or take over, so that a stop never overlaps with that.
@@ -41,7 +55,10 @@ public final class Takeover {
 	 */
 	private final Mutex lock;
 
-	private boolean watching;
+	/**
+	 * Completing this ends the wait for the turn; {@code null} while there is no wait.
+	 */
+	private @Nullable CompletableFuture<Void> watch;
 
 	/**
 	 * The result of {@link #reserve}; a cancelled future while there is no reservation.
@@ -52,6 +69,7 @@ public final class Takeover {
 		this.turn = turn;
 		this.sessions = List.copyOf(sessions);
 		this.threadName = threadName;
+		this.attempts = new SerialQueue(threadName, THREADS);
 		this.lock = lock;
 	}
 
@@ -184,9 +202,11 @@ public final class Takeover {
 	}
 
 	private void beginToWatch() {
-		if (!this.watching) {
-			Threads.start(this.threadName, null, this::watch);
-			this.watching = true;
+		if (this.watch == null) {
+			CompletableFuture<Void> withdrawn = new CompletableFuture<>();
+			this.turn.nextChance(withdrawn)
+				.whenComplete((none, failure) -> this.attempts.execute(() -> this.lock.run(() -> attempt(failure))));
+			this.watch = withdrawn;
 		}
 	}
 
@@ -233,7 +253,7 @@ public final class Takeover {
 		withdraw(() -> this.reservation = noReservation());
 	}
 
-	private static CompletableFuture<Grant> noReservation() {
+	static CompletableFuture<Grant> noReservation() {
 		return CompletableFuture.failedFuture(new CancellationException());
 	}
 
@@ -246,43 +266,36 @@ public final class Takeover {
 			leave.run();
 			if (!isAwaited()) {
 				this.turn.withdraw();
+				if (this.watch != null) {
+					this.watch.complete(null);
+				}
 			}
 		});
 	}
 
-	private void watch() {
-		boolean waits = true;
-		while (waits) {
-			try {
-				awaitTurnAndLock();
-				List<SessionEngine> waiting = waiting();
-				Grant grant = (waiting.isEmpty() && this.reservation.isDone()) ? null : this.turn.take();
-				if (grant != null) {
-					takeOver(waiting, EngineState.STANDING_BY, grant);
-					if (!this.reservation.isDone()) {
-						fulfil(grant);
-					}
+	private void attempt(@Nullable Throwable failedWait) {
+		try {
+			if (failedWait != null) {
+				Futures.rethrow(Futures.unwrap(failedWait));
+			}
+			Grant grant = isAwaited() ? this.turn.take() : null;
+			if (grant != null) {
+				takeOver(waiting(), EngineState.STANDING_BY, grant);
+				if (!this.reservation.isDone()) {
+					fulfil(grant);
 				}
 			}
-			catch (RuntimeException | Error ex) {
-				this.turn.giveUp(ex);
-				this.reservation.completeExceptionally(ex);
-				waiting().forEach((engine) -> engine.fail(ex));
-			}
-			finally {
-				waits = isAwaited();
-				this.watching = waits;
-				this.lock.unlock();
-			}
 		}
-	}
-
-	private void awaitTurnAndLock() {
-		try {
-			this.turn.await();
+		catch (Exception | Error ex) {
+			this.turn.giveUp(ex);
+			this.reservation.completeExceptionally(ex);
+			waiting().forEach((engine) -> engine.fail(ex));
 		}
 		finally {
-			this.lock.lock();
+			this.watch = null;
+			if (isAwaited()) {
+				beginToWatch();
+			}
 		}
 	}
 

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.engine;
 
+import java.util.concurrent.CompletableFuture;
+
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +26,12 @@ interface Turn {
 	}
 
 	/**
-	 * Blocks until the next {@link #take} may succeed. Called by a single thread, without
-	 * the takeover's lock.
+	 * Completes when the next {@link #take} may succeed. Does not block, and is not
+	 * called again before that.
+	 * @param withdrawn completes when nothing waits for the turn any more
 	 */
-	default void await() {
+	default CompletableFuture<?> nextChance(CompletableFuture<?> withdrawn) {
+		return withdrawn;
 	}
 
 	/**

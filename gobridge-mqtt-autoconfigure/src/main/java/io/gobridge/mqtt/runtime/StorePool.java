@@ -25,6 +25,8 @@ public final class StorePool implements Executor {
 
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
+	private static final Executor CHECKS = (check) -> ProcessTimer.after(CHECK_INTERVAL, check);
+
 	private static final String PREFIX = "gobridge-mqtt-inbox-";
 
 	private static final Executor THREADS = new ElasticPool(PREFIX, Duration.ofSeconds(10), false).executor(PREFIX,
@@ -46,6 +48,11 @@ public final class StorePool implements Executor {
 
 	private boolean checkScheduled;
 
+	/** Creates a pool for other short tasks of all sessions, with a limit of its own. */
+	public StorePool(int limit) {
+		this(new Object(), limit, CHECKS);
+	}
+
 	StorePool(Object store, int limit, Executor checks) {
 		this.store = store;
 		this.limit = limit;
@@ -60,7 +67,7 @@ public final class StorePool implements Executor {
 		WeakReference<StorePool> known = POOLS.get(store);
 		StorePool pool = (known != null) ? known.get() : null;
 		if (pool == null) {
-			pool = new StorePool(store, LIMIT, (check) -> ProcessTimer.after(CHECK_INTERVAL, check));
+			pool = new StorePool(store, LIMIT, CHECKS);
 			// A put alone would keep the old key, which the new pool does not hold.
 			POOLS.remove(store);
 			POOLS.put(store, new WeakReference<>(pool));

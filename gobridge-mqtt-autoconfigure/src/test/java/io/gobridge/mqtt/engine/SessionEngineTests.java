@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -179,8 +179,8 @@ class SessionEngineTests implements Turn {
 	}
 
 	@Override
-	public void await() {
-		LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+	public CompletableFuture<?> nextChance(CompletableFuture<?> withdrawn) {
+		return withdrawn.copy().completeOnTimeout(null, 1, TimeUnit.MILLISECONDS);
 	}
 
 	@Override

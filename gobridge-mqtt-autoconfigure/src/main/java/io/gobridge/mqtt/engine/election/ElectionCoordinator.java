@@ -1,17 +1,17 @@
 package io.gobridge.mqtt.engine.election;
 
-import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
 import io.gobridge.mqtt.runtime.Mutex;
+import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.runtime.StorePool;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
@@ -25,10 +25,13 @@ import org.jspecify.annotations.Nullable;
  * An event is a function from the old facts to the new facts. Events are applied one at a
  * time, in the order in which they were reported, so a later caller sees the effect of
  * all earlier events. A caller that waits for the result applies the queued events
- * itself; otherwise the coordinator's thread does. No event waits for the broker, the
- * database or the session.
+ * itself; otherwise a shared thread does. No event waits for the broker, the database or
+ * the session.
  */
-public final class ElectionCoordinator implements AutoCloseable {
+public final class ElectionCoordinator {
+
+	/** Few threads serve all sessions, since no event blocks. */
+	private static final Executor THREADS = new StorePool(4);
 
 	private final @Nullable SecondConnection second;
 
@@ -41,7 +44,7 @@ public final class ElectionCoordinator implements AutoCloseable {
 
 	private final SessionClock clock;
 
-	private final ThreadPoolExecutor thread;
+	private final Executor thread;
 
 	private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
@@ -61,11 +64,7 @@ public final class ElectionCoordinator implements AutoCloseable {
 		this.standbyError = new StandbyError(port);
 		this.clock = clock;
 		this.facts = ElectionFacts.initial(connector != null, clock.nanoTime());
-		this.thread = Threads.pool(1, Duration.ofSeconds(10),
-				(task) -> Threads.daemon("gobridge-mqtt-" + session.name() + "-coordinator", null, task));
-		// After close(), the caller applies its own event, or it would wait forever for
-		// the result.
-		this.thread.setRejectedExecutionHandler((task, closed) -> task.run());
+		this.thread = new SerialQueue("gobridge-mqtt-" + session.name() + "-coordinator", THREADS);
 		this.second = (connector != null) ? new SecondConnection(this, session, port, connector) : null;
 	}
 
@@ -182,11 +181,6 @@ public final class ElectionCoordinator implements AutoCloseable {
 		return new SessionObservation(now, this.port.role(), durable.state(), durable.connAck() != null,
 				durable.epoch(), (this.second != null) ? this.second.sequencer().transport() : TransportState.DOWN,
 				this.port.isSecondConnected());
-	}
-
-	@Override
-	public void close() {
-		this.thread.shutdown();
 	}
 
 }

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.replica.lease;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -12,6 +14,8 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.StatementRunner;
+import io.gobridge.mqtt.runtime.ProcessTimer;
+import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcRefusal;
@@ -46,6 +50,8 @@ public final class LeaseCandidate implements AutoCloseable {
 	private final LeaseTable table;
 
 	private final BrokerTable brokers;
+
+	private final Executor polls;
 
 	private final LeaseWatch watch = new LeaseWatch();
 
@@ -104,6 +110,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	LeaseCandidate(LeaseGroup group, ReplicaIdentity identity) {
 		this.group = group;
+		this.polls = newQueue();
 		this.connections = group.connections();
 		this.clock = group.clock();
 		this.identity = identity;
@@ -212,6 +219,40 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.connections.distrust();
 			throw ex;
 		}
+	}
+
+	/**
+	 * Creates a queue for statements, on the threads that the replica's sessions share.
+	 */
+	public Executor newQueue() {
+		return new SerialQueue("gobridge-mqtt-election", this.group.threads());
+	}
+
+	/**
+	 * Repeats a poll until it returns {@code true} or throws, and then {@link #close
+	 * closes} this candidate. Holds no thread between two polls.
+	 */
+	public CompletableFuture<Void> pollUntil(BooleanSupplier poll) {
+		CompletableFuture<Void> ended = new CompletableFuture<>();
+		CompletableFuture<Void> closed = ended.whenComplete((none, failure) -> close());
+		repeat(poll, ended);
+		return closed;
+	}
+
+	private void repeat(BooleanSupplier poll, CompletableFuture<Void> ended) {
+		this.polls.execute(() -> {
+			try {
+				if (poll.getAsBoolean()) {
+					ended.complete(null);
+				}
+				else {
+					ProcessTimer.after(lookInterval(), () -> repeat(poll, ended));
+				}
+			}
+			catch (RuntimeException | Error ex) {
+				ended.completeExceptionally(ex);
+			}
+		});
 	}
 
 	/** How long to wait before the next poll of the lease. */

@@ -21,6 +21,7 @@ import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.SharedConnections.Use;
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.runtime.StorePool;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JointPoll;
@@ -42,12 +43,17 @@ public final class LeaseGroup {
 	private static final Duration LEADERS_LOOK_INTERVAL = Duration.ofMillis(300);
 
 	/**
-	 * Lengthens the poll interval beyond 50 sessions, since each poll wakes a thread for
+	 * Lengthens the poll interval beyond 50 sessions, since each poll runs a task for
 	 * each session.
 	 */
 	private static final Duration LOOK_INTERVAL_PER_SESSION = Duration.ofMillis(2);
 
 	private static final int MAX_HOST_NAME = 150;
+
+	/** Well above the number of shared connections, which thus stay the limit. */
+	private static final int MAX_THREADS = 16;
+
+	private final Executor threads = new StorePool(MAX_THREADS);
 
 	private final SharedConnections connections;
 
@@ -102,6 +108,10 @@ public final class LeaseGroup {
 
 	SharedConnections connections() {
 		return this.connections;
+	}
+
+	Executor threads() {
+		return this.threads;
 	}
 
 	SessionClock clock() {

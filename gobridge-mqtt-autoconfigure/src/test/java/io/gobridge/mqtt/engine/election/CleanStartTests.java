@@ -60,14 +60,12 @@ class CleanStartTests {
 	@MethodSource("attempts")
 	void aCleanStartFollowsOnlyAProbeThatWasAcceptedAndFoundNoSession(DialMode dialMode, Answer answer,
 			ElectionFacts facts) {
-		try (ElectionCoordinator coordinator = new ElectionCoordinator(SESSION, null, new Standby(),
-				SessionClock.SYSTEM)) {
-			coordinator.await((initial) -> facts);
-			ProbedAttempt attempt = new ProbedAttempt((request, ids, listener) -> connect(request, listener, answer),
-					ConnectRequest.of(SESSION, "tcp://localhost:1883", ProtocolVersion.MQTT_5, true), coordinator);
-			attempt.begin(() -> null, new PacketIdentifiers(), ForwardingListener.DEAF);
-			attempt.probeEnded().join();
-		}
+		ElectionCoordinator coordinator = new ElectionCoordinator(SESSION, null, new Standby(), SessionClock.SYSTEM);
+		coordinator.await((initial) -> facts);
+		ProbedAttempt attempt = new ProbedAttempt((request, ids, listener) -> connect(request, listener, answer),
+				ConnectRequest.of(SESSION, "tcp://localhost:1883", ProtocolVersion.MQTT_5, true), coordinator);
+		attempt.begin(() -> null, new PacketIdentifiers(), ForwardingListener.DEAF);
+		attempt.probeEnded().join();
 		assertThat(this.packets).isEqualTo(switch (dialMode) {
 			case CLOSED, WAIT, CLAIM_FIRST_PROBE -> List.of();
 			case PROBE_ONLY -> probe(answer);

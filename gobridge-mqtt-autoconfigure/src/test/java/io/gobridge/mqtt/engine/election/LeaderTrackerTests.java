@@ -44,12 +44,11 @@ class LeaderTrackerTests {
 			.addresses(List.of(ADDRESS))
 			.build();
 
-		try (ElectionCoordinator coordinator = new ElectionCoordinator(session, null, providedStandby(), clock)) {
-			LeaderTracker tracker = new LeaderTracker(coordinator, table, "standby", broker);
-			for (int second = 0; second < 300; second++) {
-				now.addAndGet(Duration.ofSeconds(1).toNanos());
-				tracker.leaseRead("leader", true, (writes) -> true);
-			}
+		ElectionCoordinator coordinator = new ElectionCoordinator(session, null, providedStandby(), clock);
+		LeaderTracker tracker = new LeaderTracker(coordinator, table, "standby", broker);
+		for (int second = 0; second < 300; second++) {
+			now.addAndGet(Duration.ofSeconds(1).toNanos());
+			tracker.leaseRead("leader", true, (writes) -> true);
 		}
 
 		// Ten growing pauses, and then one or two reads a minute.
