@@ -10,20 +10,18 @@ import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.MqttCredentials;
+import io.gobridge.mqtt.transport.codec.PlainConnect;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.MqttMessage;
+import org.eclipse.paho.mqttv5.common.packet.MqttConnect;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates a {@link ConnectRequest} into Paho's options.
+ * Translates a {@link ConnectRequest} into Paho's options, and those into a CONNECT.
  */
 final class ConnectOptions {
-
-	static {
-		// Before any class of Paho creates its logger.
-		PahoLogger.install();
-	}
 
 	private ConnectOptions() {
 	}
@@ -45,7 +43,8 @@ final class ConnectOptions {
 				throw new CustomizerFailedException(customizer, ex);
 			}
 		}
-		assertInvariants(options);
+		// The decoder resolves no topic alias.
+		options.setTopicAliasMaximum(0);
 		return options;
 	}
 
@@ -70,7 +69,8 @@ final class ConnectOptions {
 		if (address.tls() && request.sslSocketFactory() != null) {
 			options.setSocketFactory(request.sslSocketFactory());
 		}
-		assertInvariants(options);
+		options.setTopicAliasMaximum(0);
+		options.setServerURIs(new String[0]);
 		return options;
 	}
 
@@ -102,14 +102,17 @@ final class ConnectOptions {
 		options.setWillMessageProperties(properties);
 	}
 
-	/**
-	 * Sets what must not be changed, whatever a customizer has done.
-	 * @param options the options
-	 */
-	private static void assertInvariants(MqttConnectionOptions options) {
-		options.setAutomaticReconnect(false);
-		options.setTopicAliasMaximum(0);
-		options.setServerURIs(new String[0]);
+	/** Encodes the CONNECT. Paho's encoder checks the texts for MQTT 3.1.1 too. */
+	static byte[] packet(ConnectRequest request, MqttConnectionOptions options) throws MqttException {
+		byte[] plain = PlainConnect.of(request, options);
+		MqttConnect connect = new MqttConnect(request.clientId(), options.getMqttVersion(), options.isCleanStart(),
+				options.getKeepAliveInterval(), options.getConnectionProperties(), options.getWillMessageProperties());
+		connect.setWillDestination(options.getWillDestination());
+		connect.setWillMessage(options.getWillMessage());
+		connect.setUserName(options.getUserName());
+		connect.setPassword(options.getPassword());
+		byte[] extended = connect.serialize();
+		return (plain != null) ? plain : extended;
 	}
 
 	/**

@@ -2,14 +2,16 @@ package io.gobridge.mqtt.transport;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Disconnection;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * The one way in which a connection ends, in two steps that any thread may take: first
  * the reason is decided, once and for all; then the connection is cut, which closes the
  * sockets whatever other threads are doing with them. {@link ConnectionListener#closed}
- * follows exactly once and as the last call: if the reader is inside the listener, the
- * reader makes it on its way out.
+ * follows exactly once and as the last call: if the reader has begun to read, it makes
+ * that call on its way out. Neither step blocks.
  */
 final class ConnectionEnd {
 
@@ -35,7 +37,7 @@ final class ConnectionEnd {
 
 	private final ConnectionListener listener;
 
-	private final Executor executor;
+	private final Executor closer;
 
 	private final Runnable cleanUp;
 
@@ -45,10 +47,10 @@ final class ConnectionEnd {
 
 	private final AtomicInteger reader = new AtomicInteger(READER_OUTSIDE);
 
+	private final Queue<Closeable> sockets = new ConcurrentLinkedQueue<>();
+
 	/** Guards what follows, and keeps {@code writable} before {@code closed}. */
 	private final ReentrantLock lock = new ReentrantLock();
-
-	private final List<Closeable> sockets = new ArrayList<>(2);
 
 	private boolean told;
 
@@ -57,13 +59,12 @@ final class ConnectionEnd {
 	/**
 	 * Watches over one connection.
 	 * @param listener told of the end
-	 * @param executor runs the listener if the reader is not there to do it, so that it
-	 * is never called from within one of its own calls
+	 * @param closer gives each task a thread that may block
 	 * @param cleanUp runs when the connection was cut and before the listener is told
 	 */
-	ConnectionEnd(ConnectionListener listener, Executor executor, Runnable cleanUp) {
+	ConnectionEnd(ConnectionListener listener, Executor closer, Runnable cleanUp) {
 		this.listener = listener;
-		this.executor = executor;
+		this.closer = closer;
 		this.cleanUp = cleanUp;
 	}
 
@@ -103,25 +104,26 @@ final class ConnectionEnd {
 		// Either the reader is outside and will find the state changed when it comes, or
 		// it is inside and looks at the flag when it leaves: one of the two tells.
 		if (this.reader.compareAndSet(READER_OUTSIDE, TOLD)) {
-			this.executor.execute(this::tell);
+			// Not on this thread, which may be within one of the listener's own calls.
+			ProcessTimer.after(Duration.ZERO, this::tell);
 		}
 	}
 
 	private void release() {
-		this.lock.lock();
-		try {
-			this.sockets.forEach(ConnectionEnd::closeQuietly);
-			this.sockets.clear();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		closeSockets();
 		this.cleanUp.run();
 	}
 
+	private void closeSockets() {
+		for (Closeable socket : this.sockets) {
+			closeQuietly(socket);
+			this.sockets.remove(socket);
+		}
+	}
+
 	/**
-	 * Completes a cut that an {@link Error} interrupted. Called on the executor, after
-	 * the reader has died.
+	 * Completes a cut that an {@link Error} interrupted. Called on the timer, after the
+	 * reader has died.
 	 */
 	void finish() {
 		release();
@@ -141,22 +143,20 @@ final class ConnectionEnd {
 
 	/**
 	 * Registers a socket to close when the connection is cut; at once if it has been.
-	 * @param socket the socket
+	 * @param socket the socket, whose closing must not block
 	 * @throws IOException if the connection was cut
 	 */
 	void guard(Closeable socket) throws IOException {
-		this.lock.lock();
-		try {
-			if (!this.cut.get()) {
-				this.sockets.add(socket);
-				return;
-			}
+		this.sockets.add(socket);
+		if (this.cut.get()) {
+			closeSockets();
+			throw new IOException("The connection was closed while it was being opened");
 		}
-		finally {
-			this.lock.unlock();
-		}
-		closeQuietly(socket);
-		throw new IOException("The connection was closed while it was being opened");
+	}
+
+	/** Closes something that may block, on a thread of its own. */
+	void closeAside(Closeable resource) {
+		this.closer.execute(() -> closeQuietly(resource));
 	}
 
 	/**
@@ -168,7 +168,7 @@ final class ConnectionEnd {
 	}
 
 	/**
-	 * The reader will not call the listener until it enters again.
+	 * The reader will not call the listener again, except to report the end.
 	 */
 	void leaveReader() {
 		this.reader.set(READER_OUTSIDE);

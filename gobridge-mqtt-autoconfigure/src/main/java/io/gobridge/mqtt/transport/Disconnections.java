@@ -63,6 +63,11 @@ final class Disconnections {
 		return new Disconnection(Kind.UNREACHABLE, -1, "No CONNACK came within " + bound.toMillis() + " ms", null);
 	}
 
+	static Disconnection notDialled() {
+		return new Disconnection(Kind.UNREACHABLE, -1, "Earlier attempts still hang in a customizer, a name lookup or "
+				+ "a socket, or wait for a thread. Look for the session's threads in a thread dump", null);
+	}
+
 	/** A refusal that waiting does not cure counts as a wrong setting. */
 	static Disconnection atProxy(ProxyException cause, String session) {
 		String remedy = cause.remedy(SessionSettings.prefix(session));

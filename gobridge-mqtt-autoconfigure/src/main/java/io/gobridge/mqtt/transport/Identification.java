@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentials;
@@ -34,8 +35,6 @@ final class Identification {
 
 	private final ThreadPoolExecutor thread;
 
-	private final WireTimer timer;
-
 	private volatile MqttCredentials credentials = MqttCredentials.NONE;
 
 	private volatile MqttAuthenticator.@Nullable Exchange exchange;
@@ -51,33 +50,31 @@ final class Identification {
 	/**
 	 * Prepares to identify the client on one connection.
 	 * @param thread the thread on which the application is asked
-	 * @param timer begins later exchanges
 	 */
-	Identification(PahoConnection connection, ConnectRequest request, ThreadPoolExecutor thread, WireTimer timer) {
+	Identification(PahoConnection connection, ConnectRequest request, ThreadPoolExecutor thread) {
 		this.connection = connection;
 		this.request = request;
 		this.authenticator = request.authenticator();
 		this.thread = thread;
-		this.timer = timer;
 	}
 
 	/**
-	 * Finds out what goes into the CONNECT.
-	 * @param then run once that has been found out
+	 * Finds out what goes into the CONNECT. The reader waits here for the application.
+	 * @return whether the attempt may continue
 	 */
-	void begin(Runnable then) {
+	boolean begin() {
 		if (this.authenticator == null && !this.request.credentials().mayBlock()) {
 			this.credentials = known(this.request);
-			then.run();
-			return;
+			return true;
 		}
 		ask(() -> {
-			this.credentials = Objects.requireNonNull(this.request.credentials().credentials());
+			MqttCredentials given = Objects.requireNonNull(this.request.credentials().credentials());
 			if (this.authenticator != null) {
 				this.initial = beginExchange(this.authenticator);
 			}
-			return then;
-		}, Runnable::run);
+			return given;
+		}, (given) -> this.credentials = given);
+		return awaitAnswer();
 	}
 
 	/**
@@ -184,6 +181,10 @@ final class Identification {
 		}
 		this.exchange = null;
 		ask(() -> running.accepted(last), this::holdsFor);
+		return awaitAnswer();
+	}
+
+	private boolean awaitAnswer() {
 		try {
 			Objects.requireNonNull(this.question).get();
 		}
@@ -199,7 +200,7 @@ final class Identification {
 
 	private void holdsFor(@Nullable Duration validity) {
 		if (validity != null) {
-			this.timer.after(validity, this::again);
+			ProcessTimer.after(validity, this::again);
 		}
 	}
 
@@ -217,8 +218,12 @@ final class Identification {
 	void end() {
 		this.over = true;
 		Future<?> asked = this.question;
-		if (asked != null && asked.cancel(true)) {
-			this.thread.purge();
+		if (asked != null && !asked.isDone()) {
+			// An interrupt closes the channel that the thread uses, which may block.
+			this.connection.end().closeAside(() -> {
+				asked.cancel(true);
+				this.thread.purge();
+			});
 		}
 	}
 

@@ -8,8 +8,6 @@ import io.gobridge.mqtt.transport.codec.AuthPacket;
 import io.gobridge.mqtt.transport.codec.Breaches;
 import io.gobridge.mqtt.transport.codec.ConnectAnswer;
 import io.gobridge.mqtt.transport.codec.MalformedPacketException;
-import io.gobridge.mqtt.transport.codec.OutboundBuffer;
-import io.gobridge.mqtt.transport.codec.PacketEncoder;
 import io.gobridge.mqtt.transport.codec.PacketFrames;
 import io.gobridge.mqtt.transport.codec.PacketType;
 import io.gobridge.mqtt.transport.codec.PublishDecoder;
@@ -18,12 +16,10 @@ import io.gobridge.mqtt.transport.codec.SubscriptionAnswer;
 
 /**
  * Passes the packets of one connection to the decoder of their type, which passes them to
- * the listener. Paho gets to see only what is left of the CONNACK.
+ * the listener.
  */
 @RunsOn(RunsOn.Kind.WIRE)
 final class InboundPackets {
-
-	private static final byte[] NOTHING = {};
 
 	private final PahoConnection connection;
 
@@ -73,10 +69,9 @@ final class InboundPackets {
 	 * @param start the index of its first byte
 	 * @param end the index after what was kept of it
 	 * @param dropped how many bytes came after that and were not kept
-	 * @return what Paho gets to see of it, usually nothing
 	 * @throws MalformedPacketException if the packet must not come
 	 */
-	byte[] dispatch(byte[] buffer, int start, int end, int dropped) throws MalformedPacketException {
+	void dispatch(byte[] buffer, int start, int end, int dropped) throws MalformedPacketException {
 		int header = buffer[start] & 0xFF;
 		int body = start + this.frames.headerLength();
 		int type = PacketType.of(header);
@@ -97,7 +92,7 @@ final class InboundPackets {
 				this.connection.end().cut(Disconnections.ofServer(ServerDisconnect.decode(buffer, body, end)));
 			case PacketType.CONNACK -> {
 				if (!this.frames.isConnected()) {
-					return connectAnswered(
+					connectAnswered(
 							!this.frames.isExtended() ? ConnectAnswer.decodePlain(buffer, body, end) : ConnectAnswer
 								.decode(buffer, body, end, this.connection.identification().method(), this.breaches));
 				}
@@ -111,7 +106,6 @@ final class InboundPackets {
 				// PacketFrames refused the first one; later ones are ignored.
 			}
 		}
-		return NOTHING;
 	}
 
 	private void published(int type, byte[] buffer, int start, int end) throws MalformedPacketException {
@@ -137,22 +131,19 @@ final class InboundPackets {
 		this.subscriptions.answered(type, answer.packetId(), answer.ack());
 	}
 
-	private byte[] connectAnswered(ConnectAnswer answer) throws MalformedPacketException {
-		if (!this.connection.paho().hasStarted()) {
+	private void connectAnswered(ConnectAnswer answer) throws MalformedPacketException {
+		if (!this.connection.isConnectSent()) {
 			throw MalformedPacketException.protocolError("CONNACK before the CONNECT");
 		}
 		if (!answer.accepted()) {
 			this.connection.end().cut(Disconnections.refused(answer));
-			return NOTHING;
+			return;
 		}
 		if (!this.connection.identification().accepted(answer.authenticationData())) {
-			return NOTHING;
+			return;
 		}
 		this.frames.connected();
 		this.connection.connected(answer.ack());
-		OutboundBuffer out = new OutboundBuffer(16);
-		PacketEncoder.connAck(out, answer.ack().sessionPresent(), answer.reasonCode());
-		return out.toByteArray();
 	}
 
 }

@@ -6,8 +6,6 @@ import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Keeps one connection alive and notices when it is not (MQTT 5, section 3.1.2.10).
- * Replaces Paho's, which counts only what passes through Paho and does not notice a dead
- * peer while it keeps sending.
  * <p>
  * A PINGREQ is due when either direction was silent for the interval: for the broker when
  * nothing was sent, for us when nothing came. The connection is lost when nothing at all

@@ -4,14 +4,15 @@ import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 
 /**
  * Has the last word on Paho's options before a connection is opened. Called once for
- * every connection attempt, on a thread of the engine that must not be blocked; an
- * exception ends the attempt. It is called once more before the first attempt, on the
- * thread that starts the application: an exception then fails the start.
+ * every connection attempt, on a thread of that attempt. Its time counts towards
+ * {@code session.connect-timeout}, and an exception ends the attempt. It is called once
+ * more before the first attempt, on the thread that starts the session: an exception then
+ * fails the start.
  * <p>
- * What the engine depends on is set again afterwards: one address, no automatic
- * reconnect, no topic alias, MQTT 5. Everything else is used as you leave it, even if
- * that weakens a guarantee: with a Session Expiry Interval of 0, for example, the session
- * is not durable.
+ * What the engine depends on cannot be changed: one address, no automatic reconnect, no
+ * topic alias, MQTT 5. Everything else is used as you leave it, even if that weakens a
+ * guarantee: with a Session Expiry Interval of 0, for example, the session is not
+ * durable.
  */
 @FunctionalInterface
 public interface MqttConnectionOptionsCustomizer {

@@ -11,21 +11,12 @@ import io.gobridge.mqtt.transport.codec.MalformedPacketException;
 import io.gobridge.mqtt.transport.codec.PacketFrames;
 
 /**
- * What Paho's receiver thread reads from. It sees the CONNACK and nothing else: every
- * other packet is framed and dispatched in here, before {@code read} returns. So Paho's
- * thread is our reader, and Paho does not know.
- * <p>
- * The end of the stream is held back until Paho has handed over its CONNECT: before that
- * Paho is starting its other threads one after the other, and a receiver that ends in
- * between makes it wait forever for a thread that is gone, or start threads that nobody
- * stops.
+ * Reads a connection's bytes, and frames and dispatches its packets.
  */
 @RunsOn(RunsOn.Kind.WIRE)
-final class PacketInput extends InputStream {
+final class PacketInput {
 
 	private static final int BUFFER = 64 * 1024;
-
-	private static final byte[] NOTHING = {};
 
 	private final InputStream input;
 
@@ -48,12 +39,6 @@ final class PacketInput extends InputStream {
 	 */
 	private int dropped;
 
-	private byte[] forPaho = NOTHING;
-
-	private int given;
-
-	private boolean introduced;
-
 	PacketInput(InputStream input, PahoConnection connection, InboundPackets packets) {
 		this.input = input;
 		this.connection = connection;
@@ -62,74 +47,33 @@ final class PacketInput extends InputStream {
 		this.packets = packets;
 	}
 
-	@Override
-	public int available() {
-		return this.forPaho.length - this.given;
-	}
-
-	@Override
-	public int read() throws IOException {
-		if (available() == 0) {
-			await();
+	/** Returns when the connection has ended. */
+	void readAll() {
+		if (!this.connectionEnd.enterReader()) {
+			return;
 		}
-		return this.forPaho[this.given++] & 0xFF;
-	}
-
-	@Override
-	public int read(byte[] target, int offset, int length) throws IOException {
-		if (length == 0) {
-			return 0;
-		}
-		if (available() == 0) {
-			await();
-		}
-		int count = Math.min(length, available());
-		System.arraycopy(this.forPaho, this.given, target, offset, count);
-		this.given += count;
-		return count;
-	}
-
-	/**
-	 * Reads until there is something for Paho.
-	 */
-	private void await() throws IOException {
-		if (!this.introduced) {
-			this.introduced = true;
-			this.connection.paho().onReader();
-		}
-		boolean open = false;
-		if (this.connectionEnd.enterReader()) {
-			try {
-				open = pump();
-			}
-			finally {
-				this.connectionEnd.leaveReader();
-			}
-		}
-		if (!open) {
-			this.connection.paho().awaitStarted();
-			throw new EOFException("The connection has ended");
-		}
-	}
-
-	private boolean pump() throws SocketTimeoutException {
 		try {
 			while (!this.connectionEnd.isCut()) {
-				if (dispatch()) {
-					return true;
-				}
-				int count = this.input.read(this.buffer, this.end, this.buffer.length - this.end);
-				if (count < 0) {
-					this.connection.lost(new EOFException("The broker closed the socket"));
-					return false;
-				}
-				this.end += count;
-				this.packets.arrived();
+				read();
 			}
 		}
+		finally {
+			this.connectionEnd.leaveReader();
+		}
+	}
+
+	private void read() {
+		try {
+			int count = this.input.read(this.buffer, this.end, this.buffer.length - this.end);
+			if (count < 0) {
+				throw new EOFException("The broker closed the socket");
+			}
+			this.end += count;
+			this.packets.arrived();
+			dispatch();
+		}
 		catch (SocketTimeoutException ex) {
-			// Lets Paho check its state and come back.
-			throw ex;
+			// The caller checks whether the connection was cut.
 		}
 		catch (IOException ex) {
 			this.connection.lost(ex);
@@ -137,7 +81,6 @@ final class PacketInput extends InputStream {
 		catch (RuntimeException | Error ex) {
 			this.connection.lost(new IOException("The socket could not be read: " + ex.getClass().getName(), ex));
 		}
-		return false;
 	}
 
 	/**
@@ -145,9 +88,8 @@ final class PacketInput extends InputStream {
 	 * next one. Once the connection is ending the bytes are read and dropped: a socket
 	 * that is closed with unread bytes resets the connection, and the peer may lose our
 	 * last packets.
-	 * @return whether there is something for Paho
 	 */
-	private boolean dispatch() {
+	private void dispatch() {
 		int size = PacketFrames.INCOMPLETE;
 		try {
 			while (!this.connectionEnd.isDecided()) {
@@ -162,14 +104,9 @@ final class PacketInput extends InputStream {
 					break;
 				}
 				int next = this.start + kept;
-				byte[] answer = this.packets.dispatch(this.buffer, this.start, next, surplus);
+				this.packets.dispatch(this.buffer, this.start, next, surplus);
 				this.start = next;
 				this.dropped = 0;
-				if (answer.length != 0) {
-					this.forPaho = answer;
-					this.given = 0;
-					return true;
-				}
 			}
 		}
 		catch (MalformedPacketException ex) {
@@ -183,7 +120,6 @@ final class PacketInput extends InputStream {
 			size = PacketFrames.INCOMPLETE;
 		}
 		makeRoom(size);
-		return false;
 	}
 
 	/**

@@ -54,7 +54,7 @@ final class PacketQueue {
 	private volatile @Nullable Thread writer;
 
 	/**
-	 * From now on packets of ours are taken.
+	 * From now on all packets are taken.
 	 */
 	void open() {
 		this.lock.lock();
@@ -146,8 +146,7 @@ final class PacketQueue {
 	}
 
 	/**
-	 * Appends packets of Paho, the first of which is the CONNECT and comes before the
-	 * CONNACK.
+	 * Appends a CONNECT or an AUTH, which may come before the CONNACK.
 	 * @param packets whole packets
 	 * @return whether they were taken
 	 */
@@ -290,7 +289,7 @@ final class PacketQueue {
 
 	private enum State {
 
-		/** Only Paho's CONNECT may pass. */
+		/** Only CONNECT and AUTH may pass. */
 		HANDSHAKE,
 
 		/** The CONNACK has come. */

@@ -4,8 +4,10 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerAddress;
@@ -17,22 +19,20 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.transport.codec.Breaches;
 import io.gobridge.mqtt.transport.socket.HostAddresses;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
+import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 
 /**
- * Dials the broker of one session with Eclipse Paho, a fresh client for every attempt.
+ * Dials the broker of one session. Eclipse Paho supplies the options and encodes the MQTT
+ * 5 CONNECT; everything else is read and written here.
  * <p>
- * Paho opens the socket, sends the CONNECT and provides the thread that reads; everything
- * that follows the CONNACK is read and written here. So what Paho does with an
- * acknowledgement, a refused packet, a topic alias or a dead peer does not matter.
- * <p>
- * Threads, all daemons: {@code gobridge-mqtt-<session>-reader}, {@code -writer},
- * {@code -paho-sender} and {@code -paho-callback} for each connection, the last two idle;
- * {@code -timer} for the session, and {@code -credentials} if the application is asked
- * for them. No method here waits. All connections must be closed before this is; those
+ * Threads, all daemons: {@code gobridge-mqtt-<session>-reader} and {@code -writer} for
+ * each connection, {@code -credentials} while the application is asked for them, and
+ * {@code -closer} while its socket is closed or its code interrupted. Only
+ * {@link #tryCustomizers} waits. All connections must be closed before this is; those
  * that are ending still end within their bounds.
  * <p>
- * Nothing here refers to a class of Paho, so that creating a connector loads none: Paho's
- * jar is signed, and the first class from it has all signatures verified.
+ * Creating a connector must load no class of Paho: Paho's jar is signed, and the first
+ * class from it has all signatures verified.
  */
 public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable {
 
@@ -44,7 +44,10 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 
 	private final List<MqttConnectionOptionsCustomizer> customizers;
 
-	private final WireTimer timer;
+	/** A session's attempts may overlap, but call its customizers one at a time. */
+	private final Mutex customizing = new Mutex();
+
+	private final ConnectionThreads threads;
 
 	private final HostAddresses addresses;
 
@@ -74,37 +77,37 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 		this.clock = clock;
 		this.network = network;
 		this.customizers = List.copyOf(customizers);
-		this.timer = new WireTimer(this.threadPrefix + "-timer");
+		this.threads = new ConnectionThreads(this.threadPrefix);
 		this.addresses = new HostAddresses(InetAddress::getAllByName, clock);
-		this.identities = Threads.pool(1, Duration.ofSeconds(1), (task) -> Threads
+		this.identities = Threads.pool(1, Duration.ofMillis(1), (task) -> Threads
 			.daemon(this.threadPrefix + "-credentials", PahoBrokerConnector.class.getClassLoader(), task));
 	}
 
 	/**
 	 * {@inheritDoc}
 	 * <p>
-	 * An address or option that Paho rejects ends the attempt, like a broker that cannot
-	 * be reached.
+	 * An option that Paho rejects ends the attempt, like a broker that cannot be reached.
 	 */
 	@Override
 	public BrokerConnection connect(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
-		PahoConnection connection = new PahoConnection(this.threadPrefix, request, identifiers, listener, this.clock,
-				this.timer, this.addresses, this.network, this.identities);
+		PahoConnection connection = new PahoConnection(this.threads, request, identifiers, listener, this.clock,
+				this.addresses, this.network, this.identities);
 		connection.boundAttempt();
 		if (this.closed) {
 			connection.attemptFailed(new IllegalStateException("The connector was closed"), false);
 		}
 		else {
-			connection.identification()
-				.begin(() -> this.timer.execute(() -> connection.dial(this.session, this.customizers, this.breaches)));
+			this.threads.startReader(connection, () -> connection.run(this.session,
+					(identity) -> this.customizing.get(() -> options(request, identity)), this.breaches));
 		}
 		return connection;
 	}
 
 	/**
 	 * Tries the customizers once before anything is dialled: one that throws now would
-	 * throw at every attempt.
+	 * throw at every attempt. They may block, so the calling thread must serve no other
+	 * provided session.
 	 * @param request what would be dialled
 	 * @throws CustomizerFailedException if one of them throws
 	 */
@@ -113,12 +116,16 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 			return;
 		}
 		ConnectRequest first = request.get();
-		ConnectOptions.customized(this.session, first, BrokerAddress.parse(first.uri()),
-				(options) -> ConnectOptions.setCredentials(options, Identification.known(first)), this.customizers);
+		options(first, (options) -> ConnectOptions.setCredentials(options, Identification.known(first)));
+	}
+
+	private MqttConnectionOptions options(ConnectRequest request, Consumer<MqttConnectionOptions> identity) {
+		return ConnectOptions.customized(this.session, request, BrokerAddress.parse(request.uri()), identity,
+				this.customizers);
 	}
 
 	/**
-	 * Takes no new attempts. The timer thread ends soon after the last connection.
+	 * Takes no new attempts.
 	 */
 	@Override
 	public void close() {

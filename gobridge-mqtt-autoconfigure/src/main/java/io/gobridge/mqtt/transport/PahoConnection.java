@@ -8,9 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
+import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.runtime.WireThreads;
 import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnection;
@@ -29,7 +32,6 @@ import io.gobridge.mqtt.transport.codec.OutboundBuffer;
 import io.gobridge.mqtt.transport.codec.PacketEncoder;
 import io.gobridge.mqtt.transport.codec.PacketFrames;
 import io.gobridge.mqtt.transport.codec.PacketType;
-import io.gobridge.mqtt.transport.codec.PlainConnect;
 import io.gobridge.mqtt.transport.codec.PublishDecoder;
 import io.gobridge.mqtt.transport.socket.HostAddresses;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
@@ -42,7 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection, from the attempt to its end, with a Paho client of its own.
+ * One connection, from the attempt to its end, with two threads. The reader first opens
+ * the socket, and then starts the writer.
  */
 final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
@@ -62,15 +65,13 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private static final Duration THREAD_CHECK = Duration.ofSeconds(1);
 
-	private final String threadPrefix;
+	private final ConnectionThreads threads;
 
 	private final ConnectRequest request;
 
 	private final ConnectionListener listener;
 
 	private final SessionClock clock;
-
-	private final WireTimer timer;
 
 	private final HostAddresses addresses;
 
@@ -91,8 +92,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private final Identification identification;
 
-	private volatile @Nullable PahoClient paho;
-
 	private volatile @Nullable Future<?> attemptTimeout;
 
 	private volatile @Nullable Future<?> keepAliveCheck;
@@ -112,34 +111,37 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private volatile boolean up;
 
-	PahoConnection(String threadPrefix, ConnectRequest request, PacketIdentifiers identifiers,
-			ConnectionListener listener, SessionClock clock, WireTimer timer, HostAddresses addresses,
-			NetworkSettings network, ThreadPoolExecutor identities) {
-		this.threadPrefix = threadPrefix;
+	/** Reader only. */
+	private boolean connectSent;
+
+	PahoConnection(ConnectionThreads threads, ConnectRequest request, PacketIdentifiers identifiers,
+			ConnectionListener listener, SessionClock clock, HostAddresses addresses, NetworkSettings network,
+			ThreadPoolExecutor identities) {
+		this.threads = threads;
 		this.request = request;
 		this.encoder = PacketEncoder.of(request.protocol());
 		this.listener = listener;
 		this.clock = clock;
-		this.timer = timer;
 		this.addresses = addresses;
 		this.network = network;
 		this.keepAlive = new KeepAlive(clock);
 		this.subscriptions = new PendingSubscriptions(identifiers);
-		this.end = new ConnectionEnd(listener, timer, this::cleanUp);
-		this.identification = new Identification(this, request, identities, timer);
+		this.end = new ConnectionEnd(listener, (task) -> threads.start(this, "closer", task), this::cleanUp);
+		this.identification = new Identification(this, request, identities);
 	}
 
 	/**
-	 * Begins the attempt, or ends it if Paho rejects an option. Called once, by the timer
-	 * thread, so that Paho's threads inherit its daemon status and do not keep the
-	 * process alive.
+	 * Connects, and reads until the connection has ended. This is the reader's task.
+	 * @param customized creates the options, given what adds the client's identity
 	 * @param breaches what the broker has broken before
 	 */
-	void dial(String session, List<MqttConnectionOptionsCustomizer> customizers, Breaches breaches) {
+	void run(String session, Function<Consumer<MqttConnectionOptions>, MqttConnectionOptions> customized,
+			Breaches breaches) {
 		try {
-			BrokerAddress address = BrokerAddress.parse(this.request.uri());
-			MqttConnectionOptions options = ConnectOptions.customized(session, this.request, address,
-					this.identification::applyTo, customizers);
+			if (this.end.isDecided() || !this.identification.begin()) {
+				return;
+			}
+			MqttConnectionOptions options = customized.apply(this.identification::applyTo);
 			if ((options.getUserName() != null || options.getPassword() != null)
 					&& !this.request.allowPlaintextCredentials()) {
 				// The settings were checked at the start; a customizer may have added
@@ -147,16 +149,15 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 				BrokerAddress.checkSafeForCredentials(this.request.uri(), session);
 			}
 			if (!this.end.isDecided()) {
-				connect(session, options, address, breaches);
+				connect(session, options, breaches);
 			}
 		}
-		catch (MqttException | RuntimeException | OutOfMemoryError ex) {
+		catch (MqttException | RuntimeException | Error ex) {
 			attemptFailed(ex, false);
 		}
 	}
 
-	private void connect(String session, MqttConnectionOptions options, BrokerAddress address, Breaches breaches)
-			throws MqttException {
+	private void connect(String session, MqttConnectionOptions options, Breaches breaches) throws MqttException {
 		this.keepAliveSeconds = options.getKeepAliveInterval();
 		this.identification.sent(options.getAuthMethod());
 		PacketFrames frames = PacketFrames.of(this.request, options.getMaximumPacketSize(), breaches);
@@ -166,15 +167,14 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		PublishDecoder decoder = new PublishDecoder(session, this.request.protocol(), this.request.maxPayloadSize(),
 				this.listener, breaches);
 		InboundPackets packets = new InboundPackets(this, frames, decoder, this.listener, breaches);
-		WireModule module = new WireModule(session, this, address, options, packets,
-				PlainConnect.of(this.request, options));
-		PahoClient client = new PahoClient(this.threadPrefix, address.uri(), this.request.clientId(), module);
-		this.paho = client;
-		if (this.end.isCut()) {
-			// The thread that cut may have looked for it too early.
-			return;
+		byte[] connect = ConnectOptions.packet(this.request, options);
+		Transport transport = new SocketOpener(session, this, BrokerAddress.parse(this.request.uri()), options).open();
+		if (transport != null && !this.end.isCut()) {
+			WireThreads.enter();
+			startWriter(transport);
+			this.connectSent = sendForeign(connect);
+			new PacketInput(transport.input(), this, packets).readAll();
 		}
-		client.connect(options, null, client);
 	}
 
 	/**
@@ -182,8 +182,9 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 */
 	void boundAttempt() {
 		Duration bound = this.request.connectTimeout();
-		this.attemptTimeout = this.timer.after(bound, () -> this.end
-			.cut(Disconnections.timedOut(bound, this.identification.isAsking(), this.tunnelOpen ? null : this.proxy)));
+		this.attemptTimeout = ProcessTimer.after(bound, () -> this.end.cut(this.threads.isHeldBack(this)
+				? Disconnections.notDialled()
+				: Disconnections.timedOut(bound, this.identification.isAsking(), this.tunnelOpen ? null : this.proxy)));
 	}
 
 	/** Failures name the proxy from now on. */
@@ -227,32 +228,22 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		return this.clock;
 	}
 
-	PahoClient paho() {
-		PahoClient client = this.paho;
-		if (client == null) {
-			throw new IllegalStateException("Not dialled yet");
-		}
-		return client;
+	boolean isConnectSent() {
+		return this.connectSent;
 	}
 
-	/**
-	 * The socket is open. Starts the writer.
-	 * @param transport the bytes
-	 */
-	void opened(Transport transport) {
-		Thread thread = Threads.daemon(this.threadPrefix + "-writer", null,
-				new WireWriter(this.queue, transport, this, LAST_WORDS));
-		Threads.start(thread);
-		this.threadCheck = this.timer.every(THREAD_CHECK.toNanos(), () -> checkThreads(thread));
-		paho().wakeUntilStarted(this.timer, 0);
+	private void startWriter(Transport transport) {
+		Thread reader = Thread.currentThread();
+		Thread writer = this.threads.start(this, "writer", new WireWriter(this.queue, transport, this, LAST_WORDS));
+		this.threadCheck = ProcessTimer.every(THREAD_CHECK.toNanos(), () -> checkThreads(reader, writer));
 	}
 
 	/**
 	 * Ends a connection whose reader or writer died without reporting it, as happens when
 	 * memory runs out. An orderly end gets two periods to finish first.
 	 */
-	private void checkThreads(Thread writer) {
-		boolean readerDied = paho().hasReaderDied();
+	private void checkThreads(Thread reader, Thread writer) {
+		boolean readerDied = !reader.isAlive();
 		// After the DISCONNECT the writer is done, and the close has a bound of its own.
 		boolean writerDied = !writer.isAlive() && !this.end.isDecided();
 		if (this.end.isReported()) {
@@ -277,7 +268,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		int seconds = (ordered != null) ? ordered : this.keepAliveSeconds;
 		if (seconds > 0) {
 			this.keepAlive.start(seconds);
-			Future<?> check = this.timer.every(this.keepAlive.period(), this::checkKeepAlive);
+			Future<?> check = ProcessTimer.every(this.keepAlive.period(), this::checkKeepAlive);
 			this.keepAliveCheck = check;
 			if (this.end.isCut()) {
 				// The thread that cut may have looked for it too early.
@@ -341,7 +332,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 			this.end.cut();
 			return;
 		}
-		this.timer.after(bound, this.end::cut);
+		ProcessTimer.after(bound, this.end::cut);
 	}
 
 	private void cleanUp() {
@@ -351,10 +342,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		this.subscriptions.close();
 		this.pings.forEach((ping) -> ping.answered().complete(null));
 		this.identification.end();
-		PahoClient client = this.paho;
-		if (client != null) {
-			client.releaseLater(this.timer, 0);
-		}
 	}
 
 	private static void cancel(@Nullable Future<?> future) {
@@ -364,7 +351,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	}
 
 	/**
-	 * Sends what Paho has written.
+	 * Sends a CONNECT or an AUTH, which may come before the CONNACK.
 	 * @param bytes whole packets
 	 * @return whether they are on their way
 	 */
@@ -503,7 +490,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	@Override
 	public void finished() {
 		// Closing it now could reset it, and take the last packets from the broker.
-		this.timer.after(SLOW_PEER, this.end::cut);
+		ProcessTimer.after(SLOW_PEER, this.end::cut);
 	}
 
 	@Override
@@ -517,7 +504,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 			return;
 		}
 		IOException exception = (cause instanceof IOException ex) ? ex : new IOException(cause);
-		this.timer.after(BROKEN_PIPE, () -> lost(exception));
+		ProcessTimer.after(BROKEN_PIPE, () -> lost(exception));
 	}
 
 	private record Ping(long bytesAhead, CompletableFuture<Void> answered) {

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.transport;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -18,15 +19,25 @@ import io.gobridge.mqtt.transport.socket.HostAddresses.SocketSource;
 import io.gobridge.mqtt.transport.socket.ProxyException;
 import io.gobridge.mqtt.transport.socket.ProxyServer;
 import io.gobridge.mqtt.transport.socket.ProxySettings;
+import io.gobridge.mqtt.transport.socket.TlsHandshake;
+import io.gobridge.mqtt.transport.socket.Transport;
 import io.gobridge.mqtt.transport.socket.Tunnel;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the socket to the broker for one connection attempt, directly or through a proxy.
- * TLS and WebSocket are added later. Runs on the thread that connects.
+ * Opens the socket to the broker for one connection attempt, directly or through a proxy,
+ * and adds TLS and WebSocket. Runs on the connection's reader.
+ * <p>
+ * Paho's network modules are not used. That for TLS fails on an IPv6 literal, and
+ * discards the parameters of the socket factory. That for WebSocket ends on a ping or a
+ * fragmented message.
  */
 final class SocketOpener {
+
+	/** Lets the reader notice the end even if a custom socket hangs in its close. */
+	private static final int CUSTOM_READ_TIMEOUT_MILLIS = 1000;
 
 	private final String session;
 
@@ -38,6 +49,8 @@ final class SocketOpener {
 
 	private final @Nullable SocketFactory custom;
 
+	private volatile boolean opening = true;
+
 	SocketOpener(String session, PahoConnection connection, BrokerAddress address, MqttConnectionOptions options) {
 		this.session = session;
 		this.connection = connection;
@@ -46,7 +59,40 @@ final class SocketOpener {
 		this.custom = options.getSocketFactory();
 	}
 
-	Socket open() throws IOException {
+	/** Returns {@code null} after a failure, which has ended the attempt. */
+	@Nullable Transport open() {
+		boolean inHandshake = false;
+		try {
+			Socket socket = openSocket();
+			socket.setTcpNoDelay(true);
+			// The attempt as a whole is bounded from outside.
+			socket.setSoTimeout(0);
+			if (this.address.tls()) {
+				inHandshake = true;
+				socket = TlsHandshake.run(socket, this.address, this.options,
+						this.connection.request().sslSocketFactory(), this.connection.network().alpn());
+				inHandshake = false;
+			}
+			Transport transport = this.address.webSocket() ? Transport.webSocket(socket, this.address,
+					this.options.getCustomWebSocketHeaders(), this.connection::nudgeWriter) : Transport.plain(socket);
+			if (this.custom != null) {
+				socket.setSoTimeout(CUSTOM_READ_TIMEOUT_MILLIS);
+			}
+			return transport;
+		}
+		catch (ProxyException ex) {
+			this.connection.end().cut(Disconnections.atProxy(ex, this.session));
+		}
+		catch (IOException | MqttException | RuntimeException ex) {
+			this.connection.attemptFailed(ex, inHandshake);
+		}
+		finally {
+			this.opening = false;
+		}
+		return null;
+	}
+
+	private Socket openSocket() throws IOException {
 		ProxySettings proxy = this.connection.network().proxy();
 		Tunnel tunnel = (proxy != null) ? proxy.select(this.address) : null;
 		return (tunnel != null) ? through(tunnel) : direct();
@@ -70,7 +116,8 @@ final class SocketOpener {
 	private Socket byName(UnknownHostException unknown) throws IOException {
 		Socket socket;
 		try {
-			socket = guarded(Objects.requireNonNullElseGet(this.custom, SocketFactory::getDefault).createSocket());
+			socket = guarded(Objects.requireNonNullElseGet(this.custom, SocketFactory::getDefault).createSocket(),
+					this.custom != null);
 		}
 		catch (SocketException ex) {
 			// The factory does not support unconnected sockets, so report the unknown
@@ -132,15 +179,26 @@ final class SocketOpener {
 
 	private Socket connect(SocketSource sockets, String host, int port) throws IOException {
 		return this.connection.addresses()
-			.connect(() -> guarded(sockets.createSocket()), host, port, this.options.getConnectionTimeout());
+			.connect(() -> guarded(sockets.createSocket(), plainFactory() != null), host, port,
+					this.options.getConnectionTimeout());
 	}
 
 	/**
 	 * Registers the socket to be closed when the connection is ended, even while the
-	 * socket is still connecting.
+	 * socket is still connecting. Closing the JDK's plain socket never blocks, and also
+	 * ends TLS on top of it. A custom socket may block, or continue to connect although
+	 * closed.
 	 */
-	private Socket guarded(Socket socket) throws IOException {
-		this.connection.end().guard((socket instanceof SSLSocket) ? () -> abort(socket) : socket);
+	private Socket guarded(Socket socket, boolean isCustom) throws IOException {
+		ConnectionEnd end = this.connection.end();
+		Thread reader = Thread.currentThread();
+		Closeable closing = (socket instanceof SSLSocket) ? () -> abort(socket) : socket;
+		end.guard(!isCustom ? socket : () -> end.closeAside(() -> {
+			if (this.opening) {
+				reader.interrupt();
+			}
+			closing.close();
+		}));
 		return socket;
 	}
 

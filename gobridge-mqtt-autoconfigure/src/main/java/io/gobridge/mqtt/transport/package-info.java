@@ -1,6 +1,6 @@
 /**
  * The connection to the broker, behind the interfaces of {@code session}. Eclipse Paho
- * supplies option types, the MQTT 5 CONNECT, and the threads that connect and read.
+ * supplies the options, and encodes the MQTT 5 CONNECT.
  */
 @NullMarked
 package io.gobridge.mqtt.transport;

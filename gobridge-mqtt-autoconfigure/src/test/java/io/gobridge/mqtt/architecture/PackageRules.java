@@ -179,10 +179,10 @@ final class PackageRules {
 			.dependOnClassesThat(resideInAPackage("org.eclipse.paho.."));
 	}
 
-	/** The facade has Paho's types and none of its clients: there is one connection. */
+	/** Paho's types are used, but none of its clients, which would start threads. */
 	static ArchRule noClientBesideTheTransport(String base) {
 		return noClasses().that()
-			.resideInAnyPackage(base + ".integration..", base + ".autoconfigure..")
+			.resideInAnyPackage(base + ".integration..", base + ".autoconfigure..", base + ".transport..")
 			.should()
 			.dependOnClassesThat(resideInAPackage("org.eclipse.paho..")
 				.and(resideInAPackage("..internal..").or(simpleName("MqttAsyncClient")).or(simpleName("MqttClient"))))

@@ -9,7 +9,7 @@ import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
 import io.gobridge.mqtt.transport.PahoHints;
-import io.gobridge.mqtt.transport.PahoLogger;
+import org.eclipse.paho.mqttv5.client.logging.JSR47Logger;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aot.hint.MemberCategory;
@@ -86,7 +86,7 @@ class RuntimeHintsTests {
 	@Test
 	void pahoFindsItsLoggerAndItsMessages() {
 		new PahoHints().registerHints(this.hints, getClass().getClassLoader());
-		assertThat(RuntimeHintsPredicates.reflection().onType(PahoLogger.class)).accepts(this.hints);
+		assertThat(RuntimeHintsPredicates.reflection().onType(JSR47Logger.class)).accepts(this.hints);
 		for (String name : List.of("org.eclipse.paho.mqttv5.client.internal.nls.logcat",
 				"org.eclipse.paho.mqttv5.common.nls.messages")) {
 			assertThat(ResourceBundle.getBundle(name)).isNotNull();

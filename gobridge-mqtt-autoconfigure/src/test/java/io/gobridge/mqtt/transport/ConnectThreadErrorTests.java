@@ -10,7 +10,7 @@ import io.gobridge.mqtt.session.Disconnection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 
-/** Tests an error on the thread from which Paho starts its other threads. */
+/** Tests an error on the thread that opens the socket. */
 class ConnectThreadErrorTests {
 
 	@Test

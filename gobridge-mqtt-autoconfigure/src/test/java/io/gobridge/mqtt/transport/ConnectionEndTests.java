@@ -170,7 +170,7 @@ class ConnectionEndTests {
 			.filteredOn((thread) -> thread.getName().startsWith("gobridge-mqtt-test-"))
 			.allMatch(Thread::isDaemon)
 			.extracting(Thread::getName)
-			.contains("gobridge-mqtt-test-reader", "gobridge-mqtt-test-writer", "gobridge-mqtt-test-timer");
+			.contains("gobridge-mqtt-test-reader", "gobridge-mqtt-test-writer");
 	}
 
 	@Test

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
@@ -20,9 +19,6 @@ import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.Disconnection.Kind;
 import io.gobridge.mqtt.session.SubscriptionRequest;
-import io.gobridge.mqtt.transport.codec.OutboundBuffer;
-import io.gobridge.mqtt.transport.codec.PacketEncoder;
-import io.gobridge.mqtt.transport.codec.PropertyCursor;
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.MqttCallback;
@@ -222,14 +218,6 @@ class PahoHazardTests {
 			return peer.expectPublish().topic().isEmpty();
 		});
 		end(client, peer);
-	}
-
-	@Test
-	void h3PahoItselfSeesNoTopicAliasMaximum() throws Exception {
-		OutboundBuffer out = new OutboundBuffer(16);
-		PacketEncoder.connAck(out, true, 0);
-		assertThat(IntStream.range(0, out.size()).mapToObj((i) -> out.array()[i]))
-			.doesNotContain((byte) PropertyCursor.TOPIC_ALIAS_MAXIMUM);
 	}
 
 	@Test

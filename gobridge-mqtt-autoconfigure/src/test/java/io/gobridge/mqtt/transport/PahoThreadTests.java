@@ -27,8 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Whatever ends a connection, in whatever state, all threads end, Paho's and ours, and
- * nothing is printed.
+ * Whatever ends a connection, in whatever state, all threads end, and nothing is printed.
  */
 @Tag("slow")
 class PahoThreadTests {
@@ -64,8 +63,7 @@ class PahoThreadTests {
 			.stream()
 			.filter((thread) -> !this.earlier.contains(thread))
 			.map(Thread::getName)
-			.filter((name) -> name.startsWith("MQTT ")
-					|| (name.startsWith("gobridge-mqtt-test-") && !name.endsWith("-timer")))
+			.filter((name) -> name.startsWith("MQTT ") || name.startsWith("gobridge-mqtt-test-"))
 			.collect(Collectors.toCollection(TreeSet::new));
 	}
 
@@ -130,7 +128,7 @@ class PahoThreadTests {
 			List<BrokerConnection> connections = new ArrayList<>();
 			List<RecordingListener> listeners = cycle(Requests.to(broker.url()).build(), connections::add);
 			listeners.forEach(RecordingListener::awaitConnected);
-			assertThat(threads()).hasSizeGreaterThan(3);
+			assertThat(threads()).containsExactly("gobridge-mqtt-test-reader", "gobridge-mqtt-test-writer");
 			connections.forEach((connection) -> connection.close(Duration.ofSeconds(5), 0));
 			listeners.forEach((listener) -> assertThat(listener.awaitClosed().kind()).isEqualTo(Kind.CLOSED));
 		}

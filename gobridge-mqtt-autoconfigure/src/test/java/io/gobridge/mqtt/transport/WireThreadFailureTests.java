@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.PacketIdentifiers;
@@ -72,7 +73,7 @@ class WireThreadFailureTests {
 	@Test
 	void periodicTaskSurvivesAnError() {
 		AtomicInteger runs = new AtomicInteger();
-		Future<?> task = new WireTimer("failing-timer").every(1_000_000, () -> {
+		Future<?> task = ProcessTimer.every(1_000_000, () -> {
 			if (runs.incrementAndGet() == 1) {
 				throw new InternalError("simulated");
 			}

@@ -131,24 +131,6 @@ public final class PacketEncoder {
 	}
 
 	/**
-	 * Encodes the CONNACK that Paho gets to see: no limit of the broker, no topic alias,
-	 * and a Server Keep Alive of 0, because limits, aliases and pings are ours.
-	 * @param out the buffer to write to
-	 * @param sessionPresent whether the broker resumed a session
-	 * @param reasonCode the reason code of the broker
-	 */
-	public static void connAck(OutboundBuffer out, boolean sessionPresent, int reasonCode) {
-		out.ensureCapacity(8);
-		out.put(PacketType.CONNACK << 4);
-		out.put(6);
-		out.put(sessionPresent ? 1 : 0);
-		out.put(reasonCode);
-		out.put(3);
-		out.put(PropertyCursor.SERVER_KEEP_ALIVE);
-		out.putTwo(0);
-	}
-
-	/**
 	 * Encodes a SUBSCRIBE. The caller has to know whether No Local is allowed for a
 	 * filter.
 	 * @param out the buffer to write to

@@ -28,7 +28,6 @@ import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
-import org.eclipse.paho.mqttv5.common.packet.MqttConnAck;
 import org.eclipse.paho.mqttv5.common.packet.MqttPublish;
 import org.eclipse.paho.mqttv5.common.packet.MqttSubscribe;
 import org.eclipse.paho.mqttv5.common.packet.MqttWireMessage;
@@ -171,17 +170,6 @@ class IndependentCodecTests {
 			.decode(written((out) -> PacketEncoder.MQTT_5.unsubscribe(out, 301, List.of("a/#", "$share/g/b"))));
 		assertThat(decoded.variableHeader().messageId()).isEqualTo(301);
 		assertThat(decoded.payload().topics()).containsExactly("a/#", "$share/g/b");
-	}
-
-	@Test
-	void pahoDecodesTheConnAckForIt() throws Exception {
-		MqttConnAck decoded = (MqttConnAck) MqttWireMessage
-			.createWireMessage(written((out) -> PacketEncoder.connAck(out, true, 0)));
-		assertThat(decoded.getSessionPresent()).isTrue();
-		assertThat(decoded.getReturnCode()).isZero();
-		assertThat(decoded.getProperties().getServerKeepAlive()).isZero();
-		assertThat(decoded.getProperties().getTopicAliasMaximum()).isNull();
-		assertThat(decoded.getProperties().getReceiveMaximum()).isNull();
 	}
 
 	@Test

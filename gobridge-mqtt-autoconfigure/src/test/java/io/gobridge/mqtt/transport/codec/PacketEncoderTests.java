@@ -81,12 +81,6 @@ class PacketEncoderTests {
 	}
 
 	@Test
-	void theConnAckForPahoHasNoLimitOfTheBroker() {
-		assertThat(hex((out) -> PacketEncoder.connAck(out, true, 0))).isEqualTo("200601000313" + "0000");
-		assertThat(hex((out) -> PacketEncoder.connAck(out, false, 0x87))).isEqualTo("200600870313" + "0000");
-	}
-
-	@Test
 	void lengthsAtTheirBoundaries() {
 		// Remaining Length takes 1, 2, 3 and 4 bytes: 4 bytes of it are not payload.
 		for (int length : new int[] { 4, 127, 128, 16_383, 16_384, 2_097_151, 2_097_152 }) {
