@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.benchmarks.SiteDeployment.Instance;
 
 /**
- * Measures the resources that sessions from a topology provider use while idle, and how
- * long a standby takes to take them over.
+ * Measures the resources that sessions from a topology provider use while idle and at
+ * their peak, and how long a standby takes to take them over.
  */
 final class SessionCountComparison {
 
@@ -20,6 +20,8 @@ final class SessionCountComparison {
 
 	private final List<String> changes = new ArrayList<>();
 
+	private final List<String> peaks = new ArrayList<>();
+
 	SessionCountComparison(Testbed testbed) {
 		this.testbed = testbed;
 	}
@@ -28,9 +30,7 @@ final class SessionCountComparison {
 		for (Setup setup : List.of(Setup.PRESET, Setup.REPLICATED)) {
 			if (this.testbed.options().includes(setup.name())) {
 				for (int sessions : this.testbed.options().sessions()) {
-					try (SiteDeployment sites = new SiteDeployment(this.testbed, setup.withEndpoints(), sessions)) {
-						measure(sites, "| `" + setup.name() + "` | " + sessions + " |");
-					}
+					compare(setup, sessions);
 				}
 			}
 		}
@@ -39,6 +39,16 @@ final class SessionCountComparison {
 		print("Provided sessions: until all are subscribed",
 				"After the launch | After a stop of the leader | That stop takes | Handed over while connected | After a kill",
 				this.changes);
+		print("Provided sessions: the successor of a leader that is killed under traffic",
+				"Until all are subscribed | Most threads | Most resident memory", this.peaks);
+	}
+
+	private void compare(Setup setup, int sessions) throws Exception {
+		for (Setup build : this.testbed.options().withBaseline(setup)) {
+			try (SiteDeployment sites = new SiteDeployment(this.testbed, build.withEndpoints(), sessions)) {
+				measure(sites, "| `" + build.name() + "` | " + sessions + " |");
+			}
+		}
 	}
 
 	private void measure(SiteDeployment sites, String row) throws Exception {
@@ -65,24 +75,44 @@ final class SessionCountComparison {
 		sites.awaitLead(second);
 		double handover = secondsSince(stopped);
 		sites.verify();
-		this.changes.add(String.format(Locale.ROOT, "%s %.1f s | %.1f s | %.1f s | %d | %s |", row, start, handover,
-				stop.get(), sites.directTakeovers(), spread(kills(sites, second), "s")));
-	}
+		String stops = String.format(Locale.ROOT, "%s %.1f s | %.1f s | %.1f s | %d | ", row, start, handover,
+				stop.get(), sites.directTakeovers());
 
-	private double[] kills(SiteDeployment sites, Instance first) throws Exception {
-		double[] seconds = new double[this.testbed.options().kills()];
-		Instance leader = first;
-		for (int kill = 0; kill < seconds.length; kill++) {
+		double[] kills = new double[this.testbed.options().kills()];
+		Instance leader = second;
+		for (int kill = 0; kill < kills.length; kill++) {
 			Instance standby = sites.startStandby();
-			this.testbed.note("Killing %s", leader.name());
-			long killed = System.nanoTime();
-			leader.process().kill();
-			sites.awaitLead(standby);
-			seconds[kill] = secondsSince(killed);
+			kills[kill] = kill(sites, leader, standby);
 			sites.verify();
 			leader = standby;
 		}
-		return seconds;
+		this.changes.add(stops + spread(kills, "s") + " |");
+		this.peaks.add(row + killUnderTraffic(sites, leader));
+	}
+
+	/** Returns the seconds until the standby leads all sessions. */
+	private double kill(SiteDeployment sites, Instance leader, Instance standby) throws Exception {
+		this.testbed.note("Killing %s", leader.name());
+		long killed = System.nanoTime();
+		leader.process().kill();
+		sites.awaitLead(standby);
+		return secondsSince(killed);
+	}
+
+	private String killUnderTraffic(SiteDeployment sites, Instance leader) throws Exception {
+		Instance standby = sites.startStandby();
+		long margin = this.testbed.options().common().runTime().toMillis();
+		try (Peak threads = new Peak(() -> standby.process().status("Threads"))) {
+			double seconds = sites.underTraffic(() -> {
+				Thread.sleep(margin);
+				double takeover = kill(sites, leader, standby);
+				Thread.sleep(margin);
+				return takeover;
+			});
+			sites.verify();
+			return String.format(Locale.ROOT, " %.1f s | %,d | %,d MiB |", seconds, threads.finish(),
+					standby.process().status("VmHWM") >> 10);
+		}
 	}
 
 	/** Measures the idle instances, and returns the result table's cells for each. */

@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -82,14 +84,30 @@ final class SiteDeployment implements AutoCloseable {
 				() -> instance.process().ask(state) == this.sessions);
 	}
 
-	/** Sends each session a reading, and waits for the rows. */
-	void verify() throws Exception {
+	/** Sends each session a reading every second, for as long as an action runs. */
+	<T> T underTraffic(Callable<T> action) throws Exception {
+		FutureTask<T> running = new FutureTask<>(action);
+		publishToAll();
+		new Thread(running, "under-traffic").start();
+		while (!running.isDone()) {
+			Thread.sleep(1000);
+			publishToAll();
+		}
+		return running.get();
+	}
+
+	private void publishToAll() throws Exception {
 		try (ReadingPublisher publisher = new ReadingPublisher(this.broker.port())) {
 			for (int site = 0; site < this.sessions; site++) {
 				publisher.reading(SiteSessions.PREFIX + site, ++this.published);
 			}
 			publisher.awaitConfirmations();
 		}
+	}
+
+	/** Sends each session a reading, and waits for the rows of all readings so far. */
+	void verify() throws Exception {
+		publishToAll();
 		Await.until("a row from each session; see " + this.directory,
 				() -> this.table.count(1, this.published).missing() == 0);
 	}
