@@ -33,15 +33,16 @@ public abstract class FencedTable implements AutoCloseable {
 	}
 
 	/**
-	 * Inserts a row into the inbox. The fence then requires that row, so the next
-	 * statement notices if a failover has lost it.
+	 * Inserts rows into the inbox. The fence then requires the row with this file and
+	 * offset, so the next statement notices if a failover has lost it.
+	 * @param values the arguments before those of the fence
 	 */
-	protected final void insertFenced(String statement, long file, long at, byte[] content) throws IOException {
+	protected final void insertFenced(String statement, long file, long at, Object[] values) throws IOException {
 		// FOR UPDATE locks the lease, so a takeover waits for this commit and the next
 		// leader sees the inserted row.
 		fenced((fence) -> {
 			OptionalInt rows = this.connection.insert(statement + fence.condition() + " FOR UPDATE",
-					fence.arguments(file, at, content));
+					fence.arguments(values));
 			return rows.isPresent() ? rows.getAsInt() > 0 : confirmRow(fence.withRow(file, at));
 		});
 		this.lease.wrote(file, at);

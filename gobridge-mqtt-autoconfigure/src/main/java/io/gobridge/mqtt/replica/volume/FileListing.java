@@ -28,10 +28,19 @@ final class FileListing {
 	private static final int FORMAT = 1;
 
 	/**
-	 * The most ranges that one DELETE covers. Storing new messages waits for that
-	 * statement, and on MariaDB the renewal of the lease does too.
+	 * The most ranges that one DELETE covers, if they may be large. Storing new messages
+	 * waits for that statement, and on MariaDB the renewal of the lease does too.
 	 */
 	private static final int MAX_JOINED = 8;
+
+	/** The largest file whose overwrite counts as small. */
+	private static final int SMALL_BYTES = 16 << 10;
+
+	/**
+	 * How many superseded files and listings wait for their deletion after small
+	 * overwrites. Deleting them at once would cost each checkpoint two more commits.
+	 */
+	private static final int MAX_SUPERSEDED = 64;
 
 	private final Map<String, StoredFile> files = new TreeMap<>();
 
@@ -57,6 +66,12 @@ final class FileListing {
 	private long listingNumber;
 
 	private boolean changed;
+
+	/** Whether the unstored changes include more than small overwrites. */
+	private boolean majorChange;
+
+	/** Whether all unneeded rows were left by small overwrites. */
+	private boolean onlySuperseded;
 
 	/**
 	 * Reads the newest listing.
@@ -126,6 +141,7 @@ final class FileListing {
 		delete(name);
 		this.files.put(name, file);
 		this.changed = true;
+		this.majorChange = true;
 	}
 
 	/** Returns whether there was such a file. */
@@ -133,13 +149,17 @@ final class FileListing {
 		StoredFile file = this.files.remove(name);
 		if (file != null) {
 			drop(file.number);
+			this.majorChange = true;
 		}
 		return file != null;
 	}
 
 	void replace(StoredFile file, byte[] content) {
+		boolean smallOverwrite = file.size <= content.length && content.length <= SMALL_BYTES;
 		drop(file.number);
 		file.replace(++this.lastNumber, content);
+		file.content = smallOverwrite ? content : null;
+		this.majorChange |= !smallOverwrite;
 	}
 
 	private void drop(long number) {
@@ -161,12 +181,18 @@ final class FileListing {
 		this.dropped.forEach((number) -> this.unneeded.put(number, number));
 		this.dropped.clear();
 		this.changed = false;
+		this.onlySuperseded &= !this.majorChange;
+		this.majorChange = false;
 		FieldWriter fields = new FieldWriter(256).writeInt(FORMAT).writeInt(this.files.size());
 		this.files.forEach((name, file) -> {
 			fields.writeText(name).writeLong(file.number);
 			file.renumbered = false;
 		});
 		return new FrameTable.Row(this.listingNumber, fields.toByteArray());
+	}
+
+	boolean isDeletionDue() {
+		return !this.onlySuperseded || this.unneeded.size() >= MAX_SUPERSEDED;
 	}
 
 	/**
@@ -180,10 +206,11 @@ final class FileListing {
 		// DELETE would span a wide gap of already deleted rows.
 		needed.add(0L);
 		NavigableMap<Long, Long> ranges = new TreeMap<>();
+		int most = this.onlySuperseded ? MAX_SUPERSEDED : MAX_JOINED;
 		int joined = 0;
 		for (Map.Entry<Long, Long> range : this.unneeded.entrySet()) {
 			Map.Entry<Long, Long> before = ranges.lastEntry();
-			if (before != null && joined < MAX_JOINED && needed.subSet(before.getValue(), range.getKey()).isEmpty()) {
+			if (before != null && joined < most && needed.subSet(before.getValue(), range.getKey()).isEmpty()) {
 				ranges.put(before.getKey(), range.getValue());
 				joined++;
 			}
@@ -193,6 +220,7 @@ final class FileListing {
 			}
 		}
 		this.unneeded.clear();
+		this.onlySuperseded = true;
 		return ranges;
 	}
 

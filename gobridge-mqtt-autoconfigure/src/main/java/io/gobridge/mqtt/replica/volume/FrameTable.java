@@ -52,6 +52,12 @@ final class FrameTable extends FencedTable {
 			+ ROW_BYTES + ") FROM GOBRIDGE_SESSION_LEASE, CAST(? AS BYTEA) AS WHOLE, "
 			+ "GENERATE_SERIES(0, OCTET_LENGTH(WHOLE) - 1, " + ROW_BYTES + ") AS N WHERE ";
 
+	/** An insert of several {@link #PIECE pieces}, for {@link BulkWrite#ARRAYS}. */
+	private static final String INSERT_PIECES = INTO
+			+ "SELECT INBOX_ID, PIECES.* FROM GOBRIDGE_SESSION_LEASE, (VALUES %s) AS PIECES WHERE ";
+
+	private static final String PIECE = "(CAST(? AS BIGINT), CAST(? AS BIGINT), CAST(? AS BYTEA))";
+
 	private static final String DELETE = "DELETE FROM GOBRIDGE_INBOX WHERE INBOX_ID = ? AND FILE_ID BETWEEN ? AND ? "
 			+ "AND EXISTS (SELECT 1 FROM GOBRIDGE_SESSION_LEASE WHERE ";
 
@@ -81,25 +87,69 @@ final class FrameTable extends FencedTable {
 
 	private final long inbox;
 
+	private @Nullable BulkWrite bulkWrite;
+
 	FrameTable(Lease lease) {
 		super(lease);
 		this.inbox = lease.fence().inbox();
 	}
 
+	private boolean insertsSeveralRows() throws IOException {
+		if (this.bulkWrite == null) {
+			this.bulkWrite = repeat(StatementRunner::database).tables().bulkWrite();
+		}
+		return this.bulkWrite == BulkWrite.ARRAYS;
+	}
+
+	/**
+	 * Stores the tails, and then the listing if there is one. Small pieces share one
+	 * commit where the database allows that.
+	 */
+	void store(List<StoredFile.Tail> tails, @Nullable Row listing) throws IOException {
+		List<StoredFile.Tail> pieces = new ArrayList<>(tails);
+		if (listing != null) {
+			pieces.add(new StoredFile.Tail(listing.key(), 0, listing.content()));
+		}
+		if (pieces.size() > 1 && pieces.stream().mapToLong((piece) -> piece.bytes().length).sum() <= ROW_BYTES
+				&& insertsSeveralRows()) {
+			insertTogether(pieces);
+			return;
+		}
+		for (StoredFile.Tail tail : tails) {
+			append(tail.file(), tail.at(), tail.bytes());
+		}
+		if (listing != null) {
+			insert(listing.key(), 0, listing.content());
+		}
+	}
+
+	private void insertTogether(List<StoredFile.Tail> pieces) throws IOException {
+		String statement = INSERT_PIECES.formatted(String.join(", ", Collections.nCopies(pieces.size(), PIECE)));
+		Object[] values = pieces.stream()
+			.flatMap((piece) -> Stream.<Object>of(piece.file(), piece.at(), piece.bytes()))
+			.toArray();
+		StoredFile.Tail last = pieces.get(pieces.size() - 1);
+		insertFenced(statement, last.file(), last.at(), values);
+	}
+
 	void append(long file, long at, byte[] bytes) throws IOException {
-		boolean split = bytes.length > ROW_BYTES
-				&& repeat(StatementRunner::database).tables().bulkWrite() == BulkWrite.ARRAYS;
+		boolean split = bytes.length > ROW_BYTES && insertsSeveralRows();
 		int most = split ? STATEMENT_BYTES : ROW_BYTES;
 		for (int from = 0; from < bytes.length; from += most) {
 			byte[] part = (bytes.length <= most) ? bytes
 					: Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + most));
-			insertFenced((part.length > ROW_BYTES) ? INSERT_ROWS : INSERT, file, at + from, part);
+			insert((part.length > ROW_BYTES) ? INSERT_ROWS : INSERT, file, at + from, part);
 		}
 	}
 
 	/** Stores the content as a single row, so that the write is atomic. */
 	void insert(long file, long at, byte[] content) throws IOException {
-		insertFenced(INSERT, file, at, content);
+		insert(INSERT, file, at, content);
+	}
+
+	private void insert(String statement, long file, long at, byte[] content) throws IOException {
+		Object[] values = { file, at, content };
+		insertFenced(statement, file, at, values);
 	}
 
 	/** Deletes the files with these numbers, and those between them. */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Stores the files of an inbox as rows of a database, for one tenure (this replica's time
  * as the leader). As on a disk, a change is kept in memory until it is synced. The
  * {@link WriteBack} stores unsynced changes after a tenth of a second. A file's bytes are
- * always stored before a {@link FileListing} that names the file. Safe for any thread.
+ * never stored later than a {@link FileListing} that names the file. Safe for any thread.
  */
 public final class InboxVolume {
 
@@ -165,7 +165,7 @@ public final class InboxVolume {
 	}
 
 	/**
-	 * Writes bytes in memory. Reads from the database first, unless the bytes are
+	 * Writes bytes in memory. May read from the database first, unless the bytes are
 	 * appended to a file whose size is known.
 	 */
 	void write(StoredFile file, long at, byte[] bytes) throws IOException {
@@ -203,6 +203,10 @@ public final class InboxVolume {
 
 	/** The first bytes of a file, and zeros beyond its end. */
 	private byte[] head(StoredFile file, long length) throws IOException {
+		byte[] known = this.lock.<byte @Nullable []>get(() -> file.content);
+		if (known != null) {
+			return Arrays.copyOf(known, Math.toIntExact(length));
+		}
 		long stored = Math.min(length, size(file));
 		return Arrays.copyOf((stored > 0) ? read(file, 0, stored).content() : new byte[0], Math.toIntExact(length));
 	}
@@ -219,7 +223,7 @@ public final class InboxVolume {
 			}
 			List<StoredFile.Tail> tails = new ArrayList<>(1);
 			this.lock.run(() -> file.drainTo(tails));
-			store(tails);
+			this.table.store(tails, null);
 		});
 	}
 
@@ -232,17 +236,14 @@ public final class InboxVolume {
 				this.listing.files().forEach((file) -> file.drainTo(tails));
 				return this.listing.drainChange();
 			});
-			store(tails);
-			if (names != null) {
-				this.table.insert(names.key(), 0, names.content());
-			}
+			this.table.store(tails, names);
 			this.lag.stored(writes);
 		});
 	}
 
-	private void store(List<StoredFile.Tail> tails) throws IOException {
-		for (StoredFile.Tail tail : tails) {
-			this.table.append(tail.file(), tail.at(), tail.bytes());
+	void deleteIfDue() throws IOException {
+		if (this.lock.get(this.listing::isDeletionDue)) {
+			deleteUnneeded();
 		}
 	}
 

@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A file of an {@link InboxVolume}, with the appended bytes that are not in the database
  * yet. Guarded by the volume's lock.
@@ -30,6 +32,12 @@ final class StoredFile {
 	 */
 	boolean renumbered;
 
+	/**
+	 * The whole content of a small file that was last overwritten, such as a checkpoint.
+	 * It saves the next overwrite a query.
+	 */
+	byte @Nullable [] content;
+
 	private final List<byte[]> unstored = new ArrayList<>();
 
 	private int unstoredBytes;
@@ -40,6 +48,7 @@ final class StoredFile {
 	}
 
 	void append(byte[] bytes) {
+		this.content = null;
 		this.unstored.add(bytes);
 		this.unstoredBytes += bytes.length;
 		this.size += bytes.length;

@@ -33,7 +33,7 @@ final class WriteBack {
 		this.lease = volume.lease;
 		this.queue = new SerialQueue("gobridge-mqtt-inbox-write-back",
 				SharedConnections.of(this.lease.dataSource()).writeBackPool());
-		Job deletion = new Job(Duration.ofSeconds(1), volume::deleteUnneeded);
+		Job deletion = new Job(Duration.ofSeconds(1), volume::deleteIfDue);
 		this.regular = new Job(Duration.ofMillis(100), () -> {
 			volume.sync();
 			deletion.request();

@@ -90,6 +90,26 @@ class FileListingTests {
 		assertThat(ranges).allSatisfy((first, last) -> assertThat(last - first).isLessThan(8));
 	}
 
+	@Test
+	void onlySmallOverwritesPostponeTheDeletion() {
+		StoredFile file = this.listing.create("progress-0");
+		this.listing.drainChange();
+
+		assertThat(isDueAfter(() -> this.listing.replace(file, new byte[100]))).isFalse();
+		assertThat(isDueAfter(() -> this.listing.replace(file, new byte[50]))).as("truncated").isTrue();
+		assertThat(isDueAfter(() -> this.listing.replace(file, new byte[100_000]))).as("large").isTrue();
+		assertThat(isDueAfter(() -> this.listing.create("segment"))).as("created").isTrue();
+		assertThat(isDueAfter(() -> this.listing.delete("segment"))).as("deleted").isTrue();
+	}
+
+	private boolean isDueAfter(Runnable change) {
+		change.run();
+		// A deletion between the change and its listing must not hide the change.
+		this.listing.drainUnneeded();
+		this.listing.drainChange();
+		return this.listing.isDeletionDue();
+	}
+
 	private static boolean covers(Map<Long, Long> ranges, long number) {
 		return ranges.entrySet().stream().anyMatch((range) -> range.getKey() <= number && number <= range.getValue());
 	}

@@ -29,6 +29,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests which rows an inbox's statements store and which locks they hold, with separate
@@ -104,7 +105,7 @@ class FrameTableTests {
 		Path directory = tenure.directory();
 		AtomicInteger steps = new AtomicInteger();
 		inbox.statements.atEachStatement(steps::incrementAndGet);
-		Files.write(directory.resolve("small"), new byte[1]);
+		Files.write(directory.resolve("small"), new byte[ROW]);
 		tenure.writeBack();
 		int small = steps.getAndSet(0);
 		Files.write(directory.resolve("large"), new byte[4 * ROW + 1]);
@@ -127,6 +128,32 @@ class FrameTableTests {
 	@EnumSource
 	void aFrameOfSeveralRowsDoesNotOvertakeATakeoverThatIsBeingCommitted(DatabaseKind kind) throws Exception {
 		assertDoesNotOvertake(kind, 2 * ROW);
+	}
+
+	/**
+	 * After the wait, PostgreSQL checks the fence again for each row of the statement.
+	 */
+	@Test
+	@EnabledIfPostgreSql
+	void piecesThatShareACommitAreAllStoredAfterWaitingForARenewal() throws Exception {
+		DataSource database = DatabaseKind.POSTGRESQL.create();
+		StoredInbox inbox = new StoredInbox(database, "client");
+		StoredInbox.Tenure tenure = inbox.takeOver();
+		Files.writeString(tenure.directory().resolve("a"), "first");
+		Files.writeString(tenure.directory().resolve("b"), "second");
+
+		try (Connection renewal = database.getConnection(); Statement renew = renewal.createStatement()) {
+			renewal.setAutoCommit(false);
+			renew.executeUpdate("UPDATE GOBRIDGE_SESSION_LEASE SET BEAT = BEAT + 1");
+			CompletableFuture<Void> pieces = CompletableFuture.runAsync(tenure::writeBack);
+			await().until(() -> !inbox.sql.queryForList("SELECT 1 FROM pg_locks WHERE NOT granted").isEmpty());
+			renewal.commit();
+			pieces.get();
+		}
+
+		Path next = inbox.takeOver().directory();
+		assertThat(Files.readString(next.resolve("a"))).isEqualTo("first");
+		assertThat(Files.readString(next.resolve("b"))).isEqualTo("second");
 	}
 
 	private static void assertDoesNotOvertake(DatabaseKind kind, int size) throws Exception {

@@ -243,7 +243,7 @@ public final class StoredInbox {
 		 * Deletes the rows of removed files, as {@link WriteBack} does in production.
 		 */
 		public void deleteUnneeded() {
-			unlessOver(InboxVolume::deleteUnneeded);
+			unlessOver(InboxVolume::deleteIfDue);
 		}
 
 		private void unlessOver(ThrowingConsumer<InboxVolume> work) {
