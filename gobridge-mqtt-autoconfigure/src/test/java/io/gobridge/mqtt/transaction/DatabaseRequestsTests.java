@@ -130,6 +130,13 @@ class DatabaseRequestsTests {
 				invokeMethod(table, "append", 1L, 0L, new byte[300 << 10]);
 			}
 		});
+		list("Small pieces of two files", ".*INSERT.*", (database) -> {
+			try (AutoCloseable table = (AutoCloseable) create("replica.volume.FrameTable", lease(database))) {
+				Object first = create("replica.volume.StoredFile$Tail", 1L, 0L, new byte[1]);
+				Object second = create("replica.volume.StoredFile$Tail", 2L, 0L, new byte[1]);
+				invokeMethod(table, "store", List.of(first, second), null);
+			}
+		});
 	}
 
 	private static Object search(RecordingDatabase database, DeadLetterFilter filter) {
