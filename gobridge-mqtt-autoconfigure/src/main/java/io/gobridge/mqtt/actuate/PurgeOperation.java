@@ -75,7 +75,7 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 	}
 
 	private @Nullable String objection(SessionMode mode, boolean discard) {
-		String prefix = SessionSettings.prefix(this.parts.name());
+		String prefix = this.parts.session().keys().common();
 		if (this.parts.provided() && this.parts.hasLeader()) {
 			return "Another instance would take the session over. Remove it from its provider, and see "
 					+ "docs/erasing-a-session.md";

@@ -29,6 +29,9 @@ final class ConnectTextCheck {
 	private static final String REMEDY = "Remove it; write a secret with printf or echo -n, "
 			+ "save a .env file with LF line ends, and double each backslash in a properties file.";
 
+	/** Begins each warning, since the keys of a provided session do not name it. */
+	private final String title;
+
 	private final String prefix;
 
 	private final SessionProtocol protocol;
@@ -40,11 +43,12 @@ final class ConnectTextCheck {
 	 * @param prefix the prefix of the session's properties
 	 */
 	ConnectTextCheck(String prefix, SessionProtocol protocol) {
-		this(prefix, protocol, ConcurrentHashMap.newKeySet());
+		this("", prefix, protocol, ConcurrentHashMap.newKeySet());
 	}
 
 	/** Creates a check that shares the subjects of its warnings with earlier checks. */
-	ConnectTextCheck(String prefix, SessionProtocol protocol, Set<String> warned) {
+	ConnectTextCheck(String title, String prefix, SessionProtocol protocol, Set<String> warned) {
+		this.title = title;
 		this.warned = warned;
 		this.prefix = prefix;
 		this.protocol = protocol;
@@ -120,7 +124,7 @@ final class ConnectTextCheck {
 
 	private void warn(String subject, @Nullable Finding finding) {
 		if (finding != null && this.warned.add(subject)) {
-			logger.warn("{} {}, which is likely to fail the connection. {}", subject, finding.problem(),
+			logger.warn("{} {}, which is likely to fail the connection. {}", this.title + subject, finding.problem(),
 					finding.remedy());
 		}
 	}

@@ -40,9 +40,8 @@ final class EngineFactory implements ProvidedSessions.Factory {
 		String name = settings.session().name();
 		SessionStore store = this.stores.of(settings).decorate(name, this.outboxDecorator);
 		SessionEngine engine = new SessionEngine(settings, store, SessionElections.of(settings, this.elections),
-				settings.provided() ? this.ports.forProvided(name) : this.ports);
+				this.ports);
 		if (settings.provided()) {
-			engine.degradations().useBareKeys();
 			engine.degradations().customerView().enable(engine.parts()::unlistedProblems);
 		}
 		this.reloads.follow(engine.session());

@@ -217,7 +217,7 @@ public final class GoBridgeMqttAutoConfiguration {
 		configured.forEach((each) -> all.enter(factory.create(each)));
 		if (mqttSessionNames.hasProvider()) {
 			EngineSettings blueprint = settings.blueprint();
-			mqttSessionStores.expect(blueprint, StoreInventoryConfiguration.applicationName(environment));
+			mqttSessionStores.expect(blueprint);
 			SessionAdmission admission = new SessionAdmission(settings::provided, mqttSessionNames::covers,
 					() -> mqttSessionStores.assignments().stream().map(StoreAssignment::settings).toList(),
 					properties.getTopology().getMaxSessions());

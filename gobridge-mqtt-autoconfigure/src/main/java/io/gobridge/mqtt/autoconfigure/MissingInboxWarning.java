@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
-import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.SessionEngines;
@@ -56,7 +55,7 @@ final class MissingInboxWarning implements SmartInitializingSingleton {
 		EngineSettings settings = this.unwarned.remove(session);
 		if (settings != null) {
 			SessionMode mode = settings.session().mode();
-			String prefix = SessionSettings.prefix(settings.provided() ? MqttSessionNames.DEFAULT : session);
+			String prefix = settings.origin().keys().common();
 			logger.warn("Session '{}' has routes but no inbox. While a handler is slow or its database is down, "
 					+ "messages wait at the broker, which drops what exceeds its queue. {} {}preset=resilient for one "
 					+ "instance with a volume, or preset=replicated for several with a database. To do without an "

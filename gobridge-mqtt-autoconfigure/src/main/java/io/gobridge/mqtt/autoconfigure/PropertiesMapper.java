@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 import io.gobridge.mqtt.autoconfigure.properties.BirthProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
@@ -38,12 +39,14 @@ import io.gobridge.mqtt.engine.ExclusiveSettings;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.RetryChoice;
+import io.gobridge.mqtt.engine.SessionOrigin;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
+import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.lane.LaneSettings;
@@ -99,7 +102,7 @@ final class PropertiesMapper {
 
 	private boolean bypassesInbox;
 
-	private boolean provided;
+	private Function<SessionSettings, SessionOrigin> origin = SessionOrigin::ofConfigured;
 
 	private InboundMemory memory = new InboundMemory(1);
 
@@ -126,8 +129,9 @@ final class PropertiesMapper {
 		return this;
 	}
 
-	PropertiesMapper provided(boolean provided) {
-		this.provided = provided;
+	PropertiesMapper provided(String application) {
+		String key = ReplicaIdentity.ofProvided(application, this.session).clientId();
+		this.origin = (settings) -> SessionOrigin.ofProvided(this.session, key);
 		return this;
 	}
 
@@ -167,11 +171,11 @@ final class PropertiesMapper {
 			NetworkSettings network = details.isStandIn() ? NetworkSettings.DIRECT
 					: NetworkMapper.map(this.properties.getProxy(), this.properties.getSsl(), settings);
 			textCheck(settings).checkProxy(network.proxy());
-			return new EngineSettings(settings, network, router(settings, durable, inbox), reconcile(durable),
+			return new EngineSettings(settings, network, router(settings, durable, inbox), reconcile(settings, durable),
 					publish(), replyTopic(settings), this.properties.getRoute().isErrorReplies(),
 					lanes(settings, handlers, inbox.enabled()), declared(), this.properties.getSession().isNoLocal(),
 					stores(settings, builder.clusterId()), outbox(), retries(), needOfMqtt5(settings),
-					exclusive(settings), ownConnection(), narrowWindow, this.provided);
+					exclusive(settings), ownConnection(), narrowWindow, this.origin.apply(settings));
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);
@@ -179,7 +183,8 @@ final class PropertiesMapper {
 	}
 
 	private ConnectTextCheck textCheck(SessionSettings settings) {
-		return new ConnectTextCheck(SessionSettings.prefix(this.session), settings.protocol(), this.warned);
+		return new ConnectTextCheck("Session '" + this.session + "': ", this.origin.apply(settings).keys().own(),
+				settings.protocol(), this.warned);
 	}
 
 	private boolean ownConnection() {
@@ -314,7 +319,7 @@ final class PropertiesMapper {
 				this.properties.getSession().getAckOrder(), route.getOnFailure(),
 				this.properties.getRouter().getUnmatchedGrace(), RetryMapper.map(route.getRetry()),
 				route.getMaxRedeliveries(), route.getStuckAfter(), false, route.isAwaitCompletion(),
-				this.memory.forSession(this.provided), inbox,
+				this.memory.forSession(this.origin.apply(settings).provided()), inbox,
 				new RouterSettings.Outages(Objects.requireNonNullElse(route.getOnOutage(), OnOutage.DEFAULT),
 						RetryMapper.exceptions("route.outage-exceptions", route.getOutageExceptions()),
 						route.getOutageTimeout(), route.getOutageTestInterval(),
@@ -332,11 +337,12 @@ final class PropertiesMapper {
 				Runtime.getRuntime().maxMemory() / 4 / this.memory.configuredSessions());
 	}
 
-	private ReconcileSettings reconcile(boolean durable) {
+	private ReconcileSettings reconcile(SessionSettings settings, boolean durable) {
 		ReconcileProperties reconcile = this.properties.getReconcile();
-		return new ReconcileSettings(this.session, durable, reconcile.getTimeout(), reconcile.getMaxFiltersPerPacket(),
-				this.properties.getRouter().getUnmatchedGrace(), reconcile.getOrphanUnsubscribeTimeout(),
-				reconcile.getQosRecheckInterval(), false, this.properties.getSession().getBrokerType());
+		return new ReconcileSettings(this.origin.apply(settings).keys(), durable, reconcile.getTimeout(),
+				reconcile.getMaxFiltersPerPacket(), this.properties.getRouter().getUnmatchedGrace(),
+				reconcile.getOrphanUnsubscribeTimeout(), reconcile.getQosRecheckInterval(), false,
+				this.properties.getSession().getBrokerType());
 	}
 
 	private PublishSettings publish() {

@@ -27,6 +27,7 @@ import io.gobridge.mqtt.retire.Retirement;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.SessionProtocol;
@@ -90,11 +91,13 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 	 */
 	private Retirement create(SessionEngine used, boolean discard) {
 		SessionSettings session = used.settings().session();
-		String remedy = "Name its exact filters in " + SessionSettings.prefix(session.name())
-				+ "ledger.baseline, restart and ask again, or say by \"discardMessages\": true that what waits in it may "
-				+ "go.";
+		KeyPrefix keys = used.session().keys();
+		String remedy = "Name its exact filters "
+				+ (keys.hasAllKeys() ? "in " + keys.common() + "ledger.baseline, restart"
+						: "by POST to ledger/baseline")
+				+ " and ask again, or say by \"discardMessages\": true that what waits in it may go.";
 		return create(used, EmptyingSettings.connection(used.settings(), session.clientId()), used.settings().network(),
-				SessionSettings.prefix(session.name()), List.of(), true, discard, remedy);
+				keys.hasAllKeys() ? keys.own() : "its entry in the provider", List.of(), true, discard, remedy);
 	}
 
 	/**
@@ -201,9 +204,6 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 		SessionSettings session = settings.session();
 		SessionStore store = this.stores.of(settings);
 		SubscriptionLedger ledger = Objects.requireNonNull(store.ledger());
-		List<MqttConnectionOptionsCustomizer> applying = this.customizers.stream()
-			.filter((bean) -> !used.provided() || bean.appliesToProvidedSession(used.session().name()))
-			.toList();
 		return new Retirement(
 				new RetiredSession(used.session().name(), session, Objects.requireNonNull(store.identity()), key,
 						filters, used.router().unmatchedGrace(), own, discard, remedy),
@@ -212,8 +212,9 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 						EmptyingSettings.engine(used,
 								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
 						protocol, store, connector, this.clock, this.events, own ? null : engine.template()),
-				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network, applying), this.clock,
-				this.events, own ? engine::countStoredWork : () -> null);
+				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network,
+						used.origin().trusted(this.customizers)),
+				this.clock, this.events, own ? engine::countStoredWork : () -> null);
 	}
 
 }

@@ -132,7 +132,8 @@ final class SettingsFactory {
 			ConnectionProperties bound = ProvidedKeys.bind(keys, this.environment);
 			MqttConnectionDetails forAll = this.beanFactory.getBeanProvider(MqttConnectionDetails.ForAllSessions.class)
 				.getIfAvailable();
-			EngineSettings settings = mapper(name, bound).provided(true)
+			EngineSettings settings = mapper(name, bound)
+				.provided(StoreInventoryConfiguration.applicationName(this.environment))
 				.alreadyWarnedOf(this.warned.get(Objects.hash(name, keys)))
 				.identifiedBy(optedIn(MqttCredentialsProvider.class, (bean) -> bean.appliesToProvidedSession(name)),
 						optedIn(MqttAuthenticator.class, (bean) -> bean.appliesToProvidedSession(name)))
@@ -158,7 +159,8 @@ final class SettingsFactory {
 	EngineSettings blueprint() {
 		String name = MqttSessionNames.DEFAULT;
 		ConnectionProperties common = ProvidedKeys.bind(Map.of("client-id", "provided"), this.environment);
-		return mapper(name, common).provided(true).map(details(name, common), List.of(), handlers(name));
+		return mapper(name, common).provided(StoreInventoryConfiguration.applicationName(this.environment))
+			.map(details(name, common), List.of(), handlers(name));
 	}
 
 	private MqttConnectionDetails details(String name, ConnectionProperties keys) {

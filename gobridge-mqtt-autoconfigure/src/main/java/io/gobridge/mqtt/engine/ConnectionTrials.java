@@ -121,7 +121,7 @@ public final class ConnectionTrials implements AutoCloseable {
 
 	private void run(Map<String, String> keys, EngineSettings checked) {
 		try (PahoBrokerConnector network = new PahoBrokerConnector(NAME, SessionClock.SYSTEM, checked.network(),
-				this.customizers.stream().filter((bean) -> bean.appliesToProvidedSession(NAME)).toList())) {
+				checked.origin().trusted(this.customizers))) {
 			assertOpen();
 			new ConnectionTrial(Objects.requireNonNullElse(this.connector, network), checked.session(),
 					checked.needOfMqtt5())

@@ -58,15 +58,4 @@ public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter co
 				}, List.of(), ReceiveObservations.NONE, PublishObservations.NONE, events, connector, clock);
 	}
 
-	/**
-	 * Returns a copy for a session from a topology provider, with only the customizers
-	 * that opt in to that session.
-	 */
-	public EnginePorts forProvided(String session) {
-		return new EnginePorts(this.registry, this.converter, this.replyConverter,
-				this.customizers.stream().filter((bean) -> bean.appliesToProvidedSession(session)).toList(),
-				this.receiveObservations, this.publishObservations, this.events, this.connector, this.clock,
-				this.pools);
-	}
-
 }

@@ -42,13 +42,18 @@ import org.jspecify.annotations.Nullable;
  * @param ownConnection whether the template publishes over a connection of its own
  * @param narrowWindow the Receive Maximum that the session would have without an inbox,
  * which its second connection and its retired sessions announce
- * @param provided whether the session comes from a topology provider
+ * @param origin its storage identity, trust and key prefix
  */
 public record EngineSettings(SessionSettings session, NetworkSettings network, RouterSettings router,
 		ReconcileSettings reconcile, PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies,
 		LaneSettings lanes, List<Demand> declared, boolean noLocal, StoreSettings stores, OutboxChoice outbox,
 		@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5,
-		@Nullable ExclusiveSettings exclusive, boolean ownConnection, int narrowWindow, boolean provided) {
+		@Nullable ExclusiveSettings exclusive, boolean ownConnection, int narrowWindow, SessionOrigin origin) {
+
+	/** Whether the session comes from a topology provider. */
+	public boolean provided() {
+		return this.origin.provided();
+	}
 
 	/** Connects to the same broker in the same way, without the will. */
 	SessionSettings.Builder connection(String name, String clientId) {
@@ -80,6 +85,7 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 	 */
 	EngineSettings derive(SessionSettings session, RouterSettings.Inbox inbox, @Nullable Duration emptying,
 			PublishSettings publish, ReplyTopic replyTopic, StoreSettings stores) {
+		SessionOrigin origin = this.origin.derive(session);
 		RouterSettings router = this.router;
 		ReconcileSettings reconcile = this.reconcile;
 		boolean durable = session.mode().isDurable();
@@ -96,11 +102,11 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 						(emptying != null) ? emptying : router.unmatchedGrace(), router.retry(),
 						router.maxRedeliveries(), router.stuckAfter(), emptying != null, false, router.memory(), inbox,
 						router.outages()),
-				new ReconcileSettings(session.name(), durable, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
+				new ReconcileSettings(origin.keys(), durable, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
 						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
 						reconcile.qosRecheckInterval(), emptying != null, broker),
 				publish, replyTopic, false, this.lanes, List.of(), false, stores, OutboxChoice.NONE, null,
-				(emptying != null) ? null : this.needOfMqtt5, null, false, session.receiveMaximum(), this.provided);
+				(emptying != null) ? null : this.needOfMqtt5, null, false, session.receiveMaximum(), origin);
 	}
 
 	/** Names the broker, however its addresses are spelled. */

@@ -37,7 +37,7 @@ public final class InboxLossCheck {
 
 	InboxLossCheck(SessionAssembly assembly) {
 		this.assembly = assembly;
-		this.inboxName = InboxName.of(assembly.settings);
+		this.inboxName = assembly.settings.origin().inbox();
 		this.stores = assembly.settings.stores();
 		this.marks = new InboxMarks(this.stores, assembly.store.embedded());
 	}

@@ -26,17 +26,13 @@ public final class InboxName {
 	private InboxName() {
 	}
 
-	static String of(EngineSettings settings) {
-		return settings.provided() ? ofProvided(settings.session().name()) : settings.session().name();
-	}
-
 	public static String ofProvided(String session) {
 		return PROVIDED + TO_ESCAPE.matcher(session).replaceAll("_$0").toLowerCase(Locale.ROOT);
 	}
 
 	/** The directory of a session's inbox. */
 	public static Path directory(EngineSettings settings) {
-		return settings.stores().inbox(of(settings));
+		return settings.stores().inbox(settings.origin().inbox());
 	}
 
 	/**

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.engine;
 import java.nio.file.Path;
 
 import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreOwner;
 import org.slf4j.Logger;
@@ -25,13 +25,13 @@ final class InboxOwnership {
 	 * Records the new owner. Called when the inbox is open, and before any route reads
 	 * it.
 	 */
-	static void assume(String session, Path directory, long messages, StoreOwner owner) {
+	static void assume(KeyPrefix keys, Path directory, long messages, StoreOwner owner) {
 		StoreOwner previous = StoreDirectory.sign(directory, owner);
 		if (previous != null && messages > 0 && !previous.application().equals(owner.application())) {
 			logger.warn("Session '{}': {} takes over {} messages that {} left in the inbox {}. That is right after "
 					+ "a rename. If these are two applications, stop this one, since its routes get those messages, "
-					+ "and give each its own {}store.path", session, describe(owner), messages, describe(previous),
-					directory, SessionSettings.prefix(session));
+					+ "and give each its own {}store.path", keys.session(), describe(owner), messages,
+					describe(previous), directory, keys.common());
 		}
 	}
 

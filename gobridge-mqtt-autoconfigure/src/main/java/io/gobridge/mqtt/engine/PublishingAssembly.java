@@ -51,7 +51,7 @@ final class PublishingAssembly {
 		assembly.messages.adviseOnAccess("It was sent over the second connection, as "
 				+ (identifier.isEmpty() ? "a client of its own" : "client '" + LogText.escaped(identifier) + "'")
 				+ ": if the broker grants topics by client identifier, allow any suffix, or set "
-				+ SessionSettings.prefix(name) + "publish.own-connection=false");
+				+ settings.origin().keys().own() + "publish.own-connection=false");
 		CustomerView customer = owner.handle.degradations().customerView();
 		assembly.session.onOutage((reason) -> {
 			customer.allow(reason.message(), reason);

@@ -52,6 +52,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
@@ -172,7 +173,8 @@ final class SessionAssembly {
 			@Nullable Losses shared) {
 		String name = settings.session().name();
 		this.settings = settings;
-		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(), ports.customizers());
+		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(),
+				settings.origin().trusted(ports.customizers()));
 		BrokerConnector dialler = Objects.requireNonNullElse(ports.connector(), this.connector);
 		this.coordinator = new ElectionCoordinator(settings.session(), settings.ownConnection() ? dialler : null,
 				new CoordinatorAdapter(this), CLOCK);
@@ -189,6 +191,8 @@ final class SessionAssembly {
 		this.inboxThread = Threads.pool(1, Duration.ofSeconds(10),
 				(task) -> Threads.daemon("gobridge-mqtt-" + name + "-inbox", null, task));
 		this.handle = new SessionHandle(name, CLOCK, election, leadership);
+		KeyPrefix keys = settings.origin().keys();
+		this.handle.degradations().useKeys(keys);
 		this.workProblems = this.handle.degradations().newOwner();
 		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
 		Losses losses = (shared != null) ? shared
@@ -206,7 +210,7 @@ final class SessionAssembly {
 				settings.replyTopic(), subscription, ports.replyConverter(), this.loop, CLOCK, this.callers),
 				this.loop);
 		this.replies.requests().detectBlockedRequests(this::hasInboundBacklog);
-		DurablePublishing durable = (this.outbox != null) ? this.outbox : DurablePublishing.none(name, losses);
+		DurablePublishing durable = (this.outbox != null) ? this.outbox : DurablePublishing.none(keys, losses);
 		this.sessionTemplate = template(this, ports, durable);
 		this.publishing = (second != null) ? PublishingAssembly.create(this, second, ports, losses) : null;
 		this.template = (this.publishing != null) ? template(this.publishing, ports, durable) : this.sessionTemplate;
@@ -329,20 +333,21 @@ final class SessionAssembly {
 	 * what keeps it from choosing MQTT 3.1.1.
 	 */
 	private void limitRoutes(String name) {
-		String prefix = SessionSettings.prefix(name);
+		KeyPrefix keys = this.settings.origin().keys();
 		if (this.store.retries() == null) {
-			this.registry.limit(name, RouteLimit.withoutRetryLater(name,
-					"Set " + prefix + "dead-letter.store to " + Remedies.stores(this.settings.takesTurns()) + "."));
+			this.registry.limit(name, RouteLimit.withoutRetryLater(name, "Set " + keys.common()
+					+ "dead-letter.store to " + Remedies.stores(this.settings.takesTurns()) + "."));
 		}
 		if (this.publishing != null) {
-			this.registry.limit(name, RouteLimit.withoutNoLocal(prefix + "publish.own-connection"));
+			this.registry.limit(name, RouteLimit.withoutNoLocal(keys.own() + "publish.own-connection"));
 		}
-		String key = prefix + "session.protocol";
+		String key = keys.own() + "session.protocol";
 		this.registry.limit(name,
 				RouteLimit.ofMqtt311(() -> this.handle.protocol() == ProtocolVersion.MQTT_3_1_1, key));
 		RouteLimit mqtt311 = RouteLimit.ofMqtt311(() -> true, key);
 		InvalidSettingException configured = this.settings.needOfMqtt5();
-		this.handle.needOfMqtt5(() -> (configured != null) ? prefix + configured.key() + " " + configured.reason()
+		this.handle.needOfMqtt5(() -> (configured != null)
+				? keys.spell(SessionSettings.prefix(name) + configured.key()) + " " + configured.reason()
 				: firstRefusal(name, mqtt311));
 	}
 

@@ -630,7 +630,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxThread));
 		StoreOwner owner = this.owner;
 		if (owner != null && router().inbox() != null) {
-			InboxOwnership.assume(this.name, inbox, router().backlog(), owner);
+			InboxOwnership.assume(settings().origin().keys(), inbox, router().backlog(), owner);
 		}
 		if (settings().router().inbox().enabled()) {
 			ContainerLayer.warnIfItHoldsInbox(inbox);
@@ -646,7 +646,7 @@ public final class SessionEngine implements AutoCloseable {
 			.anyMatch((route) -> route.definition().onFailure() == OnFailure.DEAD_LETTER)) {
 			logger.warn("Session '{}': {}dead-letter.store is none, so a message that no handler could handle is "
 					+ "acknowledged and dropped, with an error in the log and outcome=dropped in the counter "
-					+ "gobridge.mqtt.route.failures", this.name, SessionSettings.prefix(this.name));
+					+ "gobridge.mqtt.route.failures", this.name, settings().origin().keys().common());
 		}
 	}
 

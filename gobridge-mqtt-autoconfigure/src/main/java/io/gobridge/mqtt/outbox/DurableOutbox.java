@@ -24,7 +24,6 @@ import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.Reconciler.Outcome;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -178,7 +177,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 			return CompletableFuture.failedFuture(MqttPublishException.of(rejects ? Kind.BUFFER_FULL : Kind.NOT_STORED,
 					record.publish().topic(),
 					"was not stored: too many messages wait for the disk. Wait for stored() before publishing more, or raise "
-							+ SessionSettings.prefix(this.session) + "publish.buffer-memory",
+							+ this.messages.keys().common() + "publish.buffer-memory",
 					false, null));
 		}
 		return this.held.store(record, caller.deadline, () -> this.callers.enableTimeout(caller))

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.KeyPrefix;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ final class BlockedRequestDetector {
 
 	private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(10);
 
-	private final String session;
+	private final KeyPrefix keys;
 
 	private final OpenRequests open;
 
@@ -32,23 +33,23 @@ final class BlockedRequestDetector {
 
 	private final AtomicBoolean scheduled = new AtomicBoolean();
 
-	BlockedRequestDetector(String session, OpenRequests open, SessionLoop loop, BooleanSupplier backlog) {
-		this.session = session;
+	BlockedRequestDetector(KeyPrefix keys, OpenRequests open, SessionLoop loop, BooleanSupplier backlog) {
+		this.keys = keys;
 		this.open = open;
 		this.loop = loop;
 		this.backlog = backlog;
 	}
 
 	void watch(PendingRequest<?> request) {
-		if (request.isFromHandlerOf(this.session) && this.scheduled.compareAndSet(false, true)) {
+		if (request.isFromHandlerOf(this.keys.session()) && this.scheduled.compareAndSet(false, true)) {
 			this.loop.schedule(() -> check(request), INTERVAL);
 		}
 	}
 
 	private void check(PendingRequest<?> request) {
 		if (request.asker != null && request.published && !request.future.isDone() && this.backlog.getAsBoolean()) {
-			logger.warn("Session '{}': a request of route '{}' has no reply yet and may be blocked. {}", this.session,
-					request.asker.route(), PendingRequest.blockedByWindow(this.session));
+			logger.warn("Session '{}': a request of route '{}' has no reply yet and may be blocked. {}",
+					this.keys.session(), request.asker.route(), PendingRequest.blockedByWindow(this.keys));
 			this.loop.schedule(this::reset, BETWEEN_WARNINGS);
 			return;
 		}

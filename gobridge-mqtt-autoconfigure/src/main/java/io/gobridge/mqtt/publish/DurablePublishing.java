@@ -6,8 +6,8 @@ import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.Remedies;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.OutboundPublish;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,16 +52,16 @@ public interface DurablePublishing {
 	 * @return the port
 	 */
 	static DurablePublishing none(String session) {
-		return none(session, Losses.unobserved());
+		return none(KeyPrefix.ofConfigured(session), Losses.unobserved());
 	}
 
 	/**
 	 * Like {@link #none(String)}, and reports each refusal.
-	 * @param session the name of the session
+	 * @param keys name the session and its keys
 	 * @param losses those of the session
 	 * @return something that refuses every durable publish
 	 */
-	static DurablePublishing none(String session, Losses losses) {
+	static DurablePublishing none(KeyPrefix keys, Losses losses) {
 		return new DurablePublishing() {
 
 			@Override
@@ -72,9 +72,8 @@ public interface DurablePublishing {
 			@Override
 			public void publish(OutboundPublish publish, @Nullable Duration timeout, DurableResult result) {
 				MqttPublishException refusal = MqttPublishException.of(Kind.NOT_STORED, publish.topic(),
-						"is durable, but session '" + session + "' has no outbox; set "
-								+ SessionSettings.prefix(session) + "publish.outbox.store to embedded or jdbc"
-								+ Remedies.UNLESS_SHARED,
+						"is durable, but session '" + keys.session() + "' has no outbox; set " + keys.common()
+								+ "publish.outbox.store to embedded or jdbc" + Remedies.UNLESS_SHARED,
 						false, null);
 				result.ifLost(() -> losses.addAndLog(Loss.PUBLISH_FAILED, refusal.getMessage()));
 				result.refuse(refusal);

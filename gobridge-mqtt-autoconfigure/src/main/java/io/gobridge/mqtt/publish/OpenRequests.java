@@ -23,7 +23,6 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.TimeoutSweep;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +39,6 @@ final class OpenRequests {
 	private static final int SMALL_REPLY = 1024;
 
 	private final OutboundMessages messages;
-
-	private final String session;
 
 	private final PublishSettings settings;
 
@@ -70,7 +67,6 @@ final class OpenRequests {
 	OpenRequests(OutboundMessages messages, PublishSettings settings, ReplyConverter converter, SessionLoop loop,
 			SessionClock clock, Executor completions) {
 		this.messages = messages;
-		this.session = messages.session();
 		this.settings = settings;
 		this.replyBytes = settings.bufferMemory().newShare();
 		this.converter = converter;
@@ -184,8 +180,8 @@ final class OpenRequests {
 					() -> request.future
 						.completeExceptionally(MqttRequestException.of(Kind.UNREADABLE_REPLY, request.topic,
 								"its reply was discarded, because earlier replies still wait for their callbacks. "
-										+ "Send fewer requests at a time, or raise "
-										+ SessionSettings.prefix(this.session) + "publish.buffer-memory",
+										+ "Send fewer requests at a time, or raise " + this.messages.keys().common()
+										+ "publish.buffer-memory",
 								true)));
 		}
 	}
@@ -229,7 +225,7 @@ final class OpenRequests {
 
 	private MqttRequestException timeout(PendingRequest<?> request) {
 		MqttRequestException failure = MqttRequestException.of(Kind.TIMEOUT, request.topic,
-				request.withoutReply(this.session), true);
+				request.withoutReply(this.messages.keys()), true);
 		PendingPublish message = request.message;
 		failure.offline = message != null && this.messages.wasOfflineSince(message.accepted);
 		return failure;

@@ -26,11 +26,11 @@ import io.gobridge.mqtt.runtime.WireThreads;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.Reconciler;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +85,8 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private final String session;
 
+	private volatile KeyPrefix keys;
+
 	/** Whether a refusal since the last stop has been logged. */
 	private final AtomicBoolean refused = new AtomicBoolean();
 
@@ -119,6 +121,7 @@ public final class OutboundMessages implements OutboundFlow {
 	public OutboundMessages(String session, PublishSettings settings, PacketIdentifiers identifiers, SessionLoop loop,
 			SessionClock clock, Executor completions) {
 		this.session = session;
+		this.keys = KeyPrefix.ofConfigured(session);
 		this.settings = settings;
 		this.inFlight = new InFlight(identifiers, () -> Math.max(settings.bufferMemory().evenPart() / 2, 1),
 				() -> loop.execute(this::resume));
@@ -137,13 +140,19 @@ public final class OutboundMessages implements OutboundFlow {
 	/**
 	 * Enables recovery from publishes that the broker leaves unanswered. Called before
 	 * the session starts.
-	 * @param degradations where a stall is reported
+	 * @param degradations where a stall is reported, and how advice names keys
 	 * @param reconnect asks for a new connection, without blocking
 	 * @param readerPaused whether reading has paused since it was last asked
 	 */
 	public void recoverWith(Degradations degradations, Runnable reconnect, BooleanSupplier readerPaused) {
 		this.watchdog = new PublishWatchdog(this.session, this.settings.ackTimeout(), this.inFlight, this.limiter,
 				degradations, reconnect, readerPaused);
+		this.keys = degradations.keys();
+	}
+
+	/** Returns how advice names the keys of the session. */
+	public KeyPrefix keys() {
+		return this.keys;
 	}
 
 	/**
@@ -452,7 +461,7 @@ public final class OutboundMessages implements OutboundFlow {
 						"the publish buffer is full"
 								+ ((this.settings.onOverflow() == OverflowPolicy.WAIT)
 										? ", and this thread must not wait" : "")
-								+ ". Publish more slowly, or raise " + SessionSettings.prefix(this.session)
+								+ ". Publish more slowly, or raise " + this.keys.common()
 								+ "publish.buffer-size or buffer-memory");
 			}
 			this.queue.line(pending, this.lock);
@@ -585,7 +594,7 @@ public final class OutboundMessages implements OutboundFlow {
 					"Session '{}' stops with published messages that the broker has not answered: {} sent, "
 							+ "which may have arrived, and {} not sent. They are dropped, and their futures fail. "
 							+ "While connected, they get the time that the handlers leave of {}shutdown.drain-timeout",
-					this.session, sent, dropped.size() - sent, SessionSettings.prefix(this.session));
+					this.session, sent, dropped.size() - sent, this.keys.common());
 		}
 	}
 
@@ -623,7 +632,7 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private MqttPublishException failure(PendingPublish pending, Kind kind, String why) {
 		String advice = (this.watchdog != null && this.watchdog.isIncomingAhead())
-				? ". Incoming data is ahead of the broker's answer. With " + SessionSettings.prefix(this.session)
+				? ". Incoming data is ahead of the broker's answer. With " + this.keys.own()
 						+ "publish.own-connection=true, ordinary publishes do not wait behind it"
 				: "";
 		return OfflineFailures.mark(PublishResults.failure(pending, kind, why + advice),

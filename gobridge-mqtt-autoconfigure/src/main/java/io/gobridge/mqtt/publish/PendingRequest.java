@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.runtime.Remedies;
-import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.KeyPrefix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,18 +64,17 @@ final class PendingRequest<T> {
 	/**
 	 * Why there was no reply. With some brokers the reason is hard to guess.
 	 */
-	String withoutReply(String session) {
+	String withoutReply(KeyPrefix keys) {
 		String late = "no reply came in time";
-		return isFromHandlerOf(session) ? late + ". " + blockedByWindow(session) : late;
+		return isFromHandlerOf(keys.session()) ? late + ". " + blockedByWindow(keys) : late;
 	}
 
-	static String blockedByWindow(String session) {
+	static String blockedByWindow(KeyPrefix keys) {
 		return "It was sent by a handler of the same session: without an inbox, once the broker's window of "
 				+ "unacknowledged messages is full (on HiveMQ CE, with one message), the reply queues behind messages "
 				+ "that wait for that handler. Ask over another session: set gobridge.mqtt.sessions.asking.url and use "
-				+ "this second session's bean askingMqttTemplate. Or set "
-				+ Remedies.inbox(SessionSettings.prefix(session), false) + "; an exclusive session needs "
-				+ Remedies.REPLICATED + " for that";
+				+ "this second session's bean askingMqttTemplate. Or set " + Remedies.inbox(keys.common(), false)
+				+ "; an exclusive session needs " + Remedies.REPLICATED + " for that";
 	}
 
 	boolean isFromHandlerOf(String session) {

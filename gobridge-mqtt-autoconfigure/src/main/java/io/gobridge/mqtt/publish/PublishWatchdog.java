@@ -10,7 +10,6 @@ import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,7 +142,7 @@ final class PublishWatchdog {
 		// The connection has survived, and a suspect that stayed alone would block all
 		// others.
 		this.inFlight.stream().forEach((pending) -> pending.lostConnections = 0);
-		resend(oldest, wait, "If the broker discards messages above a rate, set " + SessionSettings.prefix(this.session)
+		resend(oldest, wait, "If the broker discards messages above a rate, set " + this.degradations.keys().own()
 				+ "publish.rate-limit");
 	}
 
@@ -153,7 +152,7 @@ final class PublishWatchdog {
 		String problem = "the broker has not answered a message to " + TopicNames.printable(oldest.topic()) + " for "
 				+ wait.seconds() + " s";
 		String remedy = "Reconnecting to resend it. " + advice + "; if it is only slow, raise "
-				+ SessionSettings.prefix(this.session) + "publish.ack-timeout. " + Runbook.OUTBOX_BACKLOG;
+				+ this.degradations.keys().common() + "publish.ack-timeout. " + Runbook.OUTBOX_BACKLOG;
 		if (oldest.kept != null) {
 			this.degradations.begin(Degradation.Reason.PUBLISH_STALLED, SUBJECT, problem, remedy);
 		}

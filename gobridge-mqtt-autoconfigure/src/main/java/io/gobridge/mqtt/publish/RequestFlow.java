@@ -21,7 +21,6 @@ import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +120,7 @@ public final class RequestFlow implements OutboundFlow {
 	 * @param backlog whether unacknowledged messages may fill the broker's window
 	 */
 	public void detectBlockedRequests(BooleanSupplier backlog) {
-		this.blockedRequests = new BlockedRequestDetector(this.messages.session(), this.open, this.loop, backlog);
+		this.blockedRequests = new BlockedRequestDetector(this.messages.keys(), this.open, this.loop, backlog);
 	}
 
 	/**
@@ -253,9 +252,8 @@ public final class RequestFlow implements OutboundFlow {
 		}
 		String problem = ReplyTopic.problem(next);
 		if (problem != null) {
-			unusable("the reply topic '" + PublishSyntax.quoted(next) + "' ("
-					+ SessionSettings.prefix(this.messages.session()) + "publish.reply-topic) cannot be used: "
-					+ problem);
+			unusable("the reply topic '" + PublishSyntax.quoted(next) + "' (" + this.messages.keys().own()
+					+ "publish.reply-topic) cannot be used: " + problem);
 			return;
 		}
 		this.unusable = null;

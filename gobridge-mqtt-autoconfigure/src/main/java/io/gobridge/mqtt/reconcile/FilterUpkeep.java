@@ -325,7 +325,7 @@ final class FilterUpkeep {
 			if (drainedFor < Backoff.delay(grace, 2, excess, grace.multipliedBy(MAX_RECONNECT_WINDOWS)).toNanos()) {
 				return;
 			}
-			String prefix = this.ports.settings().prefix();
+			String prefix = this.ports.settings().keys().own();
 			logger.warn("Session '{}': removed filter '{}' stays subscribed, because traffic may hide a backlog that "
 					+ "Artemis would delete. To finish the removal, raise {}session.receive-maximum above the "
 					+ "number of messages per second, or pause the publishers. If the broker is not Artemis, set "
@@ -462,7 +462,7 @@ final class FilterUpkeep {
 			logger.warn("Session '{}' reconnects while messages of removed filters on {} topics are not in the "
 					+ "dead-letter store yet ({}dead-letter.store). They are given back to the broker, which may "
 					+ "have dropped them with the subscription", this.ports.session(), inHand,
-					this.ports.settings().prefix());
+					this.ports.settings().keys().common());
 		}
 		logger.info("Session '{}' reconnects, so that the broker sends again what it had begun to deliver for removed "
 				+ "filters", this.ports.session());
@@ -489,11 +489,13 @@ final class FilterUpkeep {
 							+ "not want, and there is no dead-letter store to keep them in",
 					this.pinned,
 					List.of("restore the routes of these filters under the same client id until the messages are handled",
-							"set " + this.ports.settings().prefix()
+							"set " + this.ports.settings().keys().common()
 									+ "dead-letter.store to embedded, jdbc or topic, so that they are kept there"
 									+ Remedies.UNLESS_SHARED,
-							"give the messages up: start once with " + this.ports.settings().prefix()
-									+ "session.clean-start=true" + Remedies.UNLESS_ELECTED)));
+							this.ports.settings().keys().hasAllKeys()
+									? "give the messages up: start once with " + this.ports.settings().keys().common()
+											+ "session.clean-start=true" + Remedies.UNLESS_ELECTED
+									: "give the messages up: set another client-id")));
 	}
 
 }

@@ -320,7 +320,7 @@ final class ReconcileRun {
 					"Session '{}': the broker has not answered all subscriptions within {} "
 							+ "({}reconcile.timeout). It is asked again",
 					this.ports.session(), LogText.duration(this.ports.settings().timeout()),
-					this.ports.settings().prefix());
+					this.ports.settings().keys().common());
 			this.unanswered.forEach(this.upkeep.suspects()::survived);
 			this.unanswered.forEach((packet) -> unanswered(packet, "no answer in time"));
 			end(Outcome.FAILED);

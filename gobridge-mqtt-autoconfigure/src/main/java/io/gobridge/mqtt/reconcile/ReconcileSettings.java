@@ -3,12 +3,12 @@ package io.gobridge.mqtt.reconcile;
 import java.time.Duration;
 
 import io.gobridge.mqtt.session.InvalidSettingException;
-import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.KeyPrefix;
 
 /**
  * How the broker is asked for subscriptions.
  *
- * @param session the name of the session
+ * @param keys the name of the session, and how advice names its keys
  * @param durable whether the broker keeps the session between connections
  * @param timeout how long all answers to one reconciliation may take
  * @param maxFiltersPerPacket how many filters go into an UNSUBSCRIBE, and into a
@@ -22,7 +22,7 @@ import io.gobridge.mqtt.session.SessionSettings;
  * the broker has delivered all that waited for it, however long that takes
  * @param brokerType decides when a removed filter counts as drained
  */
-public record ReconcileSettings(String session, boolean durable, Duration timeout, int maxFiltersPerPacket,
+public record ReconcileSettings(KeyPrefix keys, boolean durable, Duration timeout, int maxFiltersPerPacket,
 		Duration unmatchedGrace, Duration orphanUnsubscribeTimeout, Duration qosRecheckInterval, boolean emptying,
 		BrokerType brokerType) {
 
@@ -33,8 +33,8 @@ public record ReconcileSettings(String session, boolean durable, Duration timeou
 	 */
 	public ReconcileSettings(String session, boolean durable, Duration timeout, int maxFiltersPerPacket,
 			Duration unmatchedGrace, Duration orphanUnsubscribeTimeout, Duration qosRecheckInterval) {
-		this(session, durable, timeout, maxFiltersPerPacket, unmatchedGrace, orphanUnsubscribeTimeout,
-				qosRecheckInterval, false, BrokerType.AUTO);
+		this(KeyPrefix.ofConfigured(session), durable, timeout, maxFiltersPerPacket, unmatchedGrace,
+				orphanUnsubscribeTimeout, qosRecheckInterval, false, BrokerType.AUTO);
 	}
 
 	public ReconcileSettings {
@@ -50,8 +50,8 @@ public record ReconcileSettings(String session, boolean durable, Duration timeou
 		}
 	}
 
-	String prefix() {
-		return SessionSettings.prefix(this.session);
+	public String session() {
+		return this.keys.session();
 	}
 
 }

@@ -27,6 +27,7 @@ import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.SessionTimer;
 import io.gobridge.mqtt.session.ConnAck;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionHistory;
@@ -249,20 +250,22 @@ public final class RecordedHistory implements SessionHistory {
 			this.knowledge = Knowledge.PROVEN_EMPTY;
 			return null;
 		}
-		String prefix = this.settings.prefix();
-		return new MigrationRequired("another instance or developer may use the same " + prefix
+		KeyPrefix keys = this.settings.keys();
+		return new MigrationRequired("another instance or developer may use the same " + keys.own()
 				+ "client-id: the broker has kept a session "
 				+ "(Session Present = 1) of whose subscriptions nothing is recorded. If not, this is the wrong "
-				+ this.ledger.place() + ", or " + prefix
+				+ this.ledger.place() + ", or " + keys.common()
 				+ "ledger.store has changed, or the record was lost, or another client library has made the session",
 				List.of(),
-				List.of("set a " + prefix
+				List.of("set a " + keys.own()
 						+ "client-id of your own if somebody else uses this one, since the other ways "
 						+ "would take messages from them",
-						"restore the ledger of the older installation (" + prefix + "store.path or its database)",
-						"name the exact filters that the older installation has left behind in " + prefix
-								+ "ledger.baseline, or by POST to ledger/baseline of the endpoint 'mqtt'",
-						"let the broker discard the session and the messages in it, once, by " + prefix
+						"restore the ledger of the older installation (" + keys.common()
+								+ "store.path or its database)",
+						"name the exact filters that the older installation has left behind"
+								+ (keys.hasAllKeys() ? " in " + keys.common() + "ledger.baseline, or" : "")
+								+ " by POST to ledger/baseline of the endpoint 'mqtt'",
+						"let the broker discard the session and the messages in it, once, by " + keys.own()
 								+ "ledger.unknown-history=clean"));
 	}
 

@@ -51,10 +51,9 @@ final class DegradationList {
 	volatile boolean degradedAtStop;
 
 	/**
-	 * Whether problem texts name configuration properties without the session's prefix.
-	 * Only the value in the first list of {@link #family} is used.
+	 * How texts name the keys. Only that of the first list of {@link #family} is used.
 	 */
-	volatile boolean bareKeys;
+	volatile KeyPrefix keys;
 
 	volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
 	};
@@ -86,6 +85,7 @@ final class DegradationList {
 
 	private DegradationList(String session, SessionClock clock, AtomicBoolean stopping, List<DegradationList> family) {
 		this.session = session;
+		this.keys = KeyPrefix.ofConfigured(session);
 		this.stopping = stopping;
 		this.family = family;
 		this.clock = clock;
@@ -129,10 +129,6 @@ final class DegradationList {
 				? new Degradation(reason, subject, problem + ": " + cause, remedy, begun.since()) : begun;
 		this.limit.log(reason, (first) -> logger.warn("{} is degraded: {}", title(), LogText.escaped(logged.text())),
 				UNCOUNTED);
-	}
-
-	String spellKeys(String text) {
-		return this.family.get(0).bareKeys ? text.replace(SessionSettings.prefix(this.session), "") : text;
 	}
 
 	private String title() {

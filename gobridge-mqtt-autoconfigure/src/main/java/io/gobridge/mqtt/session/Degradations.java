@@ -122,7 +122,7 @@ public final class Degradations {
 	 */
 	public void begin(Degradation.Reason reason, String subject, String problem, String remedy,
 			@Nullable String causeText) {
-		this.list.begin(this, reason, subject, this.list.spellKeys(problem), this.list.spellKeys(remedy), causeText);
+		this.list.begin(this, reason, subject, keys().spell(problem), keys().spell(remedy), causeText);
 	}
 
 	/**
@@ -160,11 +160,16 @@ public final class Degradations {
 	}
 
 	/**
-	 * Leaves the session's prefix off the keys that its problems name. For a provided
-	 * session, such a property would create a configured session of the same name.
+	 * Sets how the session's problems and log lines name keys, before its parts are
+	 * created.
 	 */
-	public void useBareKeys() {
-		this.list.family.get(0).bareKeys = true;
+	public void useKeys(KeyPrefix keys) {
+		this.list.family.get(0).keys = keys;
+	}
+
+	/** Returns how advice names the session's keys. */
+	public KeyPrefix keys() {
+		return this.list.family.get(0).keys;
 	}
 
 	/** Returns what decides which texts the session's customer may read. */

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionOrigin;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.plan.Demand;
@@ -69,21 +70,23 @@ public final class Engines implements AutoCloseable {
 			this.registry.register(route);
 		}
 		boolean durable = settings.mode().isDurable();
-		this.engine = new SessionEngine(new EngineSettings(settings, NetworkSettings.DIRECT,
-				new RouterSettings("default", durable, settings.receiveMaximum(), maxHeldBytes, AckOrder.RECEIVED,
-						OnFailure.DROP, grace,
-						new RouterSettings.Retry(3, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)), 3,
-						Duration.ofMinutes(1), false, false, new InboundMemory(), RouterSettings.Inbox.OFF,
-						RouterSettings.Outages.DEFAULT),
-				new ReconcileSettings("default", durable, Duration.ofSeconds(30), 8, grace, Duration.ofSeconds(10),
-						Duration.ofHours(1)),
-				PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, settings.clientId(), "0"), true,
-				new LaneSettings(LaneThreads.platform("default"), settings.receiveMaximum(), 1024, 1),
-				declared.stream().map(Engines::declared).toList(), false,
-				new StoreSettings(Path.of("unused"), LedgerStorage.EMBEDDED, List.of(), UnknownHistory.FAIL,
-						DeadLetterStorage.NONE, "unused", 1, null),
-				OutboxChoice.NONE, null, null, null, false, settings.receiveMaximum(), false), NO_STORE, null,
-				ports(this.registry, this.events::add));
+		this.engine = new SessionEngine(
+				new EngineSettings(settings, NetworkSettings.DIRECT,
+						new RouterSettings("default", durable, settings.receiveMaximum(), maxHeldBytes,
+								AckOrder.RECEIVED, OnFailure.DROP, grace,
+								new RouterSettings.Retry(3, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)), 3,
+								Duration.ofMinutes(1), false, false, new InboundMemory(), RouterSettings.Inbox.OFF,
+								RouterSettings.Outages.DEFAULT),
+						new ReconcileSettings("default", durable, Duration.ofSeconds(30), 8, grace,
+								Duration.ofSeconds(10), Duration.ofHours(1)),
+						PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, settings.clientId(), "0"), true,
+						new LaneSettings(LaneThreads.platform("default"), settings.receiveMaximum(), 1024, 1),
+						declared.stream().map(Engines::declared).toList(), false,
+						new StoreSettings(Path.of("unused"), LedgerStorage.EMBEDDED, List.of(), UnknownHistory.FAIL,
+								DeadLetterStorage.NONE, "unused", 1, null),
+						OutboxChoice.NONE, null, null, null, false, settings.receiveMaximum(),
+						SessionOrigin.ofConfigured(settings)),
+				NO_STORE, null, ports(this.registry, this.events::add));
 	}
 
 	/**

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionOrigin;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
@@ -33,6 +34,7 @@ import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.LaneThreads;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionProtocol;
@@ -80,13 +82,13 @@ public final class Installation implements AutoCloseable {
 						new RouterSettings.Retry(0, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)),
 						version.maxRedeliveries, Duration.ofMinutes(1), false, false, new InboundMemory(),
 						RouterSettings.Inbox.OFF, RouterSettings.Outages.DEFAULT),
-				new ReconcileSettings(version.name, durable, Duration.ofSeconds(30), 8, version.grace,
-						Duration.ofSeconds(10), Duration.ofHours(1), false, version.brokerType),
+				new ReconcileSettings(KeyPrefix.ofConfigured(version.name), durable, Duration.ofSeconds(30), 8,
+						version.grace, Duration.ofSeconds(10), Duration.ofHours(1), false, version.brokerType),
 				PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, version.clientId, "0"), true,
 				new LaneSettings(LaneThreads.platform(version.name), version.receiveMaximum, 1024, 1), List.of(), false,
 				new StoreSettings(version.store, LedgerStorage.EMBEDDED, version.baseline, version.unknownHistory,
 						version.deadLetters, "dead", 10_000, null),
-				version.outbox, null, null, null, false, version.receiveMaximum, false);
+				version.outbox, null, null, null, false, version.receiveMaximum, SessionOrigin.ofConfigured(session));
 		SessionStore store = version.remembers ? this.stores.of(settings) : Engines.NO_STORE;
 		this.engine = new SessionEngine(settings, version.decorate(store), null,
 				Engines.ports(this.registry, this.events::add));

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.autoconfigure.properties.ProvidedKeys;
+import io.gobridge.mqtt.session.KeyPrefix;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -51,7 +51,7 @@ final class PropertySurface {
 			}
 		}
 		keys.describeDocumentedDefaults(context);
-		ProvidedKeys.ALLOWED.forEach((key) -> keys.surface.add("provided session " + key));
+		KeyPrefix.PROVIDED_KEYS.forEach((key) -> keys.surface.add("provided session " + key));
 		return keys.surface;
 	}
 

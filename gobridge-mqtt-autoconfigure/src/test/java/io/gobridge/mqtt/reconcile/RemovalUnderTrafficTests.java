@@ -106,7 +106,7 @@ class RemovalUnderTrafficTests {
 	@CsvSource({ "AUTO,true,true", "AUTO,false,false", "ARTEMIS,false,true", "OTHER,true,false" })
 	void theBrokerTypeOverridesTheConnAck(BrokerType type, boolean connAckOfArtemis, boolean staysSubscribed) {
 		ReconcileSettings usual = ReconcileFixture.SETTINGS;
-		this.fixture = new ReconcileFixture(new ReconcileSettings(usual.session(), true, usual.timeout(),
+		this.fixture = new ReconcileFixture(new ReconcileSettings(usual.keys(), true, usual.timeout(),
 				usual.maxFiltersPerPacket(), usual.unmatchedGrace(), usual.orphanUnsubscribeTimeout(),
 				usual.qosRecheckInterval(), false, type), this.ledger, UnknownHistory.FAIL);
 		if (connAckOfArtemis) {

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
-import io.gobridge.mqtt.autoconfigure.properties.ProvidedKeys;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.ScriptedBroker;
@@ -23,6 +22,7 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
@@ -115,7 +115,7 @@ class SessionEntryTests extends SiteFixture {
 	@Test
 	void theManualListsEveryKeyOfAProvidedSession() throws IOException {
 		String manual = Files.readString(Path.of("../docs/provided-sessions.md")).replace("[0]", "");
-		assertThat(ProvidedKeys.ALLOWED).allSatisfy((key) -> assertThat(manual).contains("`" + key + "`"));
+		assertThat(KeyPrefix.PROVIDED_KEYS).allSatisfy((key) -> assertThat(manual).contains("`" + key + "`"));
 	}
 
 	@Test

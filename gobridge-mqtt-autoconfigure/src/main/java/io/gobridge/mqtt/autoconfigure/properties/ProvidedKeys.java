@@ -3,7 +3,6 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.SessionMode;
 
 import org.springframework.boot.context.properties.bind.BindException;
@@ -33,22 +33,7 @@ import org.springframework.util.StringUtils;
  */
 public final class ProvidedKeys {
 
-	/**
-	 * The keys that a provided session may set, which all describe its connection. None
-	 * of them selects a store, imports records, or could bring the process down, as a
-	 * huge payload limit could.
-	 */
-	public static final List<String> ALLOWED = List.of("url", "cluster-id", "client-id", "client-id-suffix", "username",
-			"password", "allow-plaintext-credentials", "ssl.bundle", "ssl.verify-hostname", "ssl.alpn", "proxy.url",
-			"proxy.username", "proxy.password", "session.mode", "session.protocol", "session.broker-type",
-			"session.expiry", "session.keep-alive", "session.connect-timeout", "session.receive-maximum",
-			"session.no-local", "session.will.topic", "session.will.payload", "session.will.qos", "session.will.retain",
-			"session.will.delay", "session.birth.topic", "session.birth.payload", "session.birth.qos",
-			"session.birth.retain", "reconnect.initial-delay", "reconnect.max-delay", "reconnect.multiplier",
-			"reconcile.max-filters-per-packet", "publish.own-connection", "publish.rate-limit", "publish.reply-topic",
-			"subscriptions.filter", "subscriptions.qos", "ledger.unknown-history");
-
-	private static final Set<ConfigurationPropertyName> NAMES = ALLOWED.stream()
+	private static final Set<ConfigurationPropertyName> NAMES = KeyPrefix.PROVIDED_KEYS.stream()
 		.map(KnownKeys.ROOT::append)
 		.collect(Collectors.toUnmodifiableSet());
 

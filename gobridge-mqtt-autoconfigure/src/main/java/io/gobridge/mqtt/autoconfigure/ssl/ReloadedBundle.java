@@ -4,7 +4,6 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSocketFactory;
 
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +57,7 @@ public final class ReloadedBundle implements Supplier<@Nullable SSLSocketFactory
 		catch (RuntimeException ex) {
 			logger.error("Session '{}': the SSL bundle '{}' was reloaded and cannot be used, so the "
 					+ "previous one stays in use. Correct its files ({}ssl.bundle), and it is reloaded " + "again",
-					session.name(), this.name, SessionSettings.prefix(session.name()), ex);
+					session.name(), this.name, session.keys().own(), ex);
 			return;
 		}
 		if (session.isRunning()) {

@@ -41,7 +41,6 @@ import io.gobridge.mqtt.outbox.EmbeddedOutbox;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.pause.PauseStores;
-import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.router.support.RetryLater;
@@ -78,8 +77,6 @@ public final class SessionStores implements AutoCloseable {
 
 	/** Stands for all provided sessions. */
 	private volatile @Nullable StoreAssignment expected;
-
-	private volatile String applicationName = "";
 
 	/**
 	 * Creates it without opening anything.
@@ -137,12 +134,10 @@ public final class SessionStores implements AutoCloseable {
 	/**
 	 * Chooses the stores of the provided sessions before any of those exists, so that
 	 * their dead letters can be read without one.
-	 * @param application part of the keys of their data
 	 */
-	public void expect(EngineSettings blueprint, String application) {
+	public void expect(EngineSettings blueprint) {
 		this.lock.lock();
 		try {
-			this.applicationName = application;
 			StoreAssignment assignment = new Selection(blueprint).assign(null);
 			assignment.release();
 			this.expected = assignment;
@@ -217,18 +212,6 @@ public final class SessionStores implements AutoCloseable {
 		}
 	}
 
-	/**
-	 * What the lease, the inbox in a database and the pauses of a session are stored
-	 * under.
-	 */
-	private String keyOf(EngineSettings settings) {
-		SessionSettings session = settings.session();
-		return settings.provided()
-				? ReplicaIdentity.ofProvided(this.applicationName, SessionSettings.configured(session.name()))
-					.clientId()
-				: session.clientId();
-	}
-
 	private LedgerIdentity identity(EngineSettings settings) {
 		SessionSettings session = settings.session();
 		String clusterId = settings.stores().clusterId();
@@ -238,9 +221,8 @@ public final class SessionStores implements AutoCloseable {
 				.stream()
 				.map((url) -> LedgerIdentity.of(url, session.clientId()))
 				.toList();
-			// Two users may give their own clusters the same id.
-			String scope = settings.provided() ? keyOf(settings) : "";
-			return (clusterId != null) ? LedgerIdentity.ofCluster(scope + clusterId, session.clientId())
+			return (clusterId != null)
+					? LedgerIdentity.ofCluster(settings.origin().clusterScope() + clusterId, session.clientId())
 					: addresses.get(0);
 		}
 		catch (IllegalArgumentException ex) {
@@ -291,7 +273,7 @@ public final class SessionStores implements AutoCloseable {
 			this.settings = settings;
 			this.session = settings.session();
 			this.stores = settings.stores();
-			this.prefix = SessionSettings.prefix(this.session.name());
+			this.prefix = settings.origin().keys().common();
 			this.durable = this.session.mode().isDurable();
 			ApplicationStores beans = SessionStores.this.application;
 			String configured = SessionSettings.configured(this.session.name());
@@ -305,7 +287,8 @@ public final class SessionStores implements AutoCloseable {
 
 		@Nullable LeaseCandidate lease() {
 			return this.settings.isReplicated()
-					? database(this.session, "inbox.store").lease(keyOf(this.settings), this.prefix) : null;
+					? database(this.session, "inbox.store").lease(this.settings.origin().storageKey(), this.prefix)
+					: null;
 		}
 
 		StoreAssignment assign(@Nullable LeaseCandidate lease) {
@@ -315,7 +298,7 @@ public final class SessionStores implements AutoCloseable {
 			SubscriptionLedger ledger = ledger();
 			PauseStores pauses = PauseStores.of(this.directory.path(), this.prefix, SessionStores.this.pauseThreads,
 					(this.ledgerBean != null || this.stores.ledger() == LedgerStorage.JDBC) ? ledger : null,
-					keyOf(this.settings));
+					this.settings.origin().storageKey());
 			if (ledger != null) {
 				ledger = new ClusterLedger(ledger,
 						(this.stores.clusterId() != null) ? this.session.addresses() : List.of(),

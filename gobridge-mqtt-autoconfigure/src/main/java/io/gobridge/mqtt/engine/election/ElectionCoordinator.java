@@ -13,6 +13,7 @@ import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.StorePool;
 import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,10 @@ public final class ElectionCoordinator {
 
 	long nanoTime() {
 		return this.clock.nanoTime();
+	}
+
+	KeyPrefix keys() {
+		return this.port.degradations().keys();
 	}
 
 	boolean isProvided() {
@@ -167,7 +172,7 @@ public final class ElectionCoordinator {
 		// Beginning or ending a problem also publishes an application event, which has
 		// readiness checked again.
 		Set<ConnectionProblem> shown = ElectionDecision.of(after).problems();
-		String prefix = SessionSettings.prefix(this.session.name());
+		String prefix = keys().own();
 		Set<ConnectionProblem> over = ElectionDecision.of(before).problems();
 		over.removeAll(shown);
 		over.forEach((old) -> this.port.degradations().end(old.reason(), old.subject()));

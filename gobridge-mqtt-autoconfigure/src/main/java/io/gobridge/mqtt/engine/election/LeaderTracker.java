@@ -14,7 +14,6 @@ import io.gobridge.mqtt.replica.lease.BrokerTable;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.BrokerName;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -175,8 +174,8 @@ public final class LeaderTracker {
 							+ "with {}. Unless the application is moving there, stop it, and give it a database or a "
 							+ "{}client-id of its own. {}",
 					this.coordinator.sessionName(), LogText.escaped(earlier.holder()),
-					LogText.escaped(earlier.broker().toString()), this.broker,
-					SessionSettings.prefix(this.coordinator.sessionName()), Runbook.OTHER_BROKER);
+					LogText.escaped(earlier.broker().toString()), this.broker, this.coordinator.keys().own(),
+					Runbook.OTHER_BROKER);
 		}
 		return new RenewalReporter(this.coordinator, new BrokerRowWriter(this.table, writer),
 				new LeaseYielder(this.coordinator));

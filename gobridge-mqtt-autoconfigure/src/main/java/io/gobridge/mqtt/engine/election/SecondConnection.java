@@ -184,7 +184,7 @@ public final class SecondConnection {
 					(verdict == Verdict.SAME_CLIENT)
 							? "treats the session and the connection for publishing as one client"
 							: "refuses a connection for publishing beside that of the session",
-					SessionSettings.prefix(this.session.name()), Runbook.PUBLISH_CONNECTION);
+					this.port.degradations().keys().own(), Runbook.PUBLISH_CONNECTION);
 		}
 		if (!adopted && verdict == Verdict.SAME_CLIENT) {
 			// Our own probe has ended the session's connection, so the session reconnects

@@ -15,7 +15,6 @@ import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.session.Consequences;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.SharedVolume;
 import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
@@ -219,7 +218,7 @@ public final class InboxHealth {
 		String shrink = this.mostlyDeadLetters ? "Most of it is dead letters: let their store take them"
 				: "Find the route with the backlog and let it catch up, or discard some of that with the mqtt endpoint";
 		String enlarge = onVolume ? "make room on the volume"
-				: "raise " + SessionSettings.prefix(this.session) + "inbox.max-size";
+				: "raise " + this.degradations.keys().common() + "inbox.max-size";
 		return shrink + ", or " + enlarge + ". " + Runbook.INBOX_FULL;
 	}
 

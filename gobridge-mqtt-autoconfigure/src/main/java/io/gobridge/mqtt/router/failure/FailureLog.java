@@ -15,7 +15,7 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Remedies;
-import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,14 +33,17 @@ public final class FailureLog {
 
 	private final String session;
 
+	private final KeyPrefix keys;
+
 	private final LogLimit limit;
 
 	/** Whether the session is, and so refuses an inbox. */
 	private final boolean exclusive;
 
-	public FailureLog(String session, boolean exclusive, LogLimit limit) {
+	public FailureLog(String session, KeyPrefix keys, boolean exclusive, LogLimit limit) {
 		this.exclusive = exclusive;
 		this.session = session;
+		this.keys = keys;
 		this.limit = limit;
 	}
 
@@ -153,7 +156,7 @@ public final class FailureLog {
 						"Session '{}', route '{}': the message on {} has waited {} s for an outage to end, so retries "
 								+ "and on-failure apply to it now. Raise {}route.outage-timeout to wait longer",
 						this.session, route.id(), TopicNames.printable(delivery.topic()), timeout.toSeconds(),
-						SessionSettings.prefix(this.session)));
+						this.keys.common()));
 	}
 
 	/** Logs that the messages of a key get one attempt each from now on. */
@@ -174,7 +177,7 @@ public final class FailureLog {
 			.warn("Session '{}', route '{}': most keys fail. The messages may be at "
 					+ "fault, so retries and on-failure apply to a few of key {}. If their exception means an outage, "
 					+ "add it to {}route.outage-exceptions", this.session, route.id(), TopicNames.printable(key),
-					SessionSettings.prefix(this.session)));
+					this.keys.common()));
 	}
 
 	/** Logs that a test has shown a cause to be the fault of the messages. */
@@ -182,7 +185,7 @@ public final class FailureLog {
 		this.limit.logFirst(List.of(route.id(), "blamed", cause), () -> logger.warn(
 				"Session '{}', route '{}': a test has blamed {} on the messages, so retries and on-failure apply "
 						+ "to them. If it means an outage, add it to {}route.outage-exceptions",
-				this.session, route.id(), cause, SessionSettings.prefix(this.session)));
+				this.session, route.id(), cause, this.keys.common()));
 	}
 
 	/**
@@ -190,7 +193,7 @@ public final class FailureLog {
 	 * begins, and later how many there were.
 	 */
 	void shed(Route route) {
-		String prefix = SessionSettings.prefix(this.session);
+		String prefix = this.keys.common();
 		this.limit.logFirst(route, () -> logger.warn(
 				"Session '{}', route '{}': QoS 0 messages come faster than they are handled and are dropped. "
 						+ "To keep them on disk, set {}. Otherwise raise {}route.queue-capacity or the concurrency "
@@ -214,8 +217,7 @@ public final class FailureLog {
 								+ "are dropped, the first of them on {}. Register or resume its route, or raise "
 								+ "{}session.receive-maximum, which is how many may wait if the heap allows. "
 								+ "With {}{} they wait on disk",
-						this.session, room, TopicNames.printable(topic), SessionSettings.prefix(this.session),
-						SessionSettings.prefix(this.session),
+						this.session, room, TopicNames.printable(topic), this.keys.own(), this.keys.common(),
 						this.exclusive ? Remedies.REPLICATED : Remedies.QOS0_INBOX),
 				(rest) -> logger.warn(
 						"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s",

@@ -9,7 +9,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.DeadLetterTopics;
 import io.gobridge.mqtt.deadletter.WriteFailure;
 import io.gobridge.mqtt.router.support.RouterContext;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +56,8 @@ final class FullStoreDiagnosis {
 			return CompletableFuture.completedFuture(failure);
 		}
 		String prevention = ". To keep one device from filling it again, "
-				+ ((this.context.settings().hourlyLimit() != null) ? "lower " : "set ")
-				+ SessionSettings.prefix(this.context.settings().session()) + HourlyLimit.KEY;
+				+ ((this.context.settings().hourlyLimit() != null) ? "lower " : "set ") + this.context.keys().common()
+				+ HourlyLimit.KEY;
 		return largestTopic().thenApply((topic) -> new WriteFailure(false, false,
 				failure.problem() + topic + prevention, failure.remedy(), failure.cause()));
 	}

@@ -18,8 +18,8 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.PoisonMessage;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +36,8 @@ public final class PoisonMessages {
 
 	private final String session;
 
+	private final KeyPrefix keys;
+
 	private final @Nullable DeadLetterWriter writes;
 
 	private final Supplier<RouteTable> routes;
@@ -49,9 +51,10 @@ public final class PoisonMessages {
 	/** Of the messages whose dead letters are on their way to the inbox. */
 	private final AtomicLong inboxBytes = new AtomicLong();
 
-	public PoisonMessages(String session, @Nullable DeadLetterWriter writes, Supplier<RouteTable> routes,
-			SessionClock clock, RouterStatistics statistics, LogLimit limit) {
+	public PoisonMessages(String session, KeyPrefix keys, @Nullable DeadLetterWriter writes,
+			Supplier<RouteTable> routes, SessionClock clock, RouterStatistics statistics, LogLimit limit) {
 		this.session = session;
+		this.keys = keys;
 		this.writes = writes;
 		this.routes = routes;
 		this.clock = clock;
@@ -167,10 +170,9 @@ public final class PoisonMessages {
 
 	private String remedy(Poison kind) {
 		return switch (kind) {
-			case PAYLOAD ->
-				"To take such messages raise " + SessionSettings.prefix(this.session) + "session.max-payload-size. "
-						+ "If the message is retained, also set gobridge.mqtt.routes.<id>.retain-handling=send, "
-						+ "which fetches it again.";
+			case PAYLOAD -> "To take such messages raise " + this.keys.common() + "session.max-payload-size. "
+					+ "If the message is retained, also set gobridge.mqtt.routes.<id>.retain-handling=send, "
+					+ "which fetches it again.";
 			case USER_PROPERTIES, METADATA -> "The limit is fixed: correct the publisher.";
 			case MALFORMED -> "MQTT does not allow it and the broker did not check: correct the publisher.";
 		};

@@ -21,7 +21,6 @@ import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.Degradation;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -241,7 +240,7 @@ public final class BrokerQueueWatch {
 	private void warn(AcknowledgmentTracker connection) {
 		String session = this.context.settings().session();
 		Degradation known = this.warning;
-		Cause cause = cause(SessionSettings.prefix(session));
+		Cause cause = cause(this.context.keys().common());
 		Degradation current = new Degradation(Degradation.Reason.BROKER_QUEUEING, "",
 				"the window of unacknowledged messages is " + connection.windowUse() + ", and messages have queued for "
 						+ LIMIT.toSeconds() + " s. Once the broker grants no more, which may be far below 100 %, it "

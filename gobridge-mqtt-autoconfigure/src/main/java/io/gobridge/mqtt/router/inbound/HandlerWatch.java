@@ -11,8 +11,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.CauseChain;
@@ -41,8 +39,8 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Consequences;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches what the routes have to do, and whether they make progress. Checks now and then
@@ -343,7 +341,7 @@ public final class HandlerWatch {
 	}
 
 	private void stuck(String route, Stuck message) {
-		String prefix = SessionSettings.prefix(this.settings.session());
+		String prefix = this.degradations.keys().common();
 		String id = message.skippable();
 		this.reported.put(route, message);
 		String skip = (id != null) ? "To continue and keep the message as a dead letter, skip it in the console, "

@@ -153,7 +153,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.context = new RouterContext(settings, ports, new RouterStatistics(losses), loop, clock);
 		this.losses = losses;
 		this.countsBrokerDrops = countsBrokerDrops;
-		FailureLog log = new FailureLog(settings.session(), settings.inbox().exclusive(),
+		FailureLog log = new FailureLog(settings.session(), this.context.keys(), settings.inbox().exclusive(),
 				new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
 		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)
@@ -167,8 +167,8 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.traffic = new Traffic(clock, settings.memory());
 		this.routes = new RouteSet(this.context, lanes, deadLetters, this.retries, batches, log, this.traffic);
 		this.dispatcher = new InboundMessageDispatcher(this.context, this.routes, batches, deadLetters, log);
-		this.poisons = new PoisonMessages(settings.session(), deadLetters, this.dispatcher::table, clock, statistics(),
-				log.limit());
+		this.poisons = new PoisonMessages(settings.session(), this.context.keys(), deadLetters, this.dispatcher::table,
+				clock, statistics(), log.limit());
 		this.inboxes = (directory, executor) -> new InboxRouting(this.context, directory, executor, deadLetters,
 				batches, log.limit(), this.discarded, this.failover);
 		this.scaleIn = new ScaleInDrain(loop, this::activity, ports.replies());

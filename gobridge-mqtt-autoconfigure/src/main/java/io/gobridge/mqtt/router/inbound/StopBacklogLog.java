@@ -7,7 +7,6 @@ import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -59,7 +58,7 @@ final class StopBacklogLog {
 									+ "on Mosquitto and HiveMQ CE), later ones included. Unless another instance has "
 									+ "taken over, start one soon. " + Runbook.BROKER_QUEUEING
 							: "They are lost, since the broker does not keep an ephemeral session. To keep them, set "
-									+ SessionSettings.prefix(context.settings().session()) + "session.mode=persistent");
+									+ context.keys().own() + "session.mode=persistent");
 	}
 
 	private static String trouble(RouterContext context, InboxSnapshot inbox) {

@@ -67,7 +67,7 @@ final class UnmatchedDeliveries {
 		this.ports = context.ports();
 		this.displaced = displaced;
 		this.log = log;
-		this.lines = new UnmatchedLog(this.settings);
+		this.lines = new UnmatchedLog(context);
 	}
 
 	/** See {@link DroppedFilters#planned}. */

@@ -3,9 +3,8 @@ package io.gobridge.mqtt.router.inbound;
 import java.util.Collection;
 
 import io.gobridge.mqtt.Runbook;
-import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.LogLimit;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +16,7 @@ final class UnmatchedLog {
 
 	private static final Logger logger = LoggerFactory.getLogger(UnmatchedLog.class);
 
-	private final RouterSettings settings;
+	private final RouterContext context;
 
 	private final LogLimit.OncePerSubject retained = new LogLimit.OncePerSubject();
 
@@ -27,15 +26,15 @@ final class UnmatchedLog {
 
 	private final LogLimit.OncePerSubject overflowed = new LogLimit.OncePerSubject();
 
-	UnmatchedLog(RouterSettings settings) {
-		this.settings = settings;
+	UnmatchedLog(RouterContext context) {
+		this.context = context;
 	}
 
 	/** A wanted QoS 0 message found no room. */
 	void noRoom(String topic) {
 		if (this.dropped.isFirst(TopicNames.printable(topic))) {
 			logger.warn("Session '{}': a QoS 0 message on {} is dropped, as there is no more room to wait for a route",
-					this.settings.session(), TopicNames.printable(topic));
+					this.context.settings().session(), TopicNames.printable(topic));
 		}
 	}
 
@@ -45,8 +44,8 @@ final class UnmatchedLog {
 			logger.warn(
 					"Session '{}': the broker exceeds the Receive Maximum of {}. A message on {} that no route wants yet "
 							+ "is acknowledged and dropped. {}",
-					this.settings.session(), this.settings.receiveMaximum(), TopicNames.printable(topic),
-					Runbook.RECEIVE_MAXIMUM_EXCEEDED);
+					this.context.settings().session(), this.context.settings().receiveMaximum(),
+					TopicNames.printable(topic), Runbook.RECEIVE_MAXIMUM_EXCEEDED);
 		}
 	}
 
@@ -59,8 +58,8 @@ final class UnmatchedLog {
 			logger
 				.warn("Session '{}': messages of {} wait for a route, the first of them on {}. At QoS 1 and QoS 2 they stay "
 						+ "unacknowledged, and take room in the Receive Maximum of {}. Register or resume the route. {}",
-						this.settings.session(), filters, TopicNames.printable(topic), this.settings.receiveMaximum(),
-						Runbook.STUCK_HANDLER);
+						this.context.settings().session(), filters, TopicNames.printable(topic),
+						this.context.settings().receiveMaximum(), Runbook.STUCK_HANDLER);
 		}
 	}
 
@@ -70,7 +69,7 @@ final class UnmatchedLog {
 			logger.warn(
 					"Session '{}': messages of {} wait in the inbox for a route, the first of them on {}. "
 							+ "Register the route. {}",
-					this.settings.session(), filters, TopicNames.printable(topic), Runbook.INBOX_STRANDED);
+					this.context.settings().session(), filters, TopicNames.printable(topic), Runbook.INBOX_STRANDED);
 		}
 	}
 
@@ -79,7 +78,7 @@ final class UnmatchedLog {
 			logger.warn(
 					"Session '{}': messages on {} are acknowledged and dropped, as no route and no declared subscription "
 							+ "wants them. Add one, or remove the subscription behind them. {}",
-					this.settings.session(), TopicNames.printable(topic), Runbook.ORPHAN_NOT_EFFECTIVE);
+					this.context.settings().session(), TopicNames.printable(topic), Runbook.ORPHAN_NOT_EFFECTIVE);
 		}
 	}
 
@@ -89,8 +88,8 @@ final class UnmatchedLog {
 			logger.warn(
 					"Session '{}': messages on {} that waited for a route of {} are dropped, as nothing wants them now. "
 							+ "At QoS 1 and QoS 2 they become dead letters instead, unless {}dead-letter.store is none",
-					this.settings.session(), TopicNames.printable(topic), filters,
-					SessionSettings.prefix(this.settings.session()));
+					this.context.settings().session(), TopicNames.printable(topic), filters,
+					this.context.keys().common());
 		}
 	}
 
@@ -99,7 +98,7 @@ final class UnmatchedLog {
 		logger.warn(
 				"Session '{}': the connection ended before {} messages of removed filters had become dead letters. The "
 						+ "broker delivers them again, unless it has dropped them with the subscription",
-				this.settings.session(), messages);
+				this.context.settings().session(), messages);
 	}
 
 }

@@ -19,7 +19,6 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.Degradation.Reason;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +74,7 @@ final class BacklogWatch {
 			this.context.ports()
 				.degradations()
 				.begin(Reason.INBOX_STRANDED, "", "the inbox holds messages that no route can get",
-						"Set " + SessionSettings.prefix(this.context.settings().session())
+						"Set " + this.context.keys().common()
 								+ "dead-letter.store, so that they can become dead letters. " + Runbook.INBOX_STRANDED);
 		}
 		this.stranded.stream()

@@ -58,7 +58,6 @@ import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.MemoryBudget;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -647,8 +646,8 @@ public final class InboxRouting {
 					: "The backlog is being read. Only that of a route that does not exist becomes dead letters");
 		}
 		if (this.deadLetters == null) {
-			throw new IllegalStateException("There is no store for dead letters. Set "
-					+ SessionSettings.prefix(this.context.settings().session()) + "dead-letter.store");
+			throw new IllegalStateException(
+					"There is no store for dead letters. Set " + this.context.keys().common() + "dead-letter.store");
 		}
 		BacklogOrder order = this.control.deadLetter(route);
 		DeadLetterFeed feed = new DeadLetterFeed(this.context, this, QueueKey.givingUp(route), this.deadLetters,

@@ -29,7 +29,6 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.RetriedWrite;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,7 +99,7 @@ public final class MessageSkipper {
 	 * @throws IllegalStateException if the session cannot skip; the message says why
 	 */
 	public CompletableFuture<SkipResult> skip(@Nullable InboxRouting routing, String route, long sequence) {
-		String prefix = SessionSettings.prefix(this.context.settings().session());
+		String prefix = this.context.keys().common();
 		if (routing == null && !this.context.settings().inbox().enabled()) {
 			throw new IllegalStateException("The session has no inbox, so there is no backlog to skip in. Set "
 					+ Remedies.inbox(prefix, this.context.settings().inbox().exclusive()));

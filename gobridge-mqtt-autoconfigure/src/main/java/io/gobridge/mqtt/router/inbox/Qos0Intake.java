@@ -16,7 +16,6 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.Degradation.Reason;
-import io.gobridge.mqtt.session.SessionSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,8 +54,8 @@ final class Qos0Intake {
 		this.inbox = inbox;
 		this.memory = context.settings().memory().newAccount();
 		this.full = new DropReport(Shed.INBOX_FULL, "the inbox has no room for them; they may fill four fifths of it",
-				"Find the route with the backlog, make room on the volume, or raise "
-						+ SessionSettings.prefix(context.settings().session()) + "inbox.max-size.",
+				"Find the route with the backlog, make room on the volume, or raise " + context.keys().common()
+						+ "inbox.max-size.",
 				inbox::isFullForQos0);
 		this.behind = new DropReport(Shed.INBOX_QUEUE_FULL,
 				"they come faster than the inbox writes them, and their share of the heap is used up",

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.support;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.KeyPrefix;
 
 /**
  * The settings and collaborators that all parts of one session's router share.
@@ -14,5 +15,9 @@ import io.gobridge.mqtt.runtime.SessionLoop;
  */
 public record RouterContext(RouterSettings settings, RouterPorts ports, RouterStatistics statistics, SessionLoop loop,
 		SessionClock clock) {
+
+	public KeyPrefix keys() {
+		return this.ports.degradations().keys();
+	}
 
 }

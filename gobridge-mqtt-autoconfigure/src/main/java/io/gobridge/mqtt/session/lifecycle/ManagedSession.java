@@ -22,6 +22,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.OutboundFlow;
@@ -157,7 +158,7 @@ public final class ManagedSession implements MqttSession {
 		this.callbacks = new UserCallbacks(events, callbackExecutor, callers, this.statistics.eventsDropped);
 		this.requests = new PendingRequests(this.callbacks);
 		this.status = new SessionStatus(this, settings, clock, this.statistics, this.callbacks, this.requests,
-				this.degradations.customerView());
+				this.degradations);
 		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.status::reconciled);
 		this.cycle = new ConnectionCycle(handle, settings, connector, identifiers, inbound, outbound, history, clock,
 				loop, this.requests, this.runs, this.status, random);
@@ -433,6 +434,11 @@ public final class ManagedSession implements MqttSession {
 	 */
 	public @Nullable String causeText(Degradation degradation) {
 		return this.degradations.causeText(degradation);
+	}
+
+	/** How advice names the keys of this session. */
+	public KeyPrefix keys() {
+		return this.degradations.keys();
 	}
 
 	private @Nullable GracefulStop beginStop() {

@@ -5,6 +5,7 @@ import java.util.List;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.ProtocolVersion;
@@ -44,7 +45,7 @@ final class ProtocolChoice {
 	ProtocolChoice(SessionSettings settings, SessionHandle handle) {
 		this.settings = settings;
 		this.handle = handle;
-		this.key = SessionSettings.prefix(settings.name()) + "session.protocol";
+		this.key = handle.degradations().keys().own() + "session.protocol";
 		renew();
 	}
 
@@ -90,7 +91,11 @@ final class ProtocolChoice {
 	}
 
 	private String newSession() {
-		String prefix = SessionSettings.prefix(this.settings.name());
+		KeyPrefix keys = this.handle.degradations().keys();
+		if (!keys.hasAllKeys() && this.settings.mode().isDurable()) {
+			return "begin a new session with another client-id";
+		}
+		String prefix = keys.own();
 		return switch (this.settings.mode()) {
 			case PERSISTENT -> "give up the session and the messages that wait in it: start once with " + prefix
 					+ "session.clean-start=true" + io.gobridge.mqtt.runtime.Remedies.UNLESS_ELECTED;

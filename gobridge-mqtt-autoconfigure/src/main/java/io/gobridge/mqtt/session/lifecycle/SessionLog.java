@@ -16,6 +16,7 @@ import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.OnLoss;
@@ -40,7 +41,7 @@ final class SessionLog {
 
 	private final String name;
 
-	private final String prefix;
+	private final KeyPrefix keys;
 
 	private @Nullable Long warnedExpiry;
 
@@ -59,10 +60,10 @@ final class SessionLog {
 	 */
 	private final Set<List<Object>> causes = new HashSet<>();
 
-	SessionLog(SessionSettings settings) {
+	SessionLog(SessionSettings settings, KeyPrefix keys) {
 		this.settings = settings;
 		this.name = settings.name();
-		this.prefix = SessionSettings.prefix(this.name);
+		this.keys = keys;
 	}
 
 	private void forgetFailures() {
@@ -76,7 +77,7 @@ final class SessionLog {
 			logger.warn(
 					"Session '{}' starts clean, as {}session.clean-start is set: the broker discards the session of "
 							+ "client id '{}' and the messages in it. Remove the key to keep them at the next start",
-					this.name, this.prefix, this.settings.clientId());
+					this.name, this.keys.own(), this.settings.clientId());
 		}
 		ConnectRequest.Will will = this.settings.will();
 		Long delay = (will != null) ? will.delay() : null;
@@ -84,7 +85,7 @@ final class SessionLog {
 			logger.warn(
 					"Session '{}': the will is published after {} s, when the session expires, and not after {} s as "
 							+ "{}session.will.delay says. Set a longer session.expiry to keep the delay",
-					this.name, this.settings.expirySeconds(), delay, this.prefix);
+					this.name, this.settings.expirySeconds(), delay, this.keys.own());
 		}
 	}
 
@@ -103,7 +104,7 @@ final class SessionLog {
 				this.name, broker, LogText.escaped(clientId), ack.protocol(),
 				ack.sessionPresent() ? "continues with the subscriptions and messages that the broker has kept"
 						: "the broker has begun a new session",
-				(largest % 1024 == 0) ? largest / 1024 + " KiB" : largest + " bytes", this.prefix);
+				(largest % 1024 == 0) ? largest / 1024 + " KiB" : largest + " bytes", this.keys.common());
 		Long granted = ack.sessionExpiry();
 		long asked = this.settings.expirySeconds();
 		if (granted != null && granted < asked && !granted.equals(this.warnedExpiry)) {
@@ -111,7 +112,7 @@ final class SessionLog {
 			logger.warn(
 					"The broker keeps session '{}' for {} s without a connection, not for {} s as {}session.expiry "
 							+ "says. After that the session and its messages are gone; raise the limit of the broker",
-					this.name, granted, asked, this.prefix);
+					this.name, granted, asked, this.keys.own());
 		}
 	}
 
@@ -121,7 +122,7 @@ final class SessionLog {
 						+ "are gone.{}{} {}",
 				this.name, duringDowntime ? " while the application was down" : "", broker,
 				(this.settings.onLoss() == OnLoss.CONTINUE) ? " All filters are subscribed again." : "",
-				Remedies.ofLostSession(this.settings, expired), Runbook.SESSION_LOST);
+				this.keys.spell(Remedies.ofLostSession(this.settings, expired)), Runbook.SESSION_LOST);
 	}
 
 	/**
@@ -136,7 +137,8 @@ final class SessionLog {
 			.log("Session '{}' lost its connection to {}: {}", this.name, broker,
 					LogText.sentences(error, (times > 1) ? "This is number " + times + " in a row" : null,
 							"Retrying in " + LogText.duration(delay),
-							remedy + ", or give each client its own " + this.prefix + "client-id", Runbook.TAKEOVER));
+							remedy + ", or give each client its own " + this.keys.own() + "client-id",
+							Runbook.TAKEOVER));
 	}
 
 	void disconnected(String broker, Disconnection reason, Duration delay) {
@@ -146,8 +148,8 @@ final class SessionLog {
 		}
 		else {
 			logger.warn("Session '{}' lost its connection to {}: {}", this.name, broker,
-					LogText.sentences(reason.message(), "Retrying in " + LogText.duration(delay),
-							Remedies.of(reason, this.settings, true), Remedies.runbook(reason)));
+					this.keys.spell(LogText.sentences(reason.message(), "Retrying in " + LogText.duration(delay),
+							Remedies.of(reason, this.settings, true), Remedies.runbook(reason))));
 		}
 		warnIfMoved(reason);
 	}
@@ -165,8 +167,8 @@ final class SessionLog {
 		}
 		boolean repeated = reason.message().equals(this.previousError);
 		logger.warn("Session '{}' could not connect to {}: {}", this.name, broker,
-				LogText.sentences(reason.message(), "Retrying in " + LogText.duration(delay), repeated ? null : remedy,
-						repeated ? null : Remedies.runbook(reason)));
+				this.keys.spell(LogText.sentences(reason.message(), "Retrying in " + LogText.duration(delay),
+						repeated ? null : remedy, repeated ? null : Remedies.runbook(reason))));
 		this.previousError = reason.message();
 		if (reason.cause() != null) {
 			logger.debug("Cause of the failed attempt", reason.cause());
@@ -179,7 +181,7 @@ final class SessionLog {
 			logger.warn(
 					"The broker of session '{}' wants its clients to use another server. {}url stays in use until you "
 							+ "change it",
-					this.name, this.prefix);
+					this.name, this.keys.own());
 		}
 	}
 

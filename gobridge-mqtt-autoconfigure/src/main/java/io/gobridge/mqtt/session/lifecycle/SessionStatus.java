@@ -17,8 +17,10 @@ import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.CustomerView;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InvalidSettingException;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MigrationRequiredException;
 import io.gobridge.mqtt.session.MqttSession;
@@ -66,6 +68,8 @@ final class SessionStatus {
 
 	private final CustomerView customer;
 
+	private final KeyPrefix keys;
+
 	private final SessionLog log;
 
 	private final SessionStateMachine machine = new SessionStateMachine();
@@ -106,7 +110,7 @@ final class SessionStatus {
 	private volatile SessionSnapshot snapshot;
 
 	SessionStatus(MqttSession session, SessionSettings settings, SessionClock clock, SessionStatistics statistics,
-			UserCallbacks callbacks, PendingRequests requests, CustomerView customer) {
+			UserCallbacks callbacks, PendingRequests requests, Degradations degradations) {
 		this.session = session;
 		this.settings = settings;
 		this.name = settings.name();
@@ -114,8 +118,9 @@ final class SessionStatus {
 		this.statistics = statistics;
 		this.callbacks = callbacks;
 		this.requests = requests;
-		this.customer = customer;
-		this.log = new SessionLog(settings);
+		this.customer = degradations.customerView();
+		this.keys = degradations.keys();
+		this.log = new SessionLog(settings, this.keys);
 		this.since = clock.now();
 		this.broker = BrokerAddress.shown(settings.addresses().get(0));
 		this.snapshot = newSnapshot();
@@ -229,8 +234,7 @@ final class SessionStatus {
 		Long granted = ack.sessionExpiry();
 		history.connected(epoch.connectedAt(), ack.protocol(),
 				(granted != null) ? granted : this.settings.expirySeconds());
-		return (this.lost && this.settings.onLoss() == OnLoss.STOP) ? stopOnLoss(SessionSettings.prefix(this.name))
-				: null;
+		return (this.lost && this.settings.onLoss() == OnLoss.STOP) ? stopOnLoss(this.keys.common()) : null;
 	}
 
 	private static MigrationRequired stopOnLoss(String prefix) {
@@ -273,7 +277,9 @@ final class SessionStatus {
 		}
 	}
 
-	void attemptFailed(Attempt attempt, Disconnection reason, Duration delay) {
+	void attemptFailed(Attempt attempt, Disconnection failure, Duration delay) {
+		Disconnection reason = new Disconnection(failure.kind(), failure.reasonCode(),
+				this.keys.spell(failure.message()), failure.cause());
 		countRejected(reason);
 		if (reason.kind() != Disconnection.Kind.CLOSED) {
 			this.statistics.connect(ConnectOutcome.of(reason), reason.reasonCode());

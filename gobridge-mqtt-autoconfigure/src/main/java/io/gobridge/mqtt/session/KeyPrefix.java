@@ -1,0 +1,67 @@
+package io.gobridge.mqtt.session;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * How log lines and remedies name a session's keys. A provided session must not be
+ * advised a key under {@code sessions.<name>}, which would create a configured session.
+ * Internal.
+ *
+ * @param session the name of the session
+ * @param own the prefix of the {@link #PROVIDED_KEYS}
+ * @param common the prefix of all other keys
+ */
+public record KeyPrefix(String session, String own, String common) {
+
+	/**
+	 * The keys that a provided session may set, which all describe its connection. None
+	 * of them selects a store, imports records, or could bring the process down, as a
+	 * huge payload limit could.
+	 */
+	public static final List<String> PROVIDED_KEYS = List.of("url", "cluster-id", "client-id", "client-id-suffix",
+			"username", "password", "allow-plaintext-credentials", "ssl.bundle", "ssl.verify-hostname", "ssl.alpn",
+			"proxy.url", "proxy.username", "proxy.password", "session.mode", "session.protocol", "session.broker-type",
+			"session.expiry", "session.keep-alive", "session.connect-timeout", "session.receive-maximum",
+			"session.no-local", "session.will.topic", "session.will.payload", "session.will.qos", "session.will.retain",
+			"session.will.delay", "session.birth.topic", "session.birth.payload", "session.birth.qos",
+			"session.birth.retain", "reconnect.initial-delay", "reconnect.max-delay", "reconnect.multiplier",
+			"reconcile.max-filters-per-packet", "publish.own-connection", "publish.rate-limit", "publish.reply-topic",
+			"subscriptions.filter", "subscriptions.qos", "ledger.unknown-history");
+
+	/** Returns the prefixes of a session from the properties. */
+	public static KeyPrefix ofConfigured(String session) {
+		return new KeyPrefix(session, SessionSettings.prefix(session), SessionSettings.prefix(session));
+	}
+
+	/**
+	 * Returns the prefixes of a session that has a map of keys, and inherits the rest.
+	 */
+	public static KeyPrefix ofProvided(String session) {
+		return new KeyPrefix(session, "", "gobridge.mqtt.");
+	}
+
+	/**
+	 * Whether the session can also set the keys that are never inherited, such as
+	 * {@code session.clean-start}.
+	 */
+	public boolean hasAllKeys() {
+		return this.own.equals(this.common);
+	}
+
+	/**
+	 * Respells the keys in a text that was written with {@link SessionSettings#prefix}.
+	 */
+	public String spell(String text) {
+		String written = SessionSettings.prefix(this.session);
+		return hasAllKeys() ? text
+				: Pattern.compile(Pattern.quote(written) + "([a-z.-]*[a-z])")
+					.matcher(text)
+					.replaceAll((key) -> prefixOf(key.group(1)) + key.group(1));
+	}
+
+	private String prefixOf(String key) {
+		return PROVIDED_KEYS.stream().anyMatch((each) -> (each + ".").startsWith(key + ".")) ? this.own : this.common;
+	}
+
+}
