@@ -545,15 +545,19 @@ public final class Inbox {
 
 	private void signal() {
 		if (this.signals.getAndIncrement() == 0) {
-			try {
-				this.stalls.start();
-				this.executor.execute(this::work);
-			}
-			catch (RuntimeException | Error ex) {
-				// Out of threads: the timer tries again.
-				this.signals.set(0);
-				setTimer();
-			}
+			queueWork();
+		}
+	}
+
+	private void queueWork() {
+		try {
+			this.stalls.start();
+			this.executor.execute(this::work);
+		}
+		catch (RuntimeException | Error ex) {
+			// Out of memory: the timer tries again.
+			this.signals.set(0);
+			setTimer();
 		}
 	}
 
@@ -567,11 +571,18 @@ public final class Inbox {
 		}
 	}
 
+	/** Takes one step and queues the next, so that other inboxes can have the thread. */
 	private void work() {
 		int seen = this.signals.get();
 		try {
-			while (step() || !this.signals.compareAndSet(seen, 0)) {
-				seen = this.signals.get();
+			boolean more = step();
+			// A sync that lingers keeps the thread, or it would queue for each
+			// millisecond.
+			while (more && !this.busy) {
+				more = step();
+			}
+			if (more || !this.signals.compareAndSet(seen, 0)) {
+				queueWork();
 			}
 		}
 		catch (RuntimeException | Error ex) {
