@@ -53,4 +53,9 @@ public interface SessionClock {
 		return latch.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
 	}
 
+	/** Runs a task later, on the {@link ProcessTimer}. The task must not block. */
+	default void after(Duration delay, Runnable task) {
+		ProcessTimer.after(delay, task);
+	}
+
 }

@@ -377,6 +377,14 @@ final class InboxProcess {
 		}
 
 		@Override
+		public void after(Duration delay, Runnable task) {
+			this.process.threads.execute(() -> {
+				this.process.sleep(delay);
+				task.run();
+			});
+		}
+
+		@Override
 		public boolean await(CountDownLatch latch, Duration timeout) {
 			return latch.getCount() == 0 || this.process.await(() -> latch.getCount() == 0, timeout);
 		}

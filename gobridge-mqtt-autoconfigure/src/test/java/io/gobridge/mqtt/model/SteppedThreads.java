@@ -56,6 +56,14 @@ public final class SteppedThreads implements Executor {
 		this.tasks.add(new Task(work));
 	}
 
+	/** Runs a task once the clock has advanced by a delay. */
+	public void after(Duration delay, Runnable work) {
+		long due = this.clock.nanoTime() + delay.toNanos();
+		Task task = new Task(work);
+		task.ready = () -> this.clock.nanoTime() >= due;
+		this.tasks.add(task);
+	}
+
 	/** Runs one task until it ends or waits, and returns whether one was ready. */
 	public boolean runOne() {
 		for (Task task : this.tasks) {

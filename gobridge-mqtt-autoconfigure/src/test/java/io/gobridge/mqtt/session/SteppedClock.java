@@ -2,6 +2,9 @@ package io.gobridge.mqtt.session;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 
@@ -17,6 +20,8 @@ public final class SteppedClock implements SessionClock {
 	private volatile long nanos;
 
 	private volatile Duration wrong = Duration.ZERO;
+
+	private Executor timer;
 
 	public SteppedClock() {
 		this(0);
@@ -40,6 +45,24 @@ public final class SteppedClock implements SessionClock {
 	@Override
 	public Instant now() {
 		return START.plusNanos(this.nanos - this.origin).plus(this.wrong);
+	}
+
+	/** Runs the tasks of {@link #after} on an executor, where they wait in real time. */
+	public SteppedClock withTimer(Executor timer) {
+		this.timer = timer;
+		return this;
+	}
+
+	@Override
+	public void after(Duration delay, Runnable task) {
+		if (this.timer == null) {
+			SYSTEM.after(delay, task);
+			return;
+		}
+		this.timer.execute(() -> {
+			new CompletableFuture<>().completeOnTimeout(null, delay.toNanos(), TimeUnit.NANOSECONDS).join();
+			task.run();
+		});
 	}
 
 	/**

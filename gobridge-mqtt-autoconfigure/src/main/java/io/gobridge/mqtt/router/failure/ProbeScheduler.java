@@ -18,13 +18,14 @@ import org.slf4j.LoggerFactory;
 
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.LaneTurns;
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Schedules a session's <i>probes</i>, the handler calls that show whether an outage is
  * over, from a start to the next stop. A <i>waiter</i> is a queue of messages that an
  * outage holds up. Waiters take turns, so that neither threads nor probes grow with their
- * number. One thread watches all waiters, and only while there are any.
+ * number. The timer checks all waiters, and only while there are any.
  * <p>
  * Causes take turns, so a small outage does not queue behind a large one. Each success
  * starts two more probes at once, of the {@link CauseTree nearest causes}, so the end of
@@ -85,6 +86,11 @@ public final class ProbeScheduler {
 		this.busyLanes = busyLanes;
 		this.executor = executor;
 		this.life = life;
+		life.whenStopping(() -> {
+			if (hasWaiters()) {
+				life.after(Duration.ZERO, this::checkWaiters);
+			}
+		});
 	}
 
 	/**
@@ -93,12 +99,11 @@ public final class ProbeScheduler {
 	 */
 	void schedule(Waiter waiter, int[] cause, Duration delay) {
 		this.lock.run(() -> {
-			// Adds a tick if the watching thread runs, since its current tick is partly
-			// over.
+			// Adds a tick if the timer is set, since the current tick is partly over.
 			long ticks = delay.dividedBy(TICK) + (this.watching ? 1 : 0);
 			this.waiting.add(cause, new Turn(waiter, cause, ticks));
 		});
-		watchIfNeeded();
+		watchIfNeeded(this.life.isStopping() ? Duration.ZERO : TICK);
 	}
 
 	/** Starts further probes, since an outage with this cause has ended for a waiter. */
@@ -120,45 +125,29 @@ public final class ProbeScheduler {
 		return this.lock.get(() -> !this.waiting.isEmpty() || !this.ending.isEmpty());
 	}
 
-	private void watchIfNeeded() {
-		boolean begins = this.lock.get(() -> {
-			boolean needed = !this.watching && hasWaiters();
-			this.watching |= needed;
-			return needed;
-		});
-		if (begins && !execute(this::watch)) {
-			this.lock.run(() -> this.watching = false);
-			if (!this.life.isStopping()) {
-				this.life.delayUntilStopping(Duration.ofSeconds(1)).thenRun(this::watchIfNeeded);
+	private void watchIfNeeded(Duration delay) {
+		this.lock.run(() -> {
+			if (!this.watching && hasWaiters()) {
+				this.life.after(delay, this::tick);
+				this.watching = true;
 			}
-		}
+		});
 	}
 
-	private void watch() {
+	private void tick() {
 		try {
-			boolean stopping = false;
-			while (hasWaiters()) {
-				if (stopping) {
-					this.life.sleep(TICK);
-				}
-				else {
-					this.life.waitBeforeRetry(TICK);
-					stopping = this.life.isStopping();
-				}
-				checkWaiters();
-				resumeEnding();
-				this.lock.get(this::takeTurns).forEach(this::start);
-			}
+			checkWaiters();
+			this.lock.get(this::takeTurns).forEach(this::start);
 		}
 		finally {
 			this.lock.run(() -> this.watching = false);
-			watchIfNeeded();
+			watchIfNeeded(TICK);
 		}
 	}
 
 	/**
-	 * Finds the waiters that are due or must end. They are asked outside the lock, since
-	 * they take other locks.
+	 * Finds the waiters that are due, and resumes those that must end. They are asked
+	 * outside the lock, since they take other locks.
 	 */
 	private void checkWaiters() {
 		for (Turn turn : this.lock.get(this.waiting::all)) {
@@ -171,6 +160,7 @@ public final class ProbeScheduler {
 				this.ending.add(turn);
 			}
 		}
+		resumeEnding();
 	}
 
 	/**
@@ -180,8 +170,8 @@ public final class ProbeScheduler {
 	private void resumeEnding() {
 		for (int i = Math.min(this.ending.size(), MAX_RUNNING); i > 0; i--) {
 			if (!execute(this::drainEnding) && this.life.isStopping()) {
-				// Runs on this thread, since the executor may have shut down.
-				drainEnding();
+				// The executor may have shut down.
+				CallerThreads.SHARED.execute(this::drainEnding);
 			}
 		}
 	}
@@ -284,7 +274,7 @@ public final class ProbeScheduler {
 
 		final int[] cause;
 
-		/** The ticks until the probe is due, counted down by the watching thread. */
+		/** The ticks until the probe is due, counted down by the timer. */
 		private long ticks;
 
 		/** The ticks until a probe that hangs stops counting as a busy lane. */

@@ -131,14 +131,9 @@ public final class HandlerLife {
 		return false;
 	}
 
-	/** Waits even while the session stops. An interrupt ends the wait, and stays set. */
-	public void sleep(Duration duration) {
-		try {
-			this.clock.await(new CountDownLatch(1), duration);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+	/** Runs a task on the timer, even after a stop. The task must not block. */
+	public void after(Duration delay, Runnable task) {
+		this.clock.after(delay, task);
 	}
 
 	/** Completes after a delay, or as soon as the session begins to stop. */

@@ -117,9 +117,7 @@ class BatchOutageTests extends ConfiguredRouterFixture implements MqttHandlerInt
 		this.executor = (task) -> (this.degradations.current().isEmpty() ? this.lanes : probing).add(task);
 		accept("aX1", "aX2", "aX3");
 		assertThat(this.router.isIdle()).isFalse();
-		// Run further tasks inline: the probe scheduler will run on the test's thread,
-		// and waits for the tasks that it submits.
-		this.executor = Runnable::run;
+		this.executor = this.lanes::add;
 		this.lanes.addAll(probing);
 	}
 

@@ -371,6 +371,13 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		}
 
 		@Override
+		public void after(Duration delay, Runnable task) {
+			if (IsolatingRouterFixture.this.probes) {
+				IsolatingRouterFixture.this.probeThreads.after(delay, task);
+			}
+		}
+
+		@Override
 		public boolean await(CountDownLatch latch, Duration timeout) throws InterruptedException {
 			return (Thread.currentThread() == this.test || latch.getCount() == 0) ? SYSTEM.await(latch, timeout)
 					: IsolatingRouterFixture.this.probeThreads.await(() -> latch.getCount() == 0, timeout);

@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 
 import org.junit.jupiter.api.Test;
@@ -18,20 +20,24 @@ class ProbeSchedulerTests implements ProbeScheduler.Waiter {
 	private final CompletableFuture<Void> resumed = new CompletableFuture<>();
 
 	@Test
-	void waitsAndTheirThreadEndEvenIfTheExecutorClosesFirst() {
-		CompletableFuture<Thread> watcher = new CompletableFuture<>();
+	void waitsEndEvenIfTheExecutorClosesFirst() {
 		ProbeScheduler scheduler = new ProbeScheduler((task) -> {
-			Thread thread = new Thread(task);
-			thread.setDaemon(true);
-			if (!watcher.complete(thread)) {
-				throw new RejectedExecutionException();
-			}
-			thread.start();
+			throw new RejectedExecutionException();
 		}, this.life, () -> 1);
 		scheduler.schedule(this, new int[1], Duration.ofHours(1));
 		this.life.stop();
-		await().until(() -> !watcher.join().isAlive());
+		await().until(this.resumed::isDone);
+	}
+
+	@Test
+	void onlyAProbeThatIsDueTakesALaneThread() {
+		Queue<Runnable> lanes = new ConcurrentLinkedQueue<>();
+		new ProbeScheduler(lanes::add, this.life, () -> 1).schedule(this, new int[1], ProbeScheduler.TICK);
+		await().until(() -> !lanes.isEmpty());
+		assertThat(this.resumed).isNotDone();
+		lanes.remove().run();
 		assertThat(this.resumed).isCompleted();
+		assertThat(lanes).isEmpty();
 	}
 
 	@Override

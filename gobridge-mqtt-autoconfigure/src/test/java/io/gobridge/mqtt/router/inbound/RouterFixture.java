@@ -59,7 +59,7 @@ public abstract class RouterFixture {
 
 	public final Deque<Runnable> lanes = new ArrayDeque<>();
 
-	/** Gets the lanes that have something to run. */
+	/** Gets the lanes that have something to run, and the checks of the probes. */
 	public Executor executor = this.lanes::add;
 
 	public final List<RouteRegistration> routes = new ArrayList<>();
@@ -70,7 +70,7 @@ public abstract class RouterFixture {
 
 	public final RecordedConnection connection = new RecordedConnection();
 
-	public final SteppedClock clock = new SteppedClock();
+	public final SteppedClock clock = new SteppedClock().withTimer((task) -> this.executor.execute(task));
 
 	public final SteppedLoop loop = new SteppedLoop(this.clock);
 

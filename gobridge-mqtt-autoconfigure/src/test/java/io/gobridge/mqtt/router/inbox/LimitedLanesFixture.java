@@ -106,6 +106,11 @@ abstract class LimitedLanesFixture extends InboxRouterFixture {
 		}
 
 		@Override
+		public void after(Duration delay, Runnable task) {
+			LimitedLanesFixture.this.threads.after(delay, task);
+		}
+
+		@Override
 		public boolean await(CountDownLatch latch, Duration timeout) {
 			return LimitedLanesFixture.this.threads.await(() -> latch.getCount() == 0, timeout);
 		}
