@@ -108,7 +108,7 @@ public final class InboxLossCheck {
 	 * delete it from then on, which must not be reported as a loss.
 	 */
 	private void checkDrainedLater(int run) {
-		this.assembly.loop.schedule(() -> this.assembly.inboxThread.execute(() -> checkDrained(run)),
+		this.assembly.loop.schedule(() -> this.assembly.inboxWork.execute(() -> checkDrained(run)),
 				DRAIN_CHECK_INTERVAL);
 	}
 

@@ -1,10 +1,8 @@
 package io.gobridge.mqtt.engine;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -44,9 +42,10 @@ import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Remedies;
+import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.runtime.Threads;
+import io.gobridge.mqtt.runtime.StorePool;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
@@ -88,7 +87,7 @@ final class SessionAssembly {
 
 	final CallerThreads callers;
 
-	final ExecutorService inboxThread;
+	final SerialQueue inboxWork;
 
 	final RecoveryReconnect recovery;
 
@@ -188,8 +187,8 @@ final class SessionAssembly {
 		this.registry.configure(name, settings.declared(), settings.noLocal());
 		this.loop = SessionLoop.pooled(name);
 		this.callers = new CallerThreads(name);
-		this.inboxThread = Threads.pool(1, Duration.ofSeconds(10),
-				(task) -> Threads.daemon("gobridge-mqtt-" + name + "-inbox", null, task));
+		this.inboxWork = new SerialQueue("gobridge-mqtt-" + name + "-inbox",
+				StorePool.of((store.lease() != null) ? store.lease().dataSource() : settings.stores().path()));
 		this.handle = new SessionHandle(name, CLOCK, election, leadership);
 		KeyPrefix keys = settings.origin().keys();
 		this.handle.degradations().useKeys(keys);

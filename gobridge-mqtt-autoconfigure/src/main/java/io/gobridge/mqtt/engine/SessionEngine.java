@@ -503,7 +503,7 @@ public final class SessionEngine implements AutoCloseable {
 		try {
 			await(router().suspendInbox());
 			grant.prepare();
-			await(router().reopenInbox(grant.inbox(InboxName.directory(settings())), this.assembly.inboxThread));
+			await(router().reopenInbox(grant.inbox(InboxName.directory(settings())), this.assembly.inboxWork));
 			this.opened.run();
 			reconciler().recordAgain();
 			// A stop must not hand over without them.
@@ -624,10 +624,10 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		await(router().closeInbox());
 		if (settings().isReplicated()) {
-			router().start(inbox, this.assembly.inboxThread);
+			router().start(inbox, this.assembly.inboxWork);
 			return;
 		}
-		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxThread));
+		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxWork));
 		StoreOwner owner = this.owner;
 		if (owner != null && router().inbox() != null) {
 			InboxOwnership.assume(settings().origin().keys(), inbox, router().backlog(), owner);
@@ -756,7 +756,6 @@ public final class SessionEngine implements AutoCloseable {
 		this.assembly.connector.close();
 		this.assembly.loop.close();
 		this.assembly.callers.close();
-		this.assembly.inboxThread.shutdown();
 		if (this.assembly.leadership != null) {
 			this.assembly.leadership.close();
 		}
