@@ -79,7 +79,9 @@ final class LimitedProcess {
 			Path original = Path.of(entry);
 			if (Files.exists(original)) {
 				Path copy = folder.resolve(copies.size() + "-" + original.getFileName());
-				FileSystemUtils.copyRecursively(original, copy);
+				if (!Files.exists(copy)) {
+					FileSystemUtils.copyRecursively(original, copy);
+				}
 				copies.add(copy.toString());
 			}
 		}

@@ -9,9 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -48,7 +45,7 @@ final class ManyRoutes implements AutoCloseable {
 
 	private final HttpClient http = HttpClient.newHttpClient();
 
-	private final ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
+	private final ProcessPeaks peaks = new ProcessPeaks();
 
 	private final int port = Ports.free();
 
@@ -63,10 +60,6 @@ final class ManyRoutes implements AutoCloseable {
 	private ChildProcess process;
 
 	private int sent;
-
-	private volatile long peakThreads;
-
-	private volatile long peakKibibytes;
 
 	ManyRoutes(Path folder, int devices, int threadBound) throws IOException {
 		this.folder = folder;
@@ -88,25 +81,7 @@ final class ManyRoutes implements AutoCloseable {
 				"--gobridge.mqtt.jdbc.initialize-schema=always", "--gobridge.mqtt.preset=" + preset);
 		await().ignoreExceptionsInstanceOf(IOException.class)
 			.until(() -> get("/subscriptions"), Integer.toString(this.devices)::equals);
-		this.sampler.scheduleWithFixedDelay(this::sample, 0, 20, TimeUnit.MILLISECONDS);
-	}
-
-	/** Asks Linux, since the limit also counts the threads that Java does not list. */
-	private void sample() {
-		try {
-			for (String line : Files.readAllLines(Path.of("/proc/" + this.process.pid() + "/status"))) {
-				String[] fields = line.split("\\s+");
-				if (fields[0].equals("Threads:")) {
-					this.peakThreads = Math.max(this.peakThreads, Long.parseLong(fields[1]));
-				}
-				else if (fields[0].equals("VmHWM:")) {
-					this.peakKibibytes = Long.parseLong(fields[1]);
-				}
-			}
-		}
-		catch (IOException ex) {
-			// The process has ended, which fails the next wait.
-		}
+		this.peaks.watch(this.process);
 	}
 
 	/** Sends one message for each device, and waits for the broker's acknowledgements. */
@@ -141,7 +116,7 @@ final class ManyRoutes implements AutoCloseable {
 			.pollInterval(Duration.ofMillis(250))
 			.failFast(() -> {
 				assertThat(this.process.isAlive()).as("the process is alive").isTrue();
-				assertThat(this.peakThreads).as("the peak of threads").isLessThan(this.threadBound);
+				assertThat(this.peaks.threads()).as("the peak of threads").isLessThan(this.threadBound);
 			});
 	}
 
@@ -153,7 +128,7 @@ final class ManyRoutes implements AutoCloseable {
 	}
 
 	long peakThreads() {
-		return this.peakThreads;
+		return this.peaks.threads();
 	}
 
 	List<String> log() throws IOException {
@@ -162,15 +137,15 @@ final class ManyRoutes implements AutoCloseable {
 
 	@Override
 	public void close() throws IOException {
-		this.sampler.shutdownNow();
+		this.peaks.close();
 		try (this.database; this.broker; this.fleet) {
 			if (this.process != null) {
 				this.process.close();
 			}
 			List<String> lines = log();
 			lines.stream().limit(PRINTED_LINES).forEach(System.out::println);
-			System.out.printf("%,d routes, %,d messages: at most %,d threads and %,d MiB resident, %,d log lines%n",
-					this.devices, this.sent, this.peakThreads, this.peakKibibytes >> 10, lines.size());
+			System.out.printf("%,d routes, %,d messages: %s, %,d log lines%n", this.devices, this.sent, this.peaks,
+					lines.size());
 		}
 	}
 

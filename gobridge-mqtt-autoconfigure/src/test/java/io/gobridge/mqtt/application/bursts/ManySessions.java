@@ -70,15 +70,24 @@ final class ManySessions implements AutoCloseable {
 
 	ChildProcess start(String preset) {
 		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path"),
-						"-Dspring.application.name=sites", "-Dspring.datasource.username=app",
-						"-Dspring.datasource.url=jdbc:postgresql://127.0.0.1:" + this.link.port()
-								+ "/postgres?ApplicationName=sites",
-						"-Dgobridge.mqtt.store.path=" + this.folder.resolve("store"),
-						"-Dgobridge.mqtt.jdbc.initialize-schema=always", "-Dgobridge.mqtt.preset=" + preset),
-				ProcessBuilder.Redirect.appendTo(this.log.toFile()), ManySessionsApplication.class);
+				List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path")),
+				ProcessBuilder.Redirect.appendTo(this.log.toFile()), ManySessionsApplication.class, arguments(preset));
 		this.processes.add(process);
 		return process;
+	}
+
+	ChildProcess start(LimitedProcess limited, String preset) throws IOException, InterruptedException {
+		ChildProcess process = limited.start(this.folder, this.log, ManySessionsApplication.class, arguments(preset));
+		this.processes.add(process);
+		return process;
+	}
+
+	private String[] arguments(String preset) {
+		return new String[] { "--spring.application.name=sites", "--spring.datasource.username=app",
+				"--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + this.link.port()
+						+ "/postgres?ApplicationName=sites",
+				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+				"--gobridge.mqtt.jdbc.initialize-schema=always", "--gobridge.mqtt.preset=" + preset };
 	}
 
 	void awaitSessions(ChildProcess process, String state, int sessions) {

@@ -1,11 +1,11 @@
 package io.gobridge.mqtt.application.bursts;
 
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
@@ -14,6 +14,7 @@ import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.reconcile.ReconcileState;
+import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
 import org.springframework.boot.WebApplicationType;
@@ -27,7 +28,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * The application that {@link ManySessions} runs in child processes. It has a session for
  * each row of a table, with a route that inserts each message. Given the name of a state
- * on standard input, it prints the number of sessions in that state.
+ * on standard input, it prints the number of sessions in that state. Given
+ * {@code threads}, it prints their names.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
 		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
@@ -49,18 +51,30 @@ class ManySessionsApplication {
 		});
 	}
 
-	public static void main(String... arguments) throws IOException {
+	public static void main(String... arguments) throws InterruptedException {
 		PrintStream answers = System.out;
 		System.setOut(System.err);
+		if (System.getProperty("process-limit") != null) {
+			answers.println(LimitedProcess.countStartableThreads());
+		}
 		SessionEngines engines = new SpringApplicationBuilder(ManySessionsApplication.class)
 			.web(WebApplicationType.NONE)
-			.run()
+			.run(arguments)
 			.getBean(SessionEngines.class);
 		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach((command) -> {
 			if (command.equals("exit")) {
 				System.exit(0);
 			}
-			answers.println(engines.all().stream().filter((engine) -> is(engine, command)).count());
+			else if (command.equals("threads")) {
+				answers.println(Thread.getAllStackTraces()
+					.keySet()
+					.stream()
+					.map(Thread::getName)
+					.collect(Collectors.joining("\t")));
+			}
+			else {
+				answers.println(engines.all().stream().filter((engine) -> is(engine, command)).count());
+			}
 		});
 		// Standard input is closed, so the test has ended without stopping this process.
 		Runtime.getRuntime().halt(1);
@@ -72,6 +86,7 @@ class ManySessionsApplication {
 			case "subscribed" -> engine.session().snapshot().connAck() != null
 					&& engine.reconciler().snapshot().state() == ReconcileState.CONVERGED
 					&& !engine.reconciler().snapshot().subscriptions().isEmpty();
+			case "standing-by" -> engine.session().state() == SessionState.STANDBY;
 			case "following" -> engine.leadership().leader() != null && !engine.leadership().isHeld();
 			case "holding" -> engine.router().snapshot().unsettled() > 0;
 			default -> throw new IllegalArgumentException(state);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.store.ChildProcess;
@@ -128,6 +129,43 @@ class ManySessionsTests {
 			this.sites.burst(100, 128, 1);
 			this.sites.add(1, this.sites.broker.url(), "5");
 			this.sites.awaitAllRows();
+		}
+	}
+
+	@Test
+	void resilientSessionsLoseNothingInAKillAndADatabaseOutageUnderALimitOf1024Processes() throws Exception {
+		LimitedProcess limited = new LimitedProcess(1_024);
+		this.sites.add(SESSIONS, this.sites.broker.url(), "5");
+		try (ProcessPeaks peaks = new ProcessPeaks()) {
+			ChildProcess first = this.sites.start(limited, "resilient");
+			this.sites.awaitSessions(first, "present", SESSIONS);
+			peaks.watch(first);
+			this.sites.awaitSessions(first, "subscribed", SESSIONS);
+			this.sites.burst(50 * SESSIONS, 128, SESSIONS);
+			ManySessions.await().until(() -> this.sites.missing() < 50 * SESSIONS);
+			this.sites.burst(10 * SESSIONS, 128, SESSIONS);
+
+			first.kill();
+			this.sites.burst(10 * SESSIONS, 128, SESSIONS);
+			ChildProcess second = this.sites.start(limited, "resilient");
+			this.sites.awaitSessions(second, "present", SESSIONS);
+			peaks.watch(second);
+			this.sites.awaitSessions(second, "subscribed", SESSIONS);
+
+			this.sites.burst(10 * SESSIONS, 128, SESSIONS);
+			this.sites.link.refuse();
+			this.sites.link.cutAll();
+			// The outage outlasts the 30 s for which a handler waits for the pool.
+			for (int burst = 0; burst < 8; burst++) {
+				this.sites.burst(5 * SESSIONS, 128, SESSIONS);
+				ManySessions.await().during(Duration.ofSeconds(5)).until(second::isAlive);
+			}
+			assertThat(this.sites.missing()).isGreaterThanOrEqualTo(40 * SESSIONS);
+			this.sites.link.welcome();
+
+			this.sites.awaitAllRows();
+			System.out.printf("%d sessions: %s, %d rows doubled, a thread was refused: %b%n", SESSIONS, peaks,
+					this.sites.doubled(), this.sites.log().contains("A thread could not be started"));
 		}
 	}
 
