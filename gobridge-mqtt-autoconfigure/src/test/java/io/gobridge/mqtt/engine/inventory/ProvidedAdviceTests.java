@@ -79,7 +79,7 @@ class ProvidedAdviceTests {
 		this.sites.connect("a");
 		this.sites.enter("a", Map.of("url", this.sites.broker.url(), "session.protocol", "3.1.1"));
 		eventually().untilAsserted(() -> assertThat(output).contains("set session.protocol=5", "another client-id"));
-		// The ledger has no history for this spelling of the broker's address.
+		// The ledger has no history under this address and cluster id.
 		this.sites.enter("a", Map.of("url", "mqtt://localhost:" + this.sites.broker.port(), "cluster-id", "other"));
 		eventually().untilAsserted(() -> assertThat(output).contains("by ledger.unknown-history=clean",
 				"(gobridge.mqtt.store.path", "behind by POST to ledger/baseline"));
