@@ -44,7 +44,6 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.ReadErrors;
 import io.gobridge.mqtt.store.SharedVolume;
 import io.gobridge.mqtt.store.StoreDirectory;
@@ -175,8 +174,7 @@ public final class Inbox {
 
 	private Inbox(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
-		StoreDirectory directory = StoreDirectory.lock(settings.directory(),
-				SessionSettings.prefix(settings.session()));
+		StoreDirectory directory = StoreDirectory.lock(settings.directory(), degradations.keys().common());
 		this.settings = settings;
 		this.readErrors = directory.readErrors();
 		this.readErrors.waitWith(settings.sleeper());
@@ -202,7 +200,7 @@ public final class Inbox {
 		this.changed = changed;
 		this.memory = settings.memory().newShare();
 		this.stalls = new StallWatch(loop, this.health, () -> this.signals.get() != 0);
-		this.log.space().open(settings.session());
+		this.log.space().open(settings.session(), degradations.keys().common());
 	}
 
 	/**

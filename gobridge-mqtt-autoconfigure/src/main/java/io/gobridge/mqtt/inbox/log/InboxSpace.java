@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 
-import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +70,7 @@ public final class InboxSpace {
 	}
 
 	/** Finds the volume. A volume that does not report its size counts as unlimited. */
-	public void open(String session) {
+	public void open(String session, String prefix) {
 		this.reserveFile.open();
 		try {
 			FileStore store = Files.getFileStore(this.directory.path());
@@ -81,8 +80,7 @@ public final class InboxSpace {
 				logger.warn(
 						"Session '{}': the volume of the inbox {} has {} MB, less than {}inbox.max-size ({} MB), so "
 								+ "the inbox will be full earlier. Enlarge the volume, or lower that setting",
-						session, this.directory.path(), total / MEGABYTE, SessionSettings.prefix(session),
-						this.maxSize / MEGABYTE);
+						session, this.directory.path(), total / MEGABYTE, prefix, this.maxSize / MEGABYTE);
 			}
 		}
 		catch (IOException ex) {
