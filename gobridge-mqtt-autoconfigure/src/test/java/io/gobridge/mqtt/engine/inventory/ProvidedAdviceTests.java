@@ -2,7 +2,6 @@ package io.gobridge.mqtt.engine.inventory;
 
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.session.Degradation;
