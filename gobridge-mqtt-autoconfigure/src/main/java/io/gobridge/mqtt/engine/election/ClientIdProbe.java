@@ -3,9 +3,10 @@ package io.gobridge.mqtt.engine.election;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
+import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnAck;
@@ -114,13 +115,27 @@ public final class ClientIdProbe {
 	 * hangs up in any case.
 	 */
 	private boolean awaitsConnect() {
-		return TrackedConnection
-			.dial(this.connector, this.request, new PacketIdentifiers(), ForwardingListener.DEAF, () -> {
-				LockSupport.parkNanos(SILENCE.toNanos());
-				return false;
-			})
-			.awaitEnd()
-			.kind() == Disconnection.Kind.CLOSED;
+		CompletableFuture<Boolean> keptOpen = new CompletableFuture<>();
+		BrokerConnection silent = this.connector.connect(this.request, new PacketIdentifiers(),
+				new ForwardingListener(ForwardingListener.DEAF) {
+
+					@Override
+					public boolean mayConnect() {
+						// Waiting here would keep the reader from seeing the peer hang
+						// up.
+						ProcessTimer.after(SILENCE, () -> keptOpen.complete(true));
+						return false;
+					}
+
+					@Override
+					public void closed(Disconnection reason) {
+						keptOpen.complete(false);
+					}
+
+				});
+		boolean awaits = keptOpen.join();
+		silent.close(Duration.ZERO, 0);
+		return awaits;
 	}
 
 	/**
