@@ -64,6 +64,8 @@ class ContextRestartTests {
 			awaitActive(context);
 			Set<Thread> first = threads();
 			first.removeAll(before);
+			// All contexts of the process share these.
+			first.removeIf((thread) -> thread.getName().matches("gobridge-mqtt-(timer|loops|default)"));
 			context.refresh();
 			awaitActive(context);
 			assertSecondOnly(broker.connections());
