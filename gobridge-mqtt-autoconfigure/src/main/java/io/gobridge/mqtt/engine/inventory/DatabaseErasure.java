@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /**
  * Deletes the rows of one removed session, under the leases of the session and its
  * outbox. Deletes in small transactions, so that a large backlog meets no timeout.
- * Methods block. For one thread at a time.
+ * Methods block. For one thread at a time, which must select no tenant.
  */
 final class DatabaseErasure {
 
@@ -65,7 +65,7 @@ final class DatabaseErasure {
 
 	/** Takes or renews the leases. Returns {@code false} if another instance has one. */
 	boolean hold() {
-		return (this.lease == null || this.database.store().<Boolean>call(this.lease::hold)) && holdOutbox();
+		return (this.lease == null || this.database.store().<Boolean>callHere(this.lease::hold)) && holdOutbox();
 	}
 
 	private boolean holdOutbox() {
@@ -140,7 +140,7 @@ final class DatabaseErasure {
 	private void deleteInParts(JdbcRecordStore target, String key, int limit, String rows, Object... arguments) {
 		while (true) {
 			List<Object> keys = target.store()
-				.call((template) -> template.query("SELECT " + key + " FROM " + rows + " LIMIT " + limit,
+				.callHere((template) -> template.query("SELECT " + key + " FROM " + rows + " LIMIT " + limit,
 						(row, number) -> row.getObject(1), arguments));
 			if (keys.isEmpty()) {
 				return;

@@ -48,7 +48,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * A {@link RecordStore} over a database. A table of the starter that the database lacks
- * counts as empty.
+ * counts as empty. Owners are read and written on the calling thread, which must select
+ * no tenant.
  */
 public final class JdbcRecordStore implements RecordStore {
 
@@ -147,7 +148,7 @@ public final class JdbcRecordStore implements RecordStore {
 	@Override
 	public boolean recordOwner(LedgerIdentity identity, String application, String clientId) {
 		AtomicBoolean added = new AtomicBoolean();
-		ifTableExists("GOBRIDGE_LEDGER_OWNER", () -> added.set(this.store.<Boolean>call((template) -> {
+		ifTableExists("GOBRIDGE_LEDGER_OWNER", () -> added.set(this.store.<Boolean>callHere((template) -> {
 			int replaced = template.update("DELETE FROM GOBRIDGE_LEDGER_OWNER WHERE SESSION_KEY = ?", identity.key());
 			template.update(
 					"INSERT INTO GOBRIDGE_LEDGER_OWNER (SESSION_KEY, APPLICATION_NAME, CLIENT_ID) VALUES (?, ?, ?)",
@@ -162,7 +163,7 @@ public final class JdbcRecordStore implements RecordStore {
 		Map<LedgerIdentity, String> clientIds = new HashMap<>();
 		ifTableExists("GOBRIDGE_LEDGER_OWNER",
 				() -> this.store
-					.call((template) -> template.query(
+					.callHere((template) -> template.query(
 							"SELECT SESSION_KEY, CLIENT_ID FROM GOBRIDGE_LEDGER_OWNER WHERE APPLICATION_NAME = ?",
 							(row, number) -> Map.entry(new LedgerIdentity(row.getString(1)),
 									JdbcText.read(row, "CLIENT_ID")),
@@ -173,7 +174,7 @@ public final class JdbcRecordStore implements RecordStore {
 
 	@Override
 	public void deleteOwner(LedgerIdentity identity, String application) {
-		this.store.<Integer>call((template) -> template.update(
+		this.store.<Integer>callHere((template) -> template.update(
 				"DELETE FROM GOBRIDGE_LEDGER_OWNER WHERE SESSION_KEY = ? AND APPLICATION_NAME = ?", identity.key(),
 				owner(application)));
 	}
@@ -187,7 +188,7 @@ public final class JdbcRecordStore implements RecordStore {
 	boolean hasRows(String table, String column, Object value) {
 		AtomicBoolean found = new AtomicBoolean();
 		ifTableExists(table,
-				() -> found.set(this.store.<Boolean>call((template) -> !template
+				() -> found.set(this.store.<Boolean>callHere((template) -> !template
 					.queryForList("SELECT 1 FROM " + table + " WHERE " + column + " = ?", value)
 					.isEmpty())));
 		return found.get();

@@ -53,7 +53,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	private final AtomicBoolean watching = new AtomicBoolean();
 
-	private final Thread reporter = Threads.daemon("gobridge-mqtt-inventory", null, this::report);
+	private final Thread reporter = Threads.detached("gobridge-mqtt-inventory", null, this::report);
 
 	private final Thread watcher = Threads.daemon("gobridge-mqtt-left-inboxes", null,
 			() -> repeat(this::watchOnce, WATCH_INTERVAL));
