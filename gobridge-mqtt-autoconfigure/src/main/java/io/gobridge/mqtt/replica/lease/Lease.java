@@ -79,7 +79,7 @@ public final class Lease {
 	 */
 	private final AtomicReference<@Nullable Runnable> dueReport = new AtomicReference<>();
 
-	private volatile ErasureGuard guard;
+	private final ErasureGuard guard;
 
 	/** Completes with whether the session still exists, after the tenure has ended. */
 	private volatile CompletableFuture<Boolean> exists = CompletableFuture.completedFuture(true);
@@ -122,14 +122,14 @@ public final class Lease {
 	 * Creates a lease that is not renewed until it is passed to {@link LeaseGroup#keep}.
 	 */
 	Lease(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock, long askedAt,
-			Consumer<@Nullable SQLException> renewals) {
+			ErasureGuard guard, Consumer<@Nullable SQLException> renewals) {
 		this.source = source;
 		this.identity = identity;
 		this.fence = new AtomicReference<>(fence);
 		this.clock = clock;
 		this.askedAt = askedAt;
 		this.renewals = renewals;
-		this.guard = new ErasureGuard(clock);
+		this.guard = guard;
 	}
 
 	/**
@@ -138,8 +138,9 @@ public final class Lease {
 	 */
 	public static Lease readOnly(DataSource source, ReplicaIdentity identity) {
 		Fence none = new Fence(identity.inbox(), 0, "", 0, 0, 0);
-		return new Lease(source, identity, none, SessionClock.SYSTEM, 0, (failure) -> {
-		});
+		return new Lease(source, identity, none, SessionClock.SYSTEM, 0, new ErasureGuard(SessionClock.SYSTEM),
+				(failure) -> {
+				});
 	}
 
 	/** The lease's database, with connections outside the application's pool. */
@@ -161,10 +162,6 @@ public final class Lease {
 
 	void watchRequestsWith(RequestWatch watch) {
 		this.requests = watch;
-	}
-
-	void guardWith(ErasureGuard guard) {
-		this.guard = guard;
 	}
 
 	/** Reports lost commits as soon as it is certain that no erasure has deleted them. */

@@ -72,21 +72,7 @@ public final class LeaseCandidate implements AutoCloseable {
 	 */
 	private @Nullable LeaseRow free;
 
-	/**
-	 * The renewals that a database failover had lost when this replica last tried to take
-	 * the lease, or {@code null}.
-	 */
-	private @Nullable LostRenewals lost;
-
 	private volatile @Nullable Lease latest;
-
-	private long highestNumber;
-
-	/**
-	 * The first lease number that {@link #take} has tried since its last success. Such an
-	 * attempt may have committed without an answer.
-	 */
-	private long firstUnconfirmed = Long.MAX_VALUE;
 
 	/** The value of {@link LeaseGroup#recoveries} at the last poll. */
 	private long recoveries;
@@ -163,9 +149,6 @@ public final class LeaseCandidate implements AutoCloseable {
 	 */
 	public void continueFrom(LeaseCandidate previous) {
 		this.history = previous.history;
-		this.highestNumber = previous.highestNumber;
-		this.firstUnconfirmed = previous.firstUnconfirmed;
-		this.lost = previous.lost;
 	}
 
 	/**
@@ -293,12 +276,12 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.watch.failed();
 			throw ex;
 		}
-		this.seenRow |= this.highestNumber > 0 || !LeaseRow.ABSENT.equals(row);
+		this.seenRow |= this.history.hasTenure() || !LeaseRow.ABSENT.equals(row);
 		this.inDoubt = this.seenRow && !this.guard.saw(row).getNow(false);
 		if (this.inDoubt) {
 			return row;
 		}
-		if (remember(row)) {
+		if (this.history.saw(row, this.clock.now())) {
 			wentBack.run();
 		}
 		// A lease in this replica's own name may be taken too. It remains from a take()
@@ -344,20 +327,13 @@ public final class LeaseCandidate implements AutoCloseable {
 		return this.free != null;
 	}
 
-	private boolean remember(LeaseRow row) {
-		this.highestNumber = Math.max(this.highestNumber, row.number());
-		return this.history.saw(row, this.clock.now());
-	}
-
 	/**
 	 * After a successful {@link #take}, returns and clears the previous leader's renewals
 	 * that the database has lost, or returns {@code null}. A loss from which that leader
 	 * has recovered is not included.
 	 */
 	public @Nullable LostRenewals takeLostRenewals() {
-		LostRenewals renewals = this.lost;
-		this.lost = null;
-		return renewals;
+		return this.history.takeLost();
 	}
 
 	/**
@@ -372,18 +348,11 @@ public final class LeaseCandidate implements AutoCloseable {
 		if (row == null) {
 			return null;
 		}
-		if (LeaseRow.ABSENT.equals(row)) {
-			// The lease's row may have been deleted. The inbox's file numbers contain the
-			// lease number, so an earlier number must not be used again.
-			this.highestNumber = Math.max(this.highestNumber, this.table.lastStoredTenure());
-		}
-		Fence fence = new Fence(this.identity.inbox(), this.highestNumber + 1, holder(), row.firstBeatOfNext(), 0, 0);
-		// Look for lost renewals, unless the row comes from an earlier take() that
-		// succeeded without an answer. The result of that attempt then still applies.
-		if (!holder().equals(row.holder()) || row.number() < this.firstUnconfirmed) {
-			this.lost = this.history.lostBy(row);
-		}
-		this.firstUnconfirmed = Math.min(this.firstUnconfirmed, fence.number());
+		// The lease's row may have been deleted. The inbox's file numbers contain the
+		// lease number, so an earlier number must not be used again.
+		long stored = LeaseRow.ABSENT.equals(row) ? this.table.lastStoredTenure() : 0;
+		long number = this.history.beginTake(row, holder(), stored);
+		Fence fence = new Fence(this.identity.inbox(), number, holder(), row.firstBeatOfNext(), 0, 0);
 		long askedAt = this.clock.nanoTime();
 		try {
 			if (!this.table.take(row, fence)) {
@@ -397,12 +366,10 @@ public final class LeaseCandidate implements AutoCloseable {
 			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;
 		}
-		this.firstUnconfirmed = Long.MAX_VALUE;
 		LeaseRow taken = new LeaseRow(fence.number(), fence.beat(), holder(), null);
-		remember(taken);
+		this.history.took(taken, this.clock.now());
 		this.guard.saw(taken);
-		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, renewals);
-		lease.guardWith(this.guard);
+		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, this.guard, renewals);
 		this.latest = lease;
 		Function<Lease, RequestWatch> watches = this.requestWatches;
 		if (watches != null) {

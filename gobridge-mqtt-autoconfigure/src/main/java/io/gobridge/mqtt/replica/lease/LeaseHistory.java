@@ -31,11 +31,26 @@ final class LeaseHistory {
 	private long changedAt;
 
 	/**
+	 * The renewals that a database failover had lost when this replica last tried to take
+	 * the lease, or {@code null}.
+	 */
+	private @Nullable LostRenewals lost;
+
+	private long highestNumber;
+
+	/**
+	 * The first lease number that this replica has tried since its last success. Such an
+	 * attempt may have committed without an answer.
+	 */
+	private long firstUnconfirmed = Long.MAX_VALUE;
+
+	/**
 	 * Records the lease as it was read or written.
 	 * @return whether the database has forgotten a change of leader, which no leader can
 	 * recover from
 	 */
 	synchronized boolean saw(LeaseRow row, Instant now) {
+		this.highestNumber = Math.max(this.highestNumber, row.number());
 		Sample sample = new Sample(row.number(), LeaseRow.renewals(row.beat()), now);
 		Sample known = this.furthest;
 		boolean sameLeader = Objects.equals(row.holder(), this.leader);
@@ -93,6 +108,39 @@ final class LeaseHistory {
 			first = surviving.isBefore(sample) ? first : sample.time;
 		}
 		return new LostRenewals(first, known.time);
+	}
+
+	/** Whether any replica is known to have held the lease. */
+	synchronized boolean hasTenure() {
+		return this.highestNumber > 0;
+	}
+
+	/**
+	 * Records an attempt to take the lease, and returns the number for it.
+	 * @param holder the name of this replica
+	 * @param used a lease number that the new one must also exceed
+	 */
+	synchronized long beginTake(LeaseRow row, String holder, long used) {
+		// Look for lost renewals, unless the row comes from an earlier attempt that
+		// succeeded without an answer. The result of that attempt then still applies.
+		if (!holder.equals(row.holder()) || row.number() < this.firstUnconfirmed) {
+			this.lost = lostBy(row);
+		}
+		this.highestNumber = Math.max(this.highestNumber, used);
+		this.firstUnconfirmed = Math.min(this.firstUnconfirmed, this.highestNumber + 1);
+		return this.highestNumber + 1;
+	}
+
+	synchronized void took(LeaseRow row, Instant now) {
+		this.firstUnconfirmed = Long.MAX_VALUE;
+		saw(row, now);
+	}
+
+	/** Returns and clears the renewals that {@link #beginTake} has found to be lost. */
+	synchronized @Nullable LostRenewals takeLost() {
+		LostRenewals renewals = this.lost;
+		this.lost = null;
+		return renewals;
 	}
 
 	private record Sample(long number, long renewals, Instant time) {

@@ -40,7 +40,7 @@ public final class ManualLeases {
 
 	/** A lease that counts as just renewed. Sends no statement. */
 	public static Lease of(DataSource source, ReplicaIdentity identity, Fence fence, SessionClock clock) {
-		return new Lease(source, identity, fence, clock, clock.nanoTime(), (renewal) -> {
+		return new Lease(source, identity, fence, clock, clock.nanoTime(), new ErasureGuard(clock), (renewal) -> {
 		});
 	}
 
