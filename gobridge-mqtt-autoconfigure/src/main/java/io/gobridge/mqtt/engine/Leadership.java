@@ -392,15 +392,6 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/**
-	 * Whether this replica holds the lease and has renewed it in time. Unlike
-	 * {@link #isConfirmed}, this is already true during the takeover.
-	 */
-	boolean hasRenewedLease() {
-		LeaseGrant held = this.grant;
-		return held != null && held.lease().isConfirmed();
-	}
-
-	/**
 	 * Whether this started replica has yet to show that it could lead: it has never been
 	 * able to use its tables, cannot fulfil the {@link Precondition}, or has the lease
 	 * but cannot open the inbox.

@@ -30,6 +30,7 @@ import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.reconcile.ReconcilePorts;
 import io.gobridge.mqtt.reconcile.RecordedHistory;
+import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.InvalidRouteException;
 import io.gobridge.mqtt.route.RouteLimit;
@@ -196,8 +197,9 @@ final class SessionAssembly {
 		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
 		Losses losses = (shared != null) ? shared
 				: new Losses(name, election != null, CLOCK, this.loop::scheduleAtLatestOnClose);
+		LeaseCandidate lease = store.lease();
 		this.pauses = new OperatorPauses(name,
-				(leadership != null) ? store.pauses().fencedBy(leadership::hasRenewedLease) : store.pauses(),
+				(lease != null) ? store.pauses().fencedBy(lease::isConfirmed) : store.pauses(),
 				settings.router().inbox().enabled() && leadership == null, this.registry, losses, this.loop, CLOCK);
 		this.registry.holdWith(name, this.pauses);
 
