@@ -59,7 +59,7 @@ public class ExtendedFixtureWriter extends FixtureWriter {
 		write(new JdbcRetryStore(store, OWNER));
 		write(new JdbcOutbox(store, OWNER, 100, "", CLOCK));
 		new JdbcOutbox(store, "billing/held", 100, "", CLOCK).hold().join();
-		new JdbcDeadLetterStore(store, () -> 0).hold();
+		new JdbcDeadLetterStore(store, () -> 0, "", true).hold();
 		store.call(new JdbcLease("retired/" + LedgerIdentity.of(BROKER, "in-use").key(), () -> 0)::hold);
 	}
 

@@ -59,15 +59,6 @@ public final class JdbcDeadLetterStore implements DeadLetterStore {
 	final JdbcDeadLetterGauge gauge;
 
 	/**
-	 * Creates a store.
-	 * @param store the database
-	 * @param nanoTime the time for intervals
-	 */
-	public JdbcDeadLetterStore(JdbcStore store, LongSupplier nanoTime) {
-		this(store, nanoTime, "", true);
-	}
-
-	/**
 	 * Creates the store of one application.
 	 * @param store the database
 	 * @param nanoTime the monotonic clock

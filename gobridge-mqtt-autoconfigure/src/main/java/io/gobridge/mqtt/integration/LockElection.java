@@ -3,9 +3,11 @@ package io.gobridge.mqtt.integration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.Election;
@@ -76,8 +78,9 @@ public final class LockElection implements Election {
 		this.role = role;
 		this.timeToLive = timeToLive;
 		this.clock = clock;
-		this.leader = thread("gobridge-mqtt-" + session + "-leader");
-		ThreadPoolExecutor listeners = thread("gobridge-mqtt-" + session + "-leader-events");
+		String name = "gobridge-mqtt-" + session + "-leader";
+		this.leader = Threads.pool(1, Duration.ofSeconds(1), (task) -> Threads.daemon(name, null, task));
+		Executor listeners = CallerThreads.serial(name + "-events");
 		this.events = (event) -> listeners.execute(() -> {
 			try {
 				events.publishEvent(event);
@@ -87,10 +90,6 @@ public final class LockElection implements Election {
 				logger.warn("Session '{}': a listener of {} has failed", session, event.getClass().getSimpleName(), ex);
 			}
 		});
-	}
-
-	private static ThreadPoolExecutor thread(String name) {
-		return Threads.pool(1, Duration.ofSeconds(1), (task) -> Threads.daemon(name, null, task));
 	}
 
 	@Override

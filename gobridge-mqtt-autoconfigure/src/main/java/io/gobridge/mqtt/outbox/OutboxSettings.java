@@ -22,11 +22,4 @@ public record OutboxSettings(boolean byDefault, Duration timeout, MemoryBudget b
 	/** The bytes that the waiting callers of all sessions may take. */
 	public static final long CALLER_MEMORY = Runtime.getRuntime().maxMemory() / 4;
 
-	/** Creates settings whose memory limits are the session's own. */
-	public OutboxSettings(boolean byDefault, Duration timeout, long bufferMemory, OverflowPolicy onOverflow,
-			long callerMemory, boolean renewableCredentials) {
-		this(byDefault, timeout, MemoryBudget.fixed(bufferMemory), onOverflow, MemoryBudget.fixed(callerMemory),
-				renewableCredentials);
-	}
-
 }

@@ -28,15 +28,6 @@ public record ReconcileSettings(KeyPrefix keys, boolean durable, Duration timeou
 
 	private static final Duration SHORTEST_RECHECK = Duration.ofMinutes(1);
 
-	/**
-	 * Creates the settings of a session that is in use, on a broker that is detected.
-	 */
-	public ReconcileSettings(String session, boolean durable, Duration timeout, int maxFiltersPerPacket,
-			Duration unmatchedGrace, Duration orphanUnsubscribeTimeout, Duration qosRecheckInterval) {
-		this(KeyPrefix.ofConfigured(session), durable, timeout, maxFiltersPerPacket, unmatchedGrace,
-				orphanUnsubscribeTimeout, qosRecheckInterval, false, BrokerType.AUTO);
-	}
-
 	public ReconcileSettings {
 		InvalidSettingException.checkPositive("reconcile.timeout", timeout);
 		InvalidSettingException.checkPositive("reconcile.orphan-unsubscribe-timeout", orphanUnsubscribeTimeout);

@@ -10,9 +10,7 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -83,9 +81,6 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 
 	private int size = 1 + LENT_PER_SESSION[0];
 
-	private final ThreadPoolExecutor writeBackPool = Threads.pool(this.size, Duration.ofSeconds(5),
-			(task) -> Threads.detached("gobridge-mqtt-inbox-write-back", null, task));
-
 	/** The number of connections that are idle, lent, or being opened. */
 	private int open;
 
@@ -123,8 +118,6 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 		this.lock.run(() -> {
 			if (this.sessions == this.peak && this.sessions > 0 && this.sessions < LENT_PER_SESSION.length) {
 				this.size += LENT_PER_SESSION[this.sessions];
-				this.writeBackPool.setMaximumPoolSize(this.size);
-				this.writeBackPool.setCorePoolSize(this.size);
 				this.lendable.release(LENT_PER_SESSION[this.sessions]);
 				this.forStores.release((this.sessions < MAX_FOR_STORES) ? 1 : 0);
 			}
@@ -143,15 +136,6 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	/** How many sessions share the connections; at least one. */
 	public int sessions() {
 		return this.lock.get(() -> Math.max(1, this.sessions));
-	}
-
-	/**
-	 * The threads on which the inboxes store their unsynced changes. There is one for
-	 * each connection, since more would only wait. Other work must not run there, because
-	 * handlers wait for these changes.
-	 */
-	public Executor writeBackPool() {
-		return this.writeBackPool;
 	}
 
 	/** Keeps idle connections open until {@link #release}. */

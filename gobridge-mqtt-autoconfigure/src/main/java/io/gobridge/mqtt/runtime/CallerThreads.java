@@ -87,6 +87,14 @@ public final class CallerThreads implements Executor, AutoCloseable {
 		this.threadName = "gobridge-mqtt-" + session + "-callers";
 	}
 
+	/**
+	 * Returns a queue for the application's listeners. One that hangs delays no other
+	 * queue.
+	 */
+	public static Executor serial(String threadName) {
+		return new SerialQueue(threadName, POOL);
+	}
+
 	@Override
 	public synchronized void execute(Runnable task) {
 		if (this.closed) {

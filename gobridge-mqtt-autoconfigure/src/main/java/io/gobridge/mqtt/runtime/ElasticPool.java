@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each task an idle thread, or else a new one, so its users must bound their tasks.
- * While no thread can be started, tasks wait in order for one that becomes free.
+ * While no thread can be started, tasks wait in order for one that becomes free. The
+ * threads inherit no thread-local value, since they serve all sessions.
  */
 public final class ElasticPool {
 
@@ -21,8 +22,6 @@ public final class ElasticPool {
 	private final String initialPrefix;
 
 	private final long idleNanos;
-
-	private final boolean inherits;
 
 	private final Queue<Task> waiting = new ArrayDeque<>();
 
@@ -42,16 +41,6 @@ public final class ElasticPool {
 	 * @param idle how long an idle thread is kept
 	 */
 	public ElasticPool(String initialPrefix, Duration idle) {
-		this(initialPrefix, idle, true);
-	}
-
-	/**
-	 * Creates a pool without threads.
-	 * @param inherits whether a new thread gets the inheritable thread-local values of
-	 * its creator
-	 */
-	ElasticPool(String initialPrefix, Duration idle, boolean inherits) {
-		this.inherits = inherits;
 		this.initialPrefix = initialPrefix;
 		this.idleNanos = idle.toNanos();
 	}
@@ -149,43 +138,27 @@ public final class ElasticPool {
 
 		private String prefix = ElasticPool.this.initialPrefix;
 
-		private final Thread thread = ElasticPool.this.inherits
-				? Threads.daemon(this.prefix + this.number, null, this::work)
-				: Threads.detached(this.prefix + this.number, null, this::work);
+		private final Thread thread = Threads.detached(this.prefix + this.number, null, this::work);
 
 		private volatile @Nullable Task next;
 
 		private @Nullable Runnable lastAction;
 
+		/**
+		 * Created in advance, since a full heap must not end a thread that is counted.
+		 */
+		private final Runnable mark = () -> CURRENT.set(this);
+
 		private void work() {
+			Threads.survive(this.mark);
 			begin(this);
 			while (runNext()) {
 				takeOrIdle(this);
 				Runnable action = this.lastAction;
 				this.lastAction = null;
 				if (action != null) {
-					survive(action);
+					Threads.survive(action);
 				}
-			}
-		}
-
-		/** The thread must not end, since it may have a last action or its next task. */
-		private void survive(Runnable work) {
-			try {
-				CURRENT.set(this);
-				work.run();
-			}
-			catch (Throwable ex) {
-				report(ex);
-			}
-		}
-
-		private void report(Throwable failure) {
-			try {
-				this.thread.getUncaughtExceptionHandler().uncaughtException(this.thread, failure);
-			}
-			catch (Throwable ex) {
-				// The JVM ignores a failure of that handler too.
 			}
 		}
 
@@ -195,7 +168,7 @@ public final class ElasticPool {
 				return false;
 			}
 			adopt(task);
-			survive(task.work());
+			Threads.survive(task.work());
 			return true;
 		}
 

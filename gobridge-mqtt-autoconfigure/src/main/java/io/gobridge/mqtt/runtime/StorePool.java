@@ -27,9 +27,9 @@ public final class StorePool implements Executor {
 
 	private static final Executor CHECKS = (check) -> ProcessTimer.after(CHECK_INTERVAL, check);
 
-	private static final String PREFIX = "gobridge-mqtt-inbox-";
+	private static final String PREFIX = "gobridge-mqtt-worker-";
 
-	private static final Executor THREADS = new ElasticPool(PREFIX, Duration.ofSeconds(10), false).executor(PREFIX,
+	private static final Executor THREADS = new ElasticPool(PREFIX, Duration.ofSeconds(10)).executor(PREFIX,
 			StorePool.class.getClassLoader());
 
 	private static final Map<Object, WeakReference<StorePool>> POOLS = new WeakHashMap<>();

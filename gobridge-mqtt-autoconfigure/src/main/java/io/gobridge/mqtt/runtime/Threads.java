@@ -6,11 +6,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
-import org.springframework.util.Assert;
 
 /**
  * Creates and starts the engine's threads, and the common kinds of pool. Nothing here
@@ -56,19 +56,15 @@ public final class Threads {
 	/**
 	 * Starts a thread, now or as soon as possible. Until then it is not alive, so
 	 * {@link Thread#join()} does not wait for it.
+	 * @return says whether the thread has been started
 	 */
-	public static void start(Thread thread) {
-		start(thread, () -> {
-		});
-	}
-
-	/** Like {@link #start(Thread)}, with a callback that must not block or throw. */
-	public static void start(Thread thread, Runnable started) {
-		Assert.state(thread.getState() == Thread.State.NEW, "The thread has already been started");
+	public static BooleanSupplier start(Thread thread) {
+		AtomicBoolean started = new AtomicBoolean();
 		ThreadStarter.SHARED.run(() -> {
 			startNow(thread);
-			started.run();
+			started.set(true);
 		});
+		return started::get;
 	}
 
 	static void startNow(Thread thread) {

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.transaction.StatementCancel;
@@ -22,19 +22,19 @@ public final class CancelRequests {
 	private static final Logger logger = LoggerFactory.getLogger(CancelRequests.class);
 
 	/** The bound is a third of the 100 clients that PgBouncer accepts by default. */
-	static final CancelRequests SHARED = new CancelRequests(32, Threads::start);
+	static final CancelRequests SHARED = new CancelRequests(32, (thread) -> Threads.start(thread).getAsBoolean());
 
 	private static final int ANSWER_SECONDS = 3;
 
 	private final Semaphore permits;
 
-	private final Consumer<Thread> starter;
+	private final Predicate<Thread> starter;
 
 	/**
 	 * Creates an instance without open requests.
-	 * @param starter starts a thread, now or as soon as possible
+	 * @param starter starts a thread, and returns false if it has to postpone that
 	 */
-	CancelRequests(int bound, Consumer<Thread> starter) {
+	CancelRequests(int bound, Predicate<Thread> starter) {
 		this.permits = new Semaphore(bound);
 		this.starter = starter;
 	}
@@ -66,8 +66,7 @@ public final class CancelRequests {
 			}
 		});
 		if (this.permits.tryAcquire()) {
-			this.starter.accept(thread);
-			postponed.set(thread.getState() == Thread.State.NEW);
+			postponed.set(!this.starter.test(thread));
 		}
 		else {
 			logger.debug("A statement is not cancelled, since too many cancel requests are unanswered");

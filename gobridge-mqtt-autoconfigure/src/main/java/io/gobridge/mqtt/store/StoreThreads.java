@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.Threads;
@@ -49,8 +50,7 @@ public final class StoreThreads implements Executor, AutoCloseable {
 				task.run();
 			}
 		});
-		AtomicBoolean started = new AtomicBoolean();
-		Threads.start(thread, () -> started.set(true));
+		BooleanSupplier started = Threads.start(thread);
 		boolean interrupted = false;
 		try {
 			while (true) {
@@ -60,7 +60,7 @@ public final class StoreThreads implements Executor, AutoCloseable {
 				catch (InterruptedException ex) {
 					interrupted = true;
 					// Only a refused thread is given up, not one that is about to run.
-					if (!started.get() && taken.compareAndSet(false, true)) {
+					if (!started.getAsBoolean() && taken.compareAndSet(false, true)) {
 						throw new StoreException(StoreException.Kind.UNAVAILABLE, "in the default database",
 								"got no thread before its caller was interrupted",
 								"Raise the limit on processes or memory.", ex);

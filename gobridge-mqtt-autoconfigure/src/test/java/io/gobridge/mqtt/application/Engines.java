@@ -22,6 +22,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
@@ -36,6 +37,7 @@ import io.gobridge.mqtt.router.lane.LaneThreads;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.SessionClock;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
@@ -75,10 +77,10 @@ public final class Engines implements AutoCloseable {
 						new RouterSettings("default", durable, settings.receiveMaximum(), maxHeldBytes,
 								AckOrder.RECEIVED, OnFailure.DROP, grace,
 								new RouterSettings.Retry(3, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)), 3,
-								Duration.ofMinutes(1), false, false, new InboundMemory(), RouterSettings.Inbox.OFF,
+								Duration.ofMinutes(1), false, false, new InboundMemory(1), RouterSettings.Inbox.OFF,
 								RouterSettings.Outages.DEFAULT),
-						new ReconcileSettings("default", durable, Duration.ofSeconds(30), 8, grace,
-								Duration.ofSeconds(10), Duration.ofHours(1)),
+						new ReconcileSettings(KeyPrefix.ofConfigured("default"), durable, Duration.ofSeconds(30), 8,
+								grace, Duration.ofSeconds(10), Duration.ofHours(1), false, BrokerType.AUTO),
 						PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, settings.clientId(), "0"), true,
 						new LaneSettings(LaneThreads.platform("default"), settings.receiveMaximum(), 1024, 1),
 						declared.stream().map(Engines::declared).toList(), false,

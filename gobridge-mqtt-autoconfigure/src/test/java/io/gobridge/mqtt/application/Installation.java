@@ -80,7 +80,7 @@ public final class Installation implements AutoCloseable {
 				new RouterSettings(version.name, durable, version.receiveMaximum, Long.MAX_VALUE, AckOrder.RECEIVED,
 						OnFailure.DEAD_LETTER, version.grace,
 						new RouterSettings.Retry(0, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)),
-						version.maxRedeliveries, Duration.ofMinutes(1), false, false, new InboundMemory(),
+						version.maxRedeliveries, Duration.ofMinutes(1), false, false, new InboundMemory(1),
 						RouterSettings.Inbox.OFF, RouterSettings.Outages.DEFAULT),
 				new ReconcileSettings(KeyPrefix.ofConfigured(version.name), durable, Duration.ofSeconds(30), 8,
 						version.grace, Duration.ofSeconds(10), Duration.ofHours(1), false, version.brokerType),

@@ -34,7 +34,7 @@ class BulkRunTests {
 	@Test
 	void aRunIsRefusedWhileAnotherInstanceRenewsItsHoldAndAcceptedOnceThatHasDied() {
 		JdbcStore database = new JdbcStore(DatabaseKind.H2.create(), Runnable::run);
-		DeadLetterStore other = new JdbcDeadLetterStore(database, System::nanoTime);
+		DeadLetterStore other = new JdbcDeadLetterStore(database, System::nanoTime, "", true);
 		other.write(DeadLetterFixture.letter(1)).join();
 		assertThat(other.hold()).isTrue();
 		AtomicBoolean alive = new AtomicBoolean(true);
@@ -46,8 +46,8 @@ class BulkRunTests {
 			return time.addAndGet(Duration.ofSeconds(7).toNanos());
 		};
 		StoredDeadLetters letters = FixedSessions.deadLetters(
-				List.of(new JdbcDeadLetterStore(database, sevenSecondsEach)), Map.of(), (filter) -> (topic) -> true,
-				Runnable::run, InstantSource.system(), System::nanoTime);
+				List.of(new JdbcDeadLetterStore(database, sevenSecondsEach, "", true)), Map.of(),
+				(filter) -> (topic) -> true, Runnable::run, InstantSource.system(), System::nanoTime);
 
 		assertThatIllegalStateException().isThrownBy(() -> letters.deleteAll(DeadLetterFilter.ALL, 1000))
 			.withMessageContaining("stop it there");

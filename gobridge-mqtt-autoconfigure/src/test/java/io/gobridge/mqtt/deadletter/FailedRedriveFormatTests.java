@@ -45,7 +45,8 @@ class FailedRedriveFormatTests {
 	@Test
 	void aRedriveIsReadFromTheColumnsOfSchemaVersion5() {
 		DataSource database = DatabaseKind.H2.create();
-		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime);
+		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime, "",
+				true);
 		DeadLetter letter = DeadLetterFixture.letter(1);
 		store.write(letter).join();
 		new JdbcTemplate(database).update("""

@@ -46,7 +46,7 @@ abstract class JdbcDeadLetterContractTests extends DeadLetterStoreContractTests 
 	}
 
 	private DeadLetterStore open(Executor executor) {
-		return new JdbcDeadLetterStore(new JdbcStore(dataSource(), executor), this.time::get);
+		return new JdbcDeadLetterStore(new JdbcStore(dataSource(), executor), this.time::get, "", true);
 	}
 
 	@Test

@@ -67,7 +67,8 @@ class ManyDeadLettersTests {
 			// Update the planner's statistics, as autovacuum would within a minute.
 			new JdbcTemplate(database).execute("ANALYZE GOBRIDGE_DEAD_LETTER");
 		}
-		check(kind.platform(), new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime), ROWS);
+		check(kind.platform(),
+				new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime, "", true), ROWS);
 	}
 
 	private static void check(String name, DeadLetterStore store, int size) {

@@ -44,7 +44,7 @@ class MariaDbPacketLimitTests {
 	void oversizedMessageIsNotTakenForAnOutage(int kibibytes, byte filler) {
 		JdbcStore store = store("");
 		DeadLetter letter = letter(MariaDb.isMySql() ? 4 * kibibytes : kibibytes, filler);
-		assertFails(new JdbcDeadLetterStore(store, () -> 0).write(letter), Kind.TOO_LARGE);
+		assertFails(new JdbcDeadLetterStore(store, () -> 0, "", true).write(letter), Kind.TOO_LARGE);
 		assertFails(new JdbcRetryStore(store, "app").add(letter, Instant.EPOCH), Kind.REFUSED);
 		OutboundPublish publish = new OutboundPublish("t", letter.delivery().payload(), 1, false, false, null, null,
 				null, null, UserProperties.empty());
@@ -55,7 +55,7 @@ class MariaDbPacketLimitTests {
 	@ParameterizedTest
 	@CsvSource({ "16382, 1, ''", "9216, 0, &useServerPrepStmts=true" })
 	void messageThatFitsIsStoredWhole(int kibibytes, byte filler, String options) {
-		DeadLetterStore store = new JdbcDeadLetterStore(store(options), () -> 0);
+		DeadLetterStore store = new JdbcDeadLetterStore(store(options), () -> 0, "", true);
 		DeadLetter letter = letter(kibibytes, filler);
 		store.write(letter).join();
 		assertThat(store.find(letter.id()).orElseThrow().delivery().payload().length).isEqualTo(kibibytes << 10);

@@ -164,7 +164,7 @@ class NarrowEncodingTests {
 	void formatOneOpensWhole() {
 		new ResourceDatabasePopulator(new ClassPathResource("released-data/escaped-text-1/letter.sql"))
 			.execute(this.database);
-		assertThat(new JdbcDeadLetterStore(this.store, System::nanoTime).list(null, 9))
+		assertThat(new JdbcDeadLetterStore(this.store, System::nanoTime, "", true).list(null, 9))
 			.extracting(DeadLetterMetadata::route, DeadLetterMetadata::topic, DeadLetterMetadata::exceptionMessage)
 			.containsExactly(tuple("plants\0", "plant/ж\uD83D\uDE00/1", "b\u001F{E4}"));
 	}
@@ -174,7 +174,7 @@ class NarrowEncodingTests {
 	 */
 	@Test
 	void onlyWhatTheColumnLacksIsEscaped() {
-		JdbcDeadLetterStore letters = new JdbcDeadLetterStore(this.store, System::nanoTime);
+		JdbcDeadLetterStore letters = new JdbcDeadLetterStore(this.store, System::nanoTime, "", true);
 		DeadLetter letter = letter(TEXT + "\u001F\u001F{E4}");
 		letters.write(letter).join();
 		assertThat(this.jdbc.queryForObject("SELECT TOPIC FROM GOBRIDGE_DEAD_LETTER", String.class))

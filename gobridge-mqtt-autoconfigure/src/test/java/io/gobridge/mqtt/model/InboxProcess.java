@@ -52,6 +52,7 @@ import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.TestEpochs;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,7 +119,8 @@ final class InboxProcess {
 		RouterPorts ports = new RouterPorts((ended, spacing) -> {
 		}, (topic, identifiers) -> {
 		}, ReceiveObservations.NONE, letters, null, (letter) -> {
-		}, this.degradations, Runnable::run, ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true);
+		}, this.degradations, Runnable::run, ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true,
+				ApplicationPools.NONE);
 		Executor executor = this.preset ? this.threads : this.lanes::add;
 		this.router = new Router(settings, new LaneSettings(executor, window, 4, 1), this.loop,
 				new SleeplessClock(clock, this), ports, this.losses, false);

@@ -26,7 +26,7 @@ record InboxSetup(boolean preset, int maxRetries, boolean tinyHeap) {
 	}
 
 	InboundMemory newMemory() {
-		InboundMemory whole = new InboundMemory();
+		InboundMemory whole = new InboundMemory(1);
 		// Simulates a tiny heap by passing a large number of sessions, since each session
 		// gets only its share of the heap.
 		return this.tinyHeap ? new InboundMemory((int) (whole.bufferLimit() / TINY_BUFFER_BYTES)) : whole;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.DisplacedMessages;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.ReconcileListener;
@@ -34,8 +35,10 @@ import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.Reconciler;
@@ -47,6 +50,7 @@ import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.session.lifecycle.SteppedSession;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,18 +109,19 @@ final class Life implements ReconcileListener, InboundFlow {
 		world.broker.watch(this.rules);
 		world.letters.listener = this.rules::deadLetter;
 		Setup setup = world.setup;
-		ReconcileSettings reconcile = new ReconcileSettings("model", true, Conversation.TIMEOUT, 2, GRACE,
-				Duration.ofSeconds(10), QOS_RECHECK);
+		ReconcileSettings reconcile = new ReconcileSettings(KeyPrefix.ofConfigured("model"), true, Conversation.TIMEOUT,
+				2, GRACE, Duration.ofSeconds(10), QOS_RECHECK, false, BrokerType.AUTO);
 		RouterSettings settings = new RouterSettings("model", true, setup.receiveMaximum(), Long.MAX_VALUE,
 				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DEAD_LETTER, GRACE,
 				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE, GRACE,
-				false, false, new InboundMemory(), new RouterSettings.Inbox(world.files != null, 1 << 20, false),
+				false, false, new InboundMemory(1), new RouterSettings.Inbox(world.files != null, 1 << 20, false),
 				RouterSettings.Outages.DEFAULT);
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, setup.receiveMaximum(), 4, 1), this.loop,
 				world.clock, new RouterPorts(this::recover, this::orphaned, ReceiveObservations.NONE,
 						world.keeping ? world.letters : null, null, (letter) -> {
-						}, new SessionHandle("model", world.clock, null).degradations(), Runnable::run,
-						ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true));
+						}, new SessionHandle("model", world.clock, null, null).degradations(), Runnable::run,
+						ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true, ApplicationPools.NONE),
+				Losses.unobserved(), false);
 		this.reconciling = new Reconciling(reconcile, world.ledger, this.loop, world.clock, this::coverage,
 				displaced(world.keeping), this);
 		this.session = SteppedSession.of(

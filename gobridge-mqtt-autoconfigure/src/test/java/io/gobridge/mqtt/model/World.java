@@ -16,6 +16,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.reconcile.NothingDisplaced;
 import io.gobridge.mqtt.reconcile.Orphan;
@@ -35,10 +36,12 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.Reconciler;
@@ -52,6 +55,7 @@ import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.session.lifecycle.SteppedSession;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,15 +127,16 @@ final class World implements ReconcileListener, InboundFlow, BrokerWatch {
 		RouterSettings settings = new RouterSettings(SESSION, setup.durable(), setup.receiveMaximum(), Long.MAX_VALUE,
 				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DROP, GRACE,
 				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE,
-				NEVER.multipliedBy(8), false, false, new InboundMemory(), RouterSettings.Inbox.OFF,
+				NEVER.multipliedBy(8), false, false, new InboundMemory(1), RouterSettings.Inbox.OFF,
 				RouterSettings.Outages.DEFAULT);
-		ReconcileSettings reconcile = new ReconcileSettings(SESSION, setup.durable(), Conversation.TIMEOUT, 2, GRACE,
-				Duration.ofSeconds(10), Duration.ofHours(1));
+		ReconcileSettings reconcile = new ReconcileSettings(KeyPrefix.ofConfigured(SESSION), setup.durable(),
+				Conversation.TIMEOUT, 2, GRACE, Duration.ofSeconds(10), Duration.ofHours(1), false, BrokerType.AUTO);
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, setup.receiveMaximum(), 4, 1),
 				TappedLoop.before(this.loop, this.expected::tick), this.clock, new RouterPorts(this::requestRecovery,
 						this::orphaned, ReceiveObservations.NONE, null, null, (deadLetter) -> {
 						}, new Degradations("none", SessionClock.SYSTEM), Runnable::run, ReplyIntake.NONE,
-						ErrorReplies.NONE, null, () -> true));
+						ErrorReplies.NONE, null, () -> true, ApplicationPools.NONE),
+				Losses.unobserved(), false);
 		this.reconciler = new FilterReconciler(new ReconcilePorts(reconcile, this.loop, this.clock, this::coverage,
 				null, new NothingDisplaced(), this));
 		this.session = SteppedSession.of(SessionSettings.builder(SESSION)

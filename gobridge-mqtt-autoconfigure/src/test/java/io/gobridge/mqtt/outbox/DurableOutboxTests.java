@@ -25,6 +25,7 @@ import io.gobridge.mqtt.publish.PublishOutcome;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.publish.RequestFlow;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
@@ -62,7 +63,7 @@ class DurableOutboxTests {
 
 	private final DeadLetters deadLetters = new DeadLetters();
 
-	private final SessionHandle handle = new SessionHandle("s", this.clock, null);
+	private final SessionHandle handle = new SessionHandle("s", this.clock, null, null);
 
 	private final OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT,
 			new PacketIdentifiers(), this.loop, this.clock, Runnable::run);
@@ -80,8 +81,9 @@ class DurableOutboxTests {
 	private long epochs;
 
 	private static OutboxSettings settings(boolean byDefault) {
-		return new OutboxSettings(byDefault, Duration.ofSeconds(30), PublishSettings.DEFAULT_BUFFER_MEMORY,
-				OverflowPolicy.WAIT, OutboxSettings.CALLER_MEMORY, false);
+		return new OutboxSettings(byDefault, Duration.ofSeconds(30),
+				MemoryBudget.fixed(PublishSettings.DEFAULT_BUFFER_MEMORY), OverflowPolicy.WAIT,
+				MemoryBudget.fixed(OutboxSettings.CALLER_MEMORY), false);
 	}
 
 	@BeforeEach

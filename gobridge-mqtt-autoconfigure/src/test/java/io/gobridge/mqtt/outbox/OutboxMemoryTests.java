@@ -18,6 +18,7 @@ import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.publish.OverflowPolicy;
 import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.publish.PublishSettings;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
@@ -170,8 +171,10 @@ class OutboxMemoryTests {
 		OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT, new PacketIdentifiers(),
 				this.loop, this.clock, executor);
 		DurableOutbox durable = new DurableOutbox("s", store,
-				new OutboxSettings(false, Duration.ofSeconds(30), LIMIT, policy, LIMIT, false), messages,
-				new NoDeadLetters(), this.loop, this.clock, new SessionHandle("s", this.clock, null), executor);
+				new OutboxSettings(false, Duration.ofSeconds(30), MemoryBudget.fixed(LIMIT), policy,
+						MemoryBudget.fixed(LIMIT), false),
+				messages, new NoDeadLetters(), this.loop, this.clock, new SessionHandle("s", this.clock, null, null),
+				executor);
 		return new MqttTemplate(messages, null, new StringMessageConverter(),
 				PublishObservations.observing(this.registry, null), durable);
 	}

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.publish.OverflowPolicy;
 import io.gobridge.mqtt.publish.PublishSettings;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
@@ -65,11 +66,12 @@ final class SimulatedSender implements UnsentMessages {
 		this.clock = clock;
 		this.loop = loop;
 		this.startedAt = clock.nanoTime();
-		this.handle = new SessionHandle("s", clock, null);
+		this.handle = new SessionHandle("s", clock, null, null);
 		OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT, new PacketIdentifiers(), loop,
 				clock, Runnable::run);
 		OutboxSettings settings = new OutboxSettings(false, Duration.ofSeconds(30),
-				PublishSettings.DEFAULT_BUFFER_MEMORY, OverflowPolicy.WAIT, OutboxSettings.CALLER_MEMORY, false);
+				MemoryBudget.fixed(PublishSettings.DEFAULT_BUFFER_MEMORY), OverflowPolicy.WAIT,
+				MemoryBudget.fixed(OutboxSettings.CALLER_MEMORY), false);
 		this.outbox = new DurableOutbox("s", stepped(store), settings, messages, this, loop, clock, this.handle,
 				Runnable::run);
 		this.outbox.start();

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.publish.OverflowPolicy;
 import io.gobridge.mqtt.publish.PublishSettings;
+import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
@@ -42,7 +43,7 @@ class ThrottlingBrokerTests {
 
 	private final SteppedLoop loop = new SteppedLoop(this.clock);
 
-	private final SessionHandle handle = new SessionHandle("s", this.clock, null);
+	private final SessionHandle handle = new SessionHandle("s", this.clock, null, null);
 
 	private final MemoryOutbox store = new MemoryOutbox();
 
@@ -185,9 +186,9 @@ class ThrottlingBrokerTests {
 			this.outbox.retired(this.epoch);
 			connect();
 		}), () -> this.readerPaused);
-		this.outbox = new DurableOutbox(
-				"s", this.store, new OutboxSettings(false, timeout, this.bufferMemory, OverflowPolicy.WAIT,
-						OutboxSettings.CALLER_MEMORY, false),
+		this.outbox = new DurableOutbox("s", this.store,
+				new OutboxSettings(false, timeout, MemoryBudget.fixed(this.bufferMemory), OverflowPolicy.WAIT,
+						MemoryBudget.fixed(OutboxSettings.CALLER_MEMORY), false),
 				this.messages, new DeadLetters(), this.loop, this.clock, this.handle, Runnable::run);
 		this.outbox.start();
 		this.loop.execute(this::connect);

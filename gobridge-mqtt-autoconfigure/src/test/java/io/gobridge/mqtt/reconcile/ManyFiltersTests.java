@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
 import io.gobridge.mqtt.ledger.LedgerEntry;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,9 +88,10 @@ class ManyFiltersTests {
 	@Test
 	void announcingRemovalsReadsTheWantedFiltersOnceForEachPlan() {
 		ReconcileFixture fixture = new ReconcileFixture(true, Duration.ZERO);
-		FilterNotices notices = new FilterNotices(
-				new ReconcilePorts(new ReconcileSettings("test", true, GRACE, 8, GRACE, GRACE, Duration.ZERO),
-						fixture.loop, fixture.clock, fixture.coverages::add, null, fixture.displaced, fixture));
+		FilterNotices notices = new FilterNotices(new ReconcilePorts(
+				new ReconcileSettings(KeyPrefix.ofConfigured("test"), true, GRACE, 8, GRACE, GRACE, Duration.ZERO,
+						false, BrokerType.AUTO),
+				fixture.loop, fixture.clock, fixture.coverages::add, null, fixture.displaced, fixture));
 		ManagedFilter unknown = ManagedFilter.of(TopicFilter.of("new"));
 		ManagedFilter wanted = unknown.wanted(plan("new").get("new"));
 		AtomicInteger reads = new AtomicInteger();

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.session.SteppedClock;
@@ -32,8 +33,8 @@ final class ReconcileFixture implements ReconcileListener {
 	static final Duration GRACE = Duration.ofSeconds(20);
 
 	/** How a durable session asks. */
-	static final ReconcileSettings SETTINGS = new ReconcileSettings("test", true, Duration.ofSeconds(30), 8, GRACE,
-			Duration.ofSeconds(10), Duration.ofHours(1));
+	static final ReconcileSettings SETTINGS = new ReconcileSettings(KeyPrefix.ofConfigured("test"), true,
+			Duration.ofSeconds(30), 8, GRACE, Duration.ofSeconds(10), Duration.ofHours(1), false, BrokerType.AUTO);
 
 	final SteppedClock clock = new SteppedClock();
 
@@ -92,8 +93,8 @@ final class ReconcileFixture implements ReconcileListener {
 
 	ReconcileFixture(boolean durable, Duration recheck) {
 		this.history = null;
-		ReconcileSettings settings = new ReconcileSettings("test", durable, Duration.ofSeconds(30), 8, GRACE,
-				Duration.ofSeconds(10), recheck);
+		ReconcileSettings settings = new ReconcileSettings(KeyPrefix.ofConfigured("test"), durable,
+				Duration.ofSeconds(30), 8, GRACE, Duration.ofSeconds(10), recheck, false, BrokerType.AUTO);
 		this.reconciler = new FilterReconciler(
 				new ReconcilePorts(settings, this.loop, this.clock, this.coverages::add, null, this.displaced, this));
 		this.orphans = this.reconciler.orphans();

@@ -9,6 +9,7 @@ import io.gobridge.mqtt.ledger.FilterOrigin;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.Reconciler.Outcome;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -340,8 +341,8 @@ class RemovedFilterTests {
 
 	@Test
 	void whatHasToBeDecidedNamesTheKeysOfTheSession() {
-		ReconcileSettings settings = new ReconcileSettings("site", true, Duration.ofSeconds(30), 8, GRACE,
-				Duration.ofSeconds(10), Duration.ofHours(1));
+		ReconcileSettings settings = new ReconcileSettings(KeyPrefix.ofConfigured("site"), true, Duration.ofSeconds(30),
+				8, GRACE, Duration.ofSeconds(10), Duration.ofHours(1), false, BrokerType.AUTO);
 		RecordedHistory history = new RecordedHistory(settings, new ScriptedLedger(), ReconcileFixture.IDENTITY, null,
 				List.of(), UnknownHistory.FAIL, this.fixture.loop);
 		history.load();

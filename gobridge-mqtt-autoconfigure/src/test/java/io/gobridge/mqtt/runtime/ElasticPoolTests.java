@@ -58,8 +58,6 @@ class ElasticPoolTests {
 		CompletableFuture<String> next = new CompletableFuture<>();
 		this.executor.execute(() -> ElasticPool.endWith(() -> {
 			this.executor.execute(() -> next.complete(Thread.currentThread().getName()));
-			Thread.currentThread().setUncaughtExceptionHandler((thread, expected) -> {
-			});
 			throw new IllegalStateException();
 		}));
 		assertThat(next.get()).isEqualTo("a-0");

@@ -29,6 +29,7 @@ class CancelRequestsTests {
 		CancelRequests requests = new CancelRequests(1, (thread) -> {
 			this.threads.add(thread);
 			thread.start();
+			return true;
 		});
 		CompletableFuture<Void> answer = new CompletableFuture<>();
 		requests.offer(answer::join);
@@ -42,7 +43,7 @@ class CancelRequestsTests {
 
 	@Test
 	void aRequestWhoseThreadStartsLateIsDroppedAndFreesItsPlace() throws InterruptedException {
-		CancelRequests requests = new CancelRequests(1, this.threads::add);
+		CancelRequests requests = new CancelRequests(1, this::postpone);
 		requests.offer(() -> this.sent.add("late"));
 		this.threads.get(0).start();
 		this.threads.get(0).join();
@@ -61,7 +62,7 @@ class CancelRequestsTests {
 				Statement statement = connection.createStatement()) {
 			connection.setNetworkTimeout(Runnable::run, 20);
 			try (StatementDeadline deadline = new StatementDeadline(connection, database.dataSource(),
-					new CancelRequests(bound, this.threads::add))) {
+					new CancelRequests(bound, this::postpone))) {
 				// Only the deadline is to pass, so that the statement succeeds.
 				connection.setNetworkTimeout(Runnable::run, 0);
 				await().untilAsserted(() -> {
@@ -73,6 +74,11 @@ class CancelRequestsTests {
 			}
 			assertThat(connection.isClosed()).isTrue();
 		}
+	}
+
+	private boolean postpone(Thread thread) {
+		this.threads.add(thread);
+		return false;
 	}
 
 }

@@ -91,7 +91,7 @@ class CancelledCommitTests {
 	@ValueSource(strings = { "app", "inserter" })
 	void aDeadLetterCountsAsWrittenOnlyOnceTheStandbyHasIt(String user) throws Exception {
 		((PGSimpleDataSource) this.database).setUser(user);
-		JdbcDeadLetterStore letters = new JdbcDeadLetterStore(this.store, System::nanoTime);
+		JdbcDeadLetterStore letters = new JdbcDeadLetterStore(this.store, System::nanoTime, "", true);
 		long before = letters.count();
 		assertFailsAndRetryWaits(() -> letters.write(this.letter).join());
 		assertThat(letters.count()).isEqualTo(before + 1);

@@ -107,7 +107,7 @@ class DatabaseBehaviorTests {
 	@ParameterizedTest
 	@EnumSource
 	void deadLetterIdOutsideAsciiIsNotFound(DatabaseKind kind) {
-		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(kind.create(), Runnable::run), () -> 0);
+		DeadLetterStore store = new JdbcDeadLetterStore(new JdbcStore(kind.create(), Runnable::run), () -> 0, "", true);
 		assertThat(store.find("ä")).isEmpty();
 		assertThat(store.delete("ä")).isFalse();
 	}

@@ -124,7 +124,7 @@ class MissingPrivilegeTests {
 	}
 
 	private static JdbcDeadLetterStore store(DataSource database) {
-		return new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime);
+		return new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime, "", true);
 	}
 
 	private static DataSource restricted(DatabaseKind kind, DataSource database) {

@@ -51,7 +51,8 @@ class OtherSchemaTests {
 	void theFailureOfAStoreNamesTheSchemaInWhichItLooked(DatabaseKind kind) {
 		DataSource database = migratedElsewhere(kind);
 		assertThatExceptionOfType(StoreException.class)
-			.isThrownBy(new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime)::count)
+			.isThrownBy(
+					new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), System::nanoTime, "", true)::count)
 			.withMessageContaining(advice(kind, database));
 	}
 

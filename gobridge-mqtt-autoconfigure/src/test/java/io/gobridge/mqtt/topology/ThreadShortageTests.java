@@ -62,8 +62,8 @@ class ThreadShortageTests extends SiteFixture {
 		publishToEachRoute(1);
 		await().until(() -> this.handled.size() == ROUTES);
 		// The outage's event must find no thread.
-		await().until(
-				() -> threads("gobridge-mqtt-").stream().noneMatch((thread) -> thread.getName().contains("-events")));
+		await().until(() -> threads("gobridge-mqtt-").stream()
+			.noneMatch((thread) -> thread.getName().matches(".*-(events|callers).*")));
 		events.clear();
 		this.shortage.begin();
 		this.down = true;

@@ -140,8 +140,8 @@ class DatabaseRequestsTests {
 	}
 
 	private static Object search(RecordingDatabase database, DeadLetterFilter filter) {
-		return invokeMethod(new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), () -> 0), "search",
-				DeadLetterQuery.of(filter));
+		return invokeMethod(new JdbcDeadLetterStore(new JdbcStore(database, Runnable::run), () -> 0, "", true),
+				"search", DeadLetterQuery.of(filter));
 	}
 
 	private static Object keyTable(RecordingDatabase database) {

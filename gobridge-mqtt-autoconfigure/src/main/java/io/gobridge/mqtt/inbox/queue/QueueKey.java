@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.inbox.queue;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -181,10 +180,6 @@ public final class QueueKey {
 			this.encoded = known;
 		}
 		return known;
-	}
-
-	static QueueKey decode(byte[] encoded) {
-		return decode(encoded, new ArrayList<>());
 	}
 
 	/**

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.runtime.SerialQueue;
+import io.gobridge.mqtt.runtime.StorePool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +31,7 @@ final class WriteBack {
 
 	WriteBack(InboxVolume volume) {
 		this.lease = volume.lease;
-		this.queue = new SerialQueue("gobridge-mqtt-inbox-write-back",
-				SharedConnections.of(this.lease.dataSource()).writeBackPool());
+		this.queue = new SerialQueue("gobridge-mqtt-inbox-write-back", StorePool.of(this.lease.dataSource()));
 		Job deletion = new Job(Duration.ofSeconds(1), volume::deleteIfDue);
 		this.regular = new Job(Duration.ofMillis(100), () -> {
 			volume.sync();

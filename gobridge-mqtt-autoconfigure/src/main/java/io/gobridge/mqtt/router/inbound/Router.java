@@ -132,12 +132,6 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	/** Whether the stop has left the inbox open. Used on the session's thread. */
 	private boolean closeDeferred;
 
-	/** Creates a router whose losses nobody observes. */
-	public Router(RouterSettings settings, LaneSettings lanes, SessionLoop loop, SessionClock clock,
-			RouterPorts ports) {
-		this(settings, lanes, loop, clock, ports, Losses.unobserved(), false);
-	}
-
 	/**
 	 * Creates a router without routes.
 	 * @param settings how to route and settle

@@ -38,14 +38,9 @@ public final class HandlerLife {
 	private volatile boolean stopped;
 
 	/**
-	 * Begins one.
+	 * Begins one whose threads wait on the given clock.
 	 * @param ours whether this instance may use the session
 	 */
-	public HandlerLife(BooleanSupplier ours) {
-		this(ours, SessionClock.SYSTEM);
-	}
-
-	/** Begins one whose threads wait on the given clock. */
 	public HandlerLife(BooleanSupplier ours, SessionClock clock) {
 		this.ours = ours;
 		this.clock = clock;

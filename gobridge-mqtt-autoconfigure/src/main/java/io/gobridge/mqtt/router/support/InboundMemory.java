@@ -67,10 +67,6 @@ public final class InboundMemory {
 
 	private boolean left;
 
-	public InboundMemory() {
-		this(1);
-	}
-
 	/** Creates the budgets of an application without a provider. */
 	public InboundMemory(int sessions) {
 		this(sessions, 0);

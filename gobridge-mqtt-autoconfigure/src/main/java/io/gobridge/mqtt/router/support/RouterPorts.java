@@ -34,13 +34,4 @@ public record RouterPorts(RecoveryRequests recovery, OrphanListener orphans, Rec
 		DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
 		ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours, ApplicationPools pools) {
 
-	/** For a router whose handlers use no pool. */
-	public RouterPorts(RecoveryRequests recovery, OrphanListener orphans, ReceiveObservations observations,
-			@Nullable DeadLetterStore deadLetters, @Nullable DeadLetterStore reserveDeadLetters,
-			DeadLetterListener deadLetterListener, Degradations degradations, Executor callers, ReplyIntake replies,
-			ErrorReplies errorReplies, @Nullable RetryLater retryLater, BooleanSupplier ours) {
-		this(recovery, orphans, observations, deadLetters, reserveDeadLetters, deadLetterListener, degradations,
-				callers, replies, errorReplies, retryLater, ours, ApplicationPools.NONE);
-	}
-
 }

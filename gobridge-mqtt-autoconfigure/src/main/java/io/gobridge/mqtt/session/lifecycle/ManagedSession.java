@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -140,7 +141,8 @@ public final class ManagedSession implements MqttSession {
 			Reconciler reconciler, SessionClock clock, SessionLoop loop, Consumer<MqttSessionEvent> events,
 			Executor callers) {
 		this(handle, settings, connector, identifiers, inbound, outbound, history, reconciler, clock, loop, events,
-				UserCallbacks.eventQueue(settings.name()), callers, () -> ThreadLocalRandom.current().nextDouble());
+				CallerThreads.serial("gobridge-mqtt-" + settings.name() + "-events"), callers,
+				() -> ThreadLocalRandom.current().nextDouble());
 	}
 
 	/** For tests. */

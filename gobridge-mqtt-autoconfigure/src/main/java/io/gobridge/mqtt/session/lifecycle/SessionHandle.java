@@ -41,16 +41,6 @@ public final class SessionHandle {
 	private volatile Supplier<CompletableFuture<Void>> permission = () -> CompletableFuture.completedFuture(null);
 
 	/**
-	 * Creates the handle of a session that is yet to be created.
-	 * @param session the name of the session
-	 * @param clock the time
-	 * @param election decides who uses an exclusive session, {@code null} for others
-	 */
-	public SessionHandle(String session, SessionClock clock, @Nullable Election election) {
-		this(session, clock, election, null);
-	}
-
-	/**
 	 * Creates the handle of a session that replicas may share.
 	 * @param session the name of the session
 	 * @param clock the time

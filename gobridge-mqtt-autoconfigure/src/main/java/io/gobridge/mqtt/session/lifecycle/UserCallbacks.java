@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.session.lifecycle;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -8,10 +7,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.runtime.CallerThreads;
-import io.gobridge.mqtt.runtime.ElasticPool;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,10 +24,6 @@ final class UserCallbacks {
 	private static final Logger logger = LoggerFactory.getLogger(UserCallbacks.class);
 
 	static final int MAX_EVENTS = 256;
-
-	/** Grows on demand, so that a listener that hangs delays only its own session. */
-	private static final Executor THREADS = new ElasticPool("gobridge-mqtt-events-", Duration.ofSeconds(1))
-		.executor("gobridge-mqtt-events-", UserCallbacks.class.getClassLoader());
 
 	private final Consumer<MqttSessionEvent> sink;
 
@@ -49,15 +42,6 @@ final class UserCallbacks {
 		this.executor = executor;
 		this.callers = callers;
 		this.dropped = dropped;
-	}
-
-	/**
-	 * Returns an executor that runs a session's events in order, and need not be closed.
-	 * @param name the name of the session
-	 * @return the executor
-	 */
-	static Executor eventQueue(String name) {
-		return new SerialQueue("gobridge-mqtt-" + name + "-events", THREADS);
 	}
 
 	void publish(MqttSessionEvent event) {

@@ -223,7 +223,7 @@ class StoreImportTests {
 		fill(application("app", "embedded"));
 		JdbcStore own = new JdbcStore(TestDatabase.h2(), Runnable::run);
 		drain(application("app", "embedded").withPropertyValues(IMPORT + "=app/default")
-			.withBean(DeadLetterStore.class, () -> new JdbcDeadLetterStore(own, System::nanoTime))
+			.withBean(DeadLetterStore.class, () -> new JdbcDeadLetterStore(own, System::nanoTime, "", true))
 			.withBean(SubscriptionLedger.class, () -> new JdbcSubscriptionLedger(own)), false);
 	}
 

@@ -20,13 +20,14 @@ class QueueKeyTests {
 	void eachKindHasItsStoredCode(Kind kind, byte code) {
 		byte[] encoded = QueueKey.of(kind, List.of("a/#")).encode();
 		assertThat(encoded[0]).isEqualTo(code);
-		assertThat(QueueKey.decode(encoded)).extracting(QueueKey::kind, QueueKey::route, QueueKey::filters)
+		assertThat(QueueKey.decode(encoded, new ArrayList<>()))
+			.extracting(QueueKey::kind, QueueKey::route, QueueKey::filters)
 			.containsExactly(kind, "", List.of("a/#"));
 	}
 
 	@Test
 	void unknownCodeIsRefused() {
-		assertThatIllegalArgumentException().isThrownBy(() -> QueueKey.decode(new byte[] { 99 }))
+		assertThatIllegalArgumentException().isThrownBy(() -> QueueKey.decode(new byte[] { 99 }, new ArrayList<>()))
 			.withMessageContaining("99");
 	}
 
@@ -52,7 +53,7 @@ class QueueKeyTests {
 			.isEqualTo(("00 0000000172 01 00000001 0000000161 ffffffff 0000000000000007 0000000000000003 "
 					+ "00000002 0000000170 0000000171")
 				.replace(" ", ""));
-		assertThat(QueueKey.decode(key.encode()))
+		assertThat(QueueKey.decode(key.encode(), new ArrayList<>()))
 			.extracting(QueueKey::route, QueueKey::registeredAt, QueueKey::since, QueueKey::earlierOwners)
 			.containsExactly("r", 7L, 3L, Set.of("p", "q"));
 	}

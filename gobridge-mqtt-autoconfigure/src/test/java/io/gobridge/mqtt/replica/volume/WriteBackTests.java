@@ -46,7 +46,7 @@ class WriteBackTests {
 	}
 
 	@Test
-	void twentyVolumesAreWrittenBackByAtMostSixThreads() throws IOException {
+	void volumesHoldNoThreadOnceTheyAreWrittenBack() throws IOException {
 		List<Path> files = new ArrayList<>();
 		for (int i = 0; i < 20; i++) {
 			files.add(open("client-" + i).resolve("file"));
@@ -58,7 +58,8 @@ class WriteBackTests {
 		}
 
 		awaitStoredFiles(20);
-		assertThat(this.writers).hasSizeBetween(1, 6);
+		await().untilAsserted(() -> assertThat(this.writers).isNotEmpty()
+			.noneMatch((thread) -> thread.getName().endsWith("write-back")));
 	}
 
 	@Test

@@ -9,13 +9,14 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 class ProbeSchedulerTests implements ProbeScheduler.Waiter {
 
-	private final HandlerLife life = new HandlerLife(() -> true);
+	private final HandlerLife life = new HandlerLife(() -> true, SessionClock.SYSTEM);
 
 	private final CompletableFuture<Void> resumed = new CompletableFuture<>();
 

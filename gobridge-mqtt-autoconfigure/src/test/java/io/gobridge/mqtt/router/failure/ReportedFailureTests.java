@@ -19,6 +19,7 @@ import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterPorts;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -61,7 +62,7 @@ class ReportedFailureTests extends IsolatingRouterFixture {
 		return new RouterContext(context.settings(),
 				new RouterPorts(ports.recovery(), ports.orphans(), ReceiveObservations.observing(registry, null),
 						ports.deadLetters(), null, ports.deadLetterListener(), ports.degradations(), ports.callers(),
-						ports.replies(), ports.errorReplies(), null, ports.ours()),
+						ports.replies(), ports.errorReplies(), null, ports.ours(), ApplicationPools.NONE),
 				context.statistics(), this.loop, this.clock);
 	}
 

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.store.PowerLossDisk;
@@ -62,7 +63,7 @@ class InboxQueueWatchTests extends RouterFixture {
 				AckOrder.RECEIVED, off.onFailure(), GRACE, off.retry(), 3, off.stuckAfter(), false, false, off.memory(),
 				inbox, off.outages());
 		this.router = new Router(settings, new LaneSettings(this.lanes::add, 192, 4, 1), this.loop, this.clock,
-				context.ports());
+				context.ports(), Losses.unobserved(), false);
 		this.router.watch().brokerQueue().enable();
 		this.router.start(new PowerLossDisk(this.directory).directory(), this.disk::add);
 		route(automatic("route", "a"));

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
+import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.reconcile.NothingDisplaced;
 import io.gobridge.mqtt.reconcile.Orphan;
@@ -18,6 +19,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -32,8 +34,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RemovedRouteTests extends RouterFixture implements ReconcileListener {
 
-	private static final ReconcileSettings SETTINGS = new ReconcileSettings("default", true, Duration.ofSeconds(30), 8,
-			GRACE, Duration.ofSeconds(10), Duration.ofHours(1));
+	private static final ReconcileSettings SETTINGS = new ReconcileSettings(KeyPrefix.ofConfigured("default"), true,
+			Duration.ofSeconds(30), 8, GRACE, Duration.ofSeconds(10), Duration.ofHours(1), false, BrokerType.AUTO);
 
 	private final DefaultMqttRouteRegistry registry = new DefaultMqttRouteRegistry(List.of("default"), "default");
 

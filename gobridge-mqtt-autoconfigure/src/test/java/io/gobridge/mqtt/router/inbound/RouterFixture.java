@@ -42,6 +42,7 @@ import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.convert.support.DefaultConversionService;
@@ -103,7 +104,7 @@ public abstract class RouterFixture {
 
 	public long maxHeldBytes = Long.MAX_VALUE;
 
-	public InboundMemory memory = new InboundMemory();
+	public InboundMemory memory = new InboundMemory(1);
 
 	public RouterSettings.Inbox inbox = RouterSettings.Inbox.OFF;
 
@@ -113,7 +114,7 @@ public abstract class RouterFixture {
 		RouterContext context = context(order, receiveMaximum);
 		return new Router(context.settings(),
 				new LaneSettings((lane) -> this.executor.execute(lane), receiveMaximum, 4, 1), this.loop, this.clock,
-				context.ports());
+				context.ports(), Losses.unobserved(), false);
 	}
 
 	public RouterContext context(AckOrder order, int receiveMaximum) {
@@ -125,7 +126,7 @@ public abstract class RouterFixture {
 				new RouterPorts(this::recover, (topic, identifiers) -> this.orphans.add(topic),
 						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
 						this.degradations, (task) -> this.callers.execute(task), ReplyIntake.NONE, ErrorReplies.NONE,
-						this.retryLater, () -> true),
+						this.retryLater, () -> true, ApplicationPools.NONE),
 				new RouterStatistics(Losses.unobserved()), this.loop, this.clock);
 	}
 

@@ -9,6 +9,7 @@ import io.gobridge.mqtt.router.inbox.InboxQos0Fixture;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterPorts;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class ScaleInDrainTests extends InboxQos0Fixture {
 		RouterPorts plain = context.ports();
 		RouterPorts ports = new RouterPorts(plain.recovery(), plain.orphans(), plain.observations(), null, null,
 				plain.deadLetterListener(), plain.degradations(), plain.callers(), new Replies(), plain.errorReplies(),
-				null, plain.ours());
+				null, plain.ours(), ApplicationPools.NONE);
 		return new RouterContext(context.settings(), ports, context.statistics(), this.loop, this.clock);
 	}
 

@@ -29,7 +29,7 @@ class InboxMemoryBoundTests extends InboxRouterFixture {
 
 	@BeforeEach
 	void shrinkTheBound() {
-		this.memory = new InboundMemory((int) (new InboundMemory().unacknowledged().evenPart() / 150_000));
+		this.memory = new InboundMemory((int) (new InboundMemory(1).unacknowledged().evenPart() / 150_000));
 	}
 
 	@Override

@@ -14,6 +14,7 @@ import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.junit.jupiter.api.AfterEach;
 
@@ -54,7 +55,7 @@ abstract class LimitedLanesFixture extends InboxRouterFixture {
 		LaneTurns turns = new LaneTurns(this.limit, this.clock,
 				(check) -> this.loop.schedule(check, Duration.ofSeconds(1)));
 		return new Router(context.settings(), new LaneSettings(this::execute, receiveMaximum, 4, 1, turns.newShare()),
-				this.loop, new WaitingClock(), context.ports());
+				this.loop, new WaitingClock(), context.ports(), Losses.unobserved(), false);
 	}
 
 	private void execute(Runnable task) {

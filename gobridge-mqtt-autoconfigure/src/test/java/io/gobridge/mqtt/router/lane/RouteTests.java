@@ -75,7 +75,7 @@ class RouteTests {
 			})
 			.build());
 		Route route = new Route(registry.routes("default").get(0), new LaneSettings(Runnable::run, 10, 10, 1),
-				new InboundMemory());
+				new InboundMemory(1));
 		assertThat(IntStream.range(0, 100).mapToObj((i) -> route.lane("a/north/" + i)).distinct()).hasSize(1);
 		assertThat(route.lane("b/north")).isSameAs(route.lane("a/north/1"));
 		assertThat(IntStream.range(0, 100).mapToObj((i) -> route.lane("a/" + i + "/x")).distinct()).hasSize(8);
@@ -141,7 +141,7 @@ class RouteTests {
 		MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder(topic).topic(topic).handler((delivery) -> {
 		});
 		registry.register(((concurrency > 0) ? route.concurrency(concurrency) : route).build());
-		return new Route(registry.routes("default").get(0), settings, new InboundMemory());
+		return new Route(registry.routes("default").get(0), settings, new InboundMemory(1));
 	}
 
 }

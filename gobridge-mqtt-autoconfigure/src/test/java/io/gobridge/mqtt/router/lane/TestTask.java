@@ -52,7 +52,7 @@ public class TestTask implements LaneTask {
 	}
 
 	static Lane lane(String name, LaneSettings settings) {
-		return new Lane(name, settings, new InboundMemory().newAccount(), Runnable::run);
+		return new Lane(name, settings, new InboundMemory(1).newAccount(), Runnable::run);
 	}
 
 }

@@ -45,7 +45,7 @@ class InboundProgressTests extends RouterFixture {
 	@Test
 	void laneContinuesAfterItsThreadDiedBeforeTheFirstTask() {
 		AtomicBoolean failed = new AtomicBoolean();
-		Lane lane = new Lane("a", new LaneSettings(this.lanes::add, 8, 8, 1), new InboundMemory().newAccount(),
+		Lane lane = new Lane("a", new LaneSettings(this.lanes::add, 8, 8, 1), new InboundMemory(1).newAccount(),
 				(task) -> {
 					if (!failed.getAndSet(true)) {
 						throw new InternalError("simulated");

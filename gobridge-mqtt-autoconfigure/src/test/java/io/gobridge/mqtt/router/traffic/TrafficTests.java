@@ -24,7 +24,7 @@ class TrafficTests {
 
 	private final SteppedClock clock = new SteppedClock();
 
-	private final Traffic traffic = new Traffic(this.clock, new InboundMemory());
+	private final Traffic traffic = new Traffic(this.clock, new InboundMemory(1));
 
 	@Test
 	void aRouteKeepsItsLastHundredMessagesAndTheFirstKibibyteOfEach() {

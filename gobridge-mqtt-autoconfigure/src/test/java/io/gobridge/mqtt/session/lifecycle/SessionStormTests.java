@@ -188,7 +188,7 @@ class SessionStormTests {
 		});
 		OutboundFlow outbound = mock(OutboundFlow.class);
 		given(outbound.isIdle()).willReturn(true);
-		return new ManagedSession(new SessionHandle(settings.name(), SessionClock.SYSTEM, null), settings,
+		return new ManagedSession(new SessionHandle(settings.name(), SessionClock.SYSTEM, null, null), settings,
 				this.connector, this.identifiers, inbound, outbound, SessionHistory.NONE,
 				(epoch) -> CompletableFuture.completedFuture(Reconciler.Outcome.CONVERGED), SessionClock.SYSTEM,
 				SessionLoop.pooled(settings.name()), listener, ForkJoinPool.commonPool());

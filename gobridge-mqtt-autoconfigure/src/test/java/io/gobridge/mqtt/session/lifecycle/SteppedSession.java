@@ -54,7 +54,7 @@ public final class SteppedSession {
 	public static ManagedSession of(SessionSettings settings, BrokerConnector connector, InboundFlow inbound,
 			SessionHistory history, Reconciler reconciler, SessionClock clock, SessionLoop loop,
 			DoubleSupplier random) {
-		return new ManagedSession(new SessionHandle(settings.name(), clock, null), settings, connector,
+		return new ManagedSession(new SessionHandle(settings.name(), clock, null, null), settings, connector,
 				new PacketIdentifiers(), inbound, new NoPublishes(), history, reconciler, clock, loop, (event) -> {
 				}, Runnable::run, Runnable::run, random);
 	}
