@@ -12,6 +12,7 @@ import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;
 import io.gobridge.mqtt.replica.lease.BrokerTable;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
@@ -59,6 +60,7 @@ class LeaderTrackerTests {
 		SessionSnapshot snapshot = mock();
 		given(snapshot.state()).willReturn(SessionState.STANDBY);
 		Degradations degradations = mock();
+		given(degradations.keys()).willReturn(KeyPrefix.ofProvided("site"));
 		SessionPort port = mock();
 		given(port.isProvided()).willReturn(true);
 		given(port.role()).willReturn(ReplicaRole.STANDBY);
