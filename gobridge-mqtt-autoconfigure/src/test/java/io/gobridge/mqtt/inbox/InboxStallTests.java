@@ -2,8 +2,8 @@ package io.gobridge.mqtt.inbox;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.store.DiskFaults;
@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Tests that the inbox reports a file operation that hangs. */
 @Timeout(30)
@@ -24,10 +25,10 @@ class InboxStallTests {
 	@EnumSource(names = { "SYNC", "WRITE", "OPEN", "RENAME", "DELETE" })
 	void operationThatHangsIsReportedUntilItReturns(Operation operation, @TempDir Path root) throws Exception {
 		PowerLossDisk disk = new PowerLossDisk(root);
-		ExecutorService thread = Executors.newSingleThreadExecutor();
+		ThreadPoolExecutor thread = (ThreadPoolExecutor) Executors.newFixedThreadPool(1);
 		SteppedInbox inbox = new SteppedInbox(disk.directory(), 1 << 20, thread, new String[] { "route" });
 		try {
-			thread.submit(() -> null).get();
+			awaitIdle(thread);
 			try (DiskFaults.Hang hang = disk.faults().hang(operation)) {
 				inbox.append(1, 10, "route");
 				hang.reached().get();
@@ -38,7 +39,7 @@ class InboxStallTests {
 				assertThat(inbox.degradations.current().get(0).text()).contains("disk", root.toString());
 				assertThat(inbox.stored).isEmpty();
 			}
-			thread.submit(() -> null).get();
+			awaitIdle(thread);
 			inbox.advance(Duration.ofSeconds(1));
 			assertThat(inbox.problems()).isEmpty();
 			assertThat(inbox.stored).containsExactly(1);
@@ -47,6 +48,11 @@ class InboxStallTests {
 			inbox.inbox.close().get();
 			thread.shutdown();
 		}
+	}
+
+	/** Each step of the inbox queues the next, so one empty task would not do. */
+	private static void awaitIdle(ThreadPoolExecutor thread) {
+		await().until(() -> thread.submit(() -> thread.getQueue().isEmpty()).get());
 	}
 
 }
