@@ -43,6 +43,8 @@ final class Identification {
 
 	private volatile @Nullable Future<?> question;
 
+	private volatile @Nullable Future<?> renewal;
+
 	private volatile @Nullable String method;
 
 	private volatile boolean over;
@@ -200,7 +202,10 @@ final class Identification {
 
 	private void holdsFor(@Nullable Duration validity) {
 		if (validity != null) {
-			ProcessTimer.after(validity, this::again);
+			this.renewal = ProcessTimer.after(validity, this::again);
+			if (this.over) {
+				PahoConnection.cancel(this.renewal);
+			}
 		}
 	}
 
@@ -217,6 +222,7 @@ final class Identification {
 	 */
 	void end() {
 		this.over = true;
+		PahoConnection.cancel(this.renewal);
 		Future<?> asked = this.question;
 		if (asked != null && !asked.isDone()) {
 			// An interrupt closes the channel that the thread uses, which may block.

@@ -344,7 +344,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		this.identification.end();
 	}
 
-	private static void cancel(@Nullable Future<?> future) {
+	static void cancel(@Nullable Future<?> future) {
 		if (future != null) {
 			future.cancel(false);
 		}

@@ -7,11 +7,13 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -39,6 +41,8 @@ final class SocketOpener {
 	/** Lets the reader notice the end even if a custom socket hangs in its close. */
 	private static final int CUSTOM_READ_TIMEOUT_MILLIS = 1000;
 
+	private static final Duration INTERRUPT_INTERVAL = Duration.ofSeconds(1);
+
 	private final String session;
 
 	private final PahoConnection connection;
@@ -48,6 +52,8 @@ final class SocketOpener {
 	private final MqttConnectionOptions options;
 
 	private final @Nullable SocketFactory custom;
+
+	private final Thread reader = Thread.currentThread();
 
 	private volatile boolean opening = true;
 
@@ -63,6 +69,7 @@ final class SocketOpener {
 	@Nullable Transport open() {
 		boolean inHandshake = false;
 		try {
+			this.connection.end().guard(this::interruptUntilReturned);
 			Socket socket = openSocket();
 			socket.setTcpNoDelay(true);
 			// The attempt as a whole is bounded from outside.
@@ -90,6 +97,21 @@ final class SocketOpener {
 			this.opening = false;
 		}
 		return null;
+	}
+
+	/**
+	 * Frees the reader of an ended attempt from a wait that closing the socket does not
+	 * end, as in a socket factory or a trust manager. The interrupt itself may block.
+	 */
+	private void interruptUntilReturned() {
+		ProcessTimer.after(INTERRUPT_INTERVAL, () -> {
+			if (this.opening) {
+				this.connection.end().closeAside(() -> {
+					this.reader.interrupt();
+					interruptUntilReturned();
+				});
+			}
+		});
 	}
 
 	private Socket openSocket() throws IOException {
@@ -186,19 +208,12 @@ final class SocketOpener {
 	/**
 	 * Registers the socket to be closed when the connection is ended, even while the
 	 * socket is still connecting. Closing the JDK's plain socket never blocks, and also
-	 * ends TLS on top of it. A custom socket may block, or continue to connect although
-	 * closed.
+	 * ends TLS on top of it. A custom socket may block.
 	 */
 	private Socket guarded(Socket socket, boolean isCustom) throws IOException {
 		ConnectionEnd end = this.connection.end();
-		Thread reader = Thread.currentThread();
 		Closeable closing = (socket instanceof SSLSocket) ? () -> abort(socket) : socket;
-		end.guard(!isCustom ? socket : () -> end.closeAside(() -> {
-			if (this.opening) {
-				reader.interrupt();
-			}
-			closing.close();
-		}));
+		end.guard(isCustom ? () -> end.closeAside(closing) : socket);
 		return socket;
 	}
 
