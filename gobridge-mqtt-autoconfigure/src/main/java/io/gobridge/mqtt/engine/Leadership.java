@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -23,6 +24,7 @@ import io.gobridge.mqtt.replica.request.RequestRelay;
 import io.gobridge.mqtt.replica.volume.InboxVolume;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Loss;
+import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionLease;
@@ -143,19 +145,25 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		return this.candidate.pollUntil(this::poll);
 	}
 
-	/** Returns whether the lease is won or no longer wanted. */
-	private boolean poll() {
+	/**
+	 * Yields whether the lease is won or no longer wanted. A free lease is taken on a
+	 * thread of its own: a stopping leader waits only briefly for that, so it must not
+	 * queue behind the statements of other sessions.
+	 */
+	private CompletableFuture<Boolean> poll() {
 		if (!this.wanted) {
 			this.leaderTracker.stopTracking(this.wanted);
-			return true;
+			return CompletableFuture.completedFuture(true);
 		}
-		Lease won = attempt(this.candidate);
-		if (won != null) {
-			this.leaderTracker.stopTracking(this.wanted);
-			keep(won);
-		}
-		this.looked.complete(null);
-		return won != null;
+		LeaseRow row = look(this.candidate);
+		return CompletableFuture
+			.supplyAsync(() -> row != null && attempt(this.candidate, row),
+					this.candidate.isFree() ? newQueue() : Runnable::run)
+			.whenComplete((won, failure) -> this.looked.complete(null));
+	}
+
+	private Executor newQueue() {
+		return new SerialQueue("gobridge-mqtt-" + this.name + "-standby", Takeover.THREADS);
 	}
 
 	private synchronized void keep(Lease won) {
@@ -164,7 +172,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			return;
 		}
 		LeaseGrant held = new LeaseGrant(won, Objects.requireNonNull(this.seen), this.precondition,
-				this.leaderTracker.tookLease(this.candidate.newQueue()),
+				this.leaderTracker.tookLease(newQueue()),
 				(cancelled) -> this.candidate.takeAgain(this::renewed, cancelled));
 		held.activation.thenRun(() -> reportLead(held));
 		held.ended().thenRun(() -> reportEnd(held));
@@ -195,7 +203,11 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		return isHeld() ? this.grant : null;
 	}
 
-	private @Nullable Lease attempt(LeaseCandidate standby) {
+	/**
+	 * Reads the lease. Returns {@code null} if that fails, or the session may have been
+	 * erased.
+	 */
+	private @Nullable LeaseRow look(LeaseCandidate standby) {
 		try {
 			if (this.seen == null) {
 				standby.tryWrites();
@@ -211,21 +223,37 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
 						this.name, LogText.escaped(row.holder()));
 			}
+			return row;
+		}
+		catch (SQLException ex) {
+			pollFailed(ex);
+			return null;
+		}
+	}
+
+	private boolean attempt(LeaseCandidate standby, LeaseRow row) {
+		try {
 			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(),
 					this.precondition.allows(row), (wanted) -> guard().allowsWrite(row, wanted));
 			Lease won = fit ? standby.take(this::renewed) : null;
 			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
 			if (won != null) {
 				report(standby.takeLostRenewals());
+				this.leaderTracker.stopTracking(this.wanted);
+				keep(won);
 			}
-			return won;
+			return won != null;
 		}
 		catch (SQLException ex) {
-			logger.debug("Session '{}': the lease cannot be read", this.name, ex);
-			unreachable(LeaseCandidate.describe(ex), remedy(ex));
-			this.assembly.coordinator.report(ElectionFacts::leaseReadFailed);
-			return null;
+			pollFailed(ex);
+			return false;
 		}
+	}
+
+	private void pollFailed(SQLException failure) {
+		logger.debug("Session '{}': the lease cannot be read", this.name, failure);
+		unreachable(LeaseCandidate.describe(failure), remedy(failure));
+		this.assembly.coordinator.report(ElectionFacts::leaseReadFailed);
 	}
 
 	private void report(@Nullable LostRenewals lost) {

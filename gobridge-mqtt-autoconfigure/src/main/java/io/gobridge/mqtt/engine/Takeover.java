@@ -38,7 +38,7 @@ public final class Takeover {
 	 * Has no limit, since a takeover may hang on its store. Its idle threads end soon, to
 	 * make room for those of the new connections.
 	 */
-	private static final Executor THREADS = new ElasticPool("gobridge-mqtt-takeover-", Duration.ofMillis(100))
+	static final Executor THREADS = new ElasticPool("gobridge-mqtt-takeover-", Duration.ofMillis(100))
 		.executor("gobridge-mqtt-takeover-", Takeover.class.getClassLoader());
 
 	final Turn turn;

@@ -8,12 +8,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.StatementRunner;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -96,7 +98,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	LeaseCandidate(LeaseGroup group, ReplicaIdentity identity) {
 		this.group = group;
-		this.polls = newQueue();
+		this.polls = new SerialQueue("gobridge-mqtt-election", group.threads());
 		this.connections = group.connections();
 		this.clock = group.clock();
 		this.identity = identity;
@@ -205,37 +207,28 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Creates a queue for statements, on the threads that the replica's sessions share.
+	 * Repeats a poll until it yields {@code true} or fails, and then {@link #close
+	 * closes} this candidate. Each poll begins on the few threads that the replica's
+	 * sessions share.
 	 */
-	public Executor newQueue() {
-		return new SerialQueue("gobridge-mqtt-election", this.group.threads());
-	}
-
-	/**
-	 * Repeats a poll until it returns {@code true} or throws, and then {@link #close
-	 * closes} this candidate. Holds no thread between two polls.
-	 */
-	public CompletableFuture<Void> pollUntil(BooleanSupplier poll) {
+	public CompletableFuture<Void> pollUntil(Supplier<CompletableFuture<Boolean>> poll) {
 		CompletableFuture<Void> ended = new CompletableFuture<>();
 		CompletableFuture<Void> closed = ended.whenComplete((none, failure) -> close());
 		repeat(poll, ended);
 		return closed;
 	}
 
-	private void repeat(BooleanSupplier poll, CompletableFuture<Void> ended) {
-		this.polls.execute(() -> {
-			try {
-				if (poll.getAsBoolean()) {
-					ended.complete(null);
-				}
-				else {
+	private void repeat(Supplier<CompletableFuture<Boolean>> poll, CompletableFuture<Void> ended) {
+		CompletableFuture.supplyAsync(poll, this.polls)
+			.thenCompose(Function.identity())
+			.whenComplete((over, failure) -> {
+				if (Boolean.FALSE.equals(over)) {
 					ProcessTimer.after(lookInterval(), () -> repeat(poll, ended));
 				}
-			}
-			catch (RuntimeException | Error ex) {
-				ended.completeExceptionally(ex);
-			}
-		});
+				else {
+					Futures.complete(ended, null, failure);
+				}
+			});
 	}
 
 	/** How long to wait before the next poll of the lease. */
