@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +43,9 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	/** A stall adds no thread while this many compute or wait for a socket. */
 	static final int MAX_RUNNING = 16;
 
-	private static final Executor POOL = new ElasticPool("gobridge-mqtt-callers-", Duration.ofSeconds(1))
-		.executor("gobridge-mqtt-callers-", CallerThreads.class.getClassLoader());
+	private static final String PREFIX = "gobridge-mqtt-callers-";
+
+	private static final ElasticPool POOL = new ElasticPool(PREFIX, Duration.ofSeconds(1));
 
 	/**
 	 * Completes futures that have no session's threads, as after a shutdown. The JDK's
@@ -55,8 +57,6 @@ public final class CallerThreads implements Executor, AutoCloseable {
 
 	private final Executor checks;
 
-	private final String threadName;
-
 	private final Queue<Runnable> tasks = new LinkedList<>();
 
 	private final Set<Thread> threads = new HashSet<>();
@@ -65,7 +65,7 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	private int size = 1;
 
 	/** How many threads work, or have been asked for. */
-	private int active;
+	private final AtomicInteger active = new AtomicInteger();
 
 	private long completed;
 
@@ -78,13 +78,13 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	 * @param session the name of the session
 	 */
 	public CallerThreads(String session) {
-		this(session, POOL, CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+		this(POOL.executor("gobridge-mqtt-" + session + "-callers-", CallerThreads.class.getClassLoader()),
+				CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
 	}
 
-	CallerThreads(String session, Executor pool, Executor checks) {
+	CallerThreads(Executor pool, Executor checks) {
 		this.pool = pool;
 		this.checks = checks;
-		this.threadName = "gobridge-mqtt-" + session + "-callers";
 	}
 
 	/**
@@ -92,37 +92,49 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	 * queue.
 	 */
 	public static Executor serial(String threadName) {
-		return new SerialQueue(threadName, POOL);
+		return new SerialQueue(threadName, POOL.executor(PREFIX, CallerThreads.class.getClassLoader()));
 	}
 
 	@Override
-	public synchronized void execute(Runnable task) {
-		if (this.closed) {
-			throw new RejectedExecutionException("The session is closed");
-		}
-		this.tasks.add(task);
-		if (this.active < this.size) {
+	public void execute(Runnable task) {
+		// Outside the monitor, which the woken thread needs at once.
+		if (add(task)) {
 			borrowThread();
-		}
-		else if (!this.watched) {
-			watch(0, 0);
 		}
 	}
 
 	private void borrowThread() {
-		this.pool.execute(this::work);
-		this.active++;
+		try {
+			this.pool.execute(this::work);
+		}
+		catch (OutOfMemoryError ex) {
+			this.active.decrementAndGet();
+			throw ex;
+		}
+	}
+
+	/** Returns whether the task needs a further thread. */
+	private synchronized boolean add(Runnable task) {
+		if (this.closed) {
+			throw new RejectedExecutionException("The session is closed");
+		}
+		this.tasks.add(task);
+		if (this.active.get() < this.size) {
+			this.active.incrementAndGet();
+			return true;
+		}
+		if (!this.watched) {
+			watch(0, 0);
+		}
+		return false;
 	}
 
 	private void work() {
 		Thread thread = Thread.currentThread();
-		String ownName = thread.getName();
-		thread.setName(this.threadName);
 		for (Runnable task = next(thread); task != null; task = next(thread)) {
 			Threads.survive(task);
 			Thread.interrupted();
 		}
-		thread.setName(ownName);
 	}
 
 	private synchronized @Nullable Runnable next(Thread thread) {
@@ -132,7 +144,7 @@ public final class CallerThreads implements Executor, AutoCloseable {
 		}
 		if (this.tasks.isEmpty()) {
 			this.threads.remove(thread);
-			this.active--;
+			this.active.decrementAndGet();
 		}
 		return this.tasks.poll();
 	}
@@ -150,12 +162,13 @@ public final class CallerThreads implements Executor, AutoCloseable {
 		boolean stalled = waiting && this.completed == before && this.threads.size() >= this.size;
 		if (stalled && needsThread(stalls + 1)) {
 			this.size++;
+			this.active.incrementAndGet();
 			borrowThread();
 			watch(0, 0);
 		}
 		else if (waiting || (this.size > 1 && !this.closed)) {
 			if (!waiting && calm >= CALM) {
-				this.size = Math.min(this.size, this.active + 1);
+				this.size = Math.min(this.size, this.active.get() + 1);
 			}
 			watch(Math.min(calm + 1, CALM), stalled ? stalls + 1 : 0);
 		}

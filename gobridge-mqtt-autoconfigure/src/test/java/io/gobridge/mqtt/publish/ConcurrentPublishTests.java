@@ -98,8 +98,8 @@ class ConcurrentPublishTests {
 		}
 		for (CompletableFuture<String> chain : chains) {
 			// Either on the threads for it, or on this one where the future was done.
-			assertThat(chain.get(60, TimeUnit.SECONDS)).isIn("gobridge-mqtt-s-callers",
-					Thread.currentThread().getName());
+			assertThat(chain.get(60, TimeUnit.SECONDS)).matches((name) -> name.startsWith("gobridge-mqtt-s-callers-")
+					|| name.equals(Thread.currentThread().getName()));
 		}
 		broker.stop();
 	}
@@ -112,7 +112,7 @@ class ConcurrentPublishTests {
 		CompletableFuture<String> thread = messages.send(PublishFixture.message("1/1", 1), null, null, null)
 			.thenApply((result) -> Thread.currentThread().getName());
 		broker.start();
-		assertThat(thread.get(60, TimeUnit.SECONDS)).isEqualTo("gobridge-mqtt-s-callers");
+		assertThat(thread.get(60, TimeUnit.SECONDS)).startsWith("gobridge-mqtt-s-callers-");
 		broker.stop();
 	}
 

@@ -31,7 +31,7 @@ class CallerThreadsGrowthTests {
 	private final String name = UUID.randomUUID().toString();
 
 	@AutoClose
-	private final CallerThreads callers = new CallerThreads(this.name, (work) -> Threads.start(this.name, null, work),
+	private final CallerThreads callers = new CallerThreads((work) -> Threads.start(this.name, null, work),
 			this.checks::add);
 
 	private final List<Pipe> pipes = new ArrayList<>();
