@@ -3,7 +3,6 @@ package io.gobridge.mqtt.actuate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -79,13 +78,7 @@ public final class DeadLetterLevel {
 		Level known = this.level;
 		if (this.clock.nanoTime() - known.at >= AGE.toNanos() && this.open.getAsBoolean()
 				&& this.looking.compareAndSet(false, true)) {
-			try {
-				this.executor.execute(this::look);
-			}
-			catch (RejectedExecutionException ex) {
-				// The session has ended.
-				this.looking.set(false);
-			}
+			this.executor.execute(this::look);
 		}
 		return this.level;
 	}

@@ -755,7 +755,6 @@ public final class SessionEngine implements AutoCloseable {
 		this.assembly.pauses.close();
 		this.assembly.connector.close();
 		this.assembly.loop.close();
-		this.assembly.callers.close();
 		if (this.assembly.leadership != null) {
 			this.assembly.leadership.close();
 		}

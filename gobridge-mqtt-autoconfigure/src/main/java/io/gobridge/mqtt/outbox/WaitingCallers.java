@@ -18,7 +18,6 @@ import io.gobridge.mqtt.publish.DurableResult;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OfflineFailures;
-import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -283,7 +282,7 @@ final class WaitingCallers {
 	}
 
 	private void run(Runnable ending) {
-		Futures.completeOn(this.executor, Runnable::run, ending);
+		this.executor.execute(ending);
 	}
 
 	/**

@@ -272,7 +272,7 @@ final class OpenRequests {
 	}
 
 	private void onCompletions(PendingRequest<?> request, Runnable ending) {
-		Futures.completeOn(this.completions, Runnable::run, () -> request.inContext(ending));
+		this.completions.execute(() -> request.inContext(ending));
 	}
 
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
-import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
@@ -172,7 +171,7 @@ final class PublishResults {
 				ending.action().run();
 			}
 			else {
-				Futures.completeOn(this.executor, Runnable::run, ending.action());
+				this.executor.execute(ending.action());
 			}
 		}
 	}

@@ -7,7 +7,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * added after a second without a completion, up to a bound. All sessions share the idle
  * threads.
  */
-public final class CallerThreads implements Executor, AutoCloseable {
+public final class CallerThreads implements Executor {
 
 	/** How long all threads may wait before another is added. */
 	private static final long PATIENCE_MILLIS = 20;
@@ -48,8 +47,8 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	private static final ElasticPool POOL = new ElasticPool(PREFIX, Duration.ofSeconds(1));
 
 	/**
-	 * Completes futures that have no session's threads, as after a shutdown. The JDK's
-	 * common pool would throw if it could not start a thread.
+	 * Completes futures that belong to no session. The JDK's common pool would throw if
+	 * it could not start a thread.
 	 */
 	public static final Executor SHARED = new CallerThreads("shared");
 
@@ -70,8 +69,6 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	private long completed;
 
 	private boolean watched;
-
-	private boolean closed;
 
 	/**
 	 * Makes the threads of a session; none is started before it is needed.
@@ -115,9 +112,6 @@ public final class CallerThreads implements Executor, AutoCloseable {
 
 	/** Returns whether the task needs a further thread. */
 	private synchronized boolean add(Runnable task) {
-		if (this.closed) {
-			throw new RejectedExecutionException("The session is closed");
-		}
 		this.tasks.add(task);
 		if (this.active.get() < this.size) {
 			this.active.incrementAndGet();
@@ -166,7 +160,7 @@ public final class CallerThreads implements Executor, AutoCloseable {
 			borrowThread();
 			watch(0, 0);
 		}
-		else if (waiting || (this.size > 1 && !this.closed)) {
+		else if (waiting || this.size > 1) {
 			if (!waiting && calm >= CALM) {
 				this.size = Math.min(this.size, this.active.get() + 1);
 			}
@@ -181,14 +175,6 @@ public final class CallerThreads implements Executor, AutoCloseable {
 	private boolean needsThread(int stalls) {
 		long running = this.threads.stream().filter((thread) -> thread.getState() == Thread.State.RUNNABLE).count();
 		return running == 0 || (stalls >= STALLED_CHECKS && running < MAX_RUNNING);
-	}
-
-	/**
-	 * Takes no more tasks. Those it has are still carried out; does not wait for them.
-	 */
-	@Override
-	public synchronized void close() {
-		this.closed = true;
 	}
 
 }

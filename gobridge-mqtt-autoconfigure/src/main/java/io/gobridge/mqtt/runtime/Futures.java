@@ -2,8 +2,6 @@ package io.gobridge.mqtt.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -48,20 +46,6 @@ public final class Futures {
 		}
 		else {
 			future.complete(value);
-		}
-	}
-
-	/**
-	 * Runs the completion of a future on an executor, or on the fallback if the executor
-	 * rejects it, as after a shutdown. A future that never completes would be worse than
-	 * dependent stages on another thread.
-	 */
-	public static void completeOn(Executor executor, Executor fallback, Runnable completion) {
-		try {
-			executor.execute(completion);
-		}
-		catch (RejectedExecutionException ex) {
-			fallback.execute(completion);
 		}
 	}
 

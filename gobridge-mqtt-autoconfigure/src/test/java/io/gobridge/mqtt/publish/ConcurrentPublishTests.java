@@ -47,7 +47,6 @@ class ConcurrentPublishTests {
 	@AfterEach
 	void end() {
 		this.callers.shutdownNow();
-		this.completions.close();
 	}
 
 	@ParameterizedTest

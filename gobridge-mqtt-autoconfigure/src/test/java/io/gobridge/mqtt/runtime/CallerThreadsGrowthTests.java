@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,7 +29,6 @@ class CallerThreadsGrowthTests {
 
 	private final String name = UUID.randomUUID().toString();
 
-	@AutoClose
 	private final CallerThreads callers = new CallerThreads((work) -> Threads.start(this.name, null, work),
 			this.checks::add);
 

@@ -6,7 +6,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,11 +16,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class CallerThreadsTests {
 
 	private final CallerThreads threads = new CallerThreads("s");
-
-	@AfterEach
-	void close() {
-		this.threads.close();
-	}
 
 	@Test
 	void whatWaitsForAnotherGetsItHoweverItWaits() throws InterruptedException {

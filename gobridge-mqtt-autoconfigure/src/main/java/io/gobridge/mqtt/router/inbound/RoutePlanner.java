@@ -22,7 +22,6 @@ import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.RouteExchange;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.RouteRegistryListener;
-import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -391,7 +390,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {
-		Futures.completeOn(this.callers, CallerThreads.SHARED, () -> Futures.complete(future, null, failure));
+		this.callers.execute(() -> Futures.complete(future, null, failure));
 	}
 
 	private SubscriptionPlan plan(Wanted wanted) {

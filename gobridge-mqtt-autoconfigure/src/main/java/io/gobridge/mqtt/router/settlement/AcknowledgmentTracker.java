@@ -23,8 +23,6 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
-import io.gobridge.mqtt.runtime.CallerThreads;
-import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.session.AnnouncedLimits;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.PoisonMessage;
@@ -368,7 +366,7 @@ public final class AcknowledgmentTracker {
 	 * another acknowledgement, which the calling thread may be about to write.
 	 */
 	void complete(CompletableFuture<SettlementResult> future, SettlementResult result) {
-		Futures.completeOn(this.ports.callers(), CallerThreads.SHARED, () -> future.complete(result));
+		this.ports.callers().execute(() -> future.complete(result));
 	}
 
 	/**

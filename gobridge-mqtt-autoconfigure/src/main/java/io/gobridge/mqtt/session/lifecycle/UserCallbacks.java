@@ -6,8 +6,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-import io.gobridge.mqtt.runtime.CallerThreads;
-import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.slf4j.Logger;
@@ -92,7 +90,7 @@ final class UserCallbacks {
 	 * @param completion completes it
 	 */
 	void complete(Runnable completion) {
-		Futures.completeOn(this.callers, CallerThreads.SHARED, completion);
+		this.callers.execute(completion);
 	}
 
 	/**

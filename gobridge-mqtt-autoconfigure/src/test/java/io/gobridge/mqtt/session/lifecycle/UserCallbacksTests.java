@@ -3,7 +3,6 @@ package io.gobridge.mqtt.session.lifecycle;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -71,9 +70,6 @@ class UserCallbacksTests {
 		callbacks.complete(() -> request.complete(null));
 		assertThat(waited.get(60, TimeUnit.SECONDS)).isTrue();
 		callers.shutdown();
-		CompletableFuture<Void> late = new CompletableFuture<>();
-		callbacks.complete(() -> late.complete(null));
-		assertThat(late).succeedsWithin(Duration.ofSeconds(30));
 	}
 
 	@Test
