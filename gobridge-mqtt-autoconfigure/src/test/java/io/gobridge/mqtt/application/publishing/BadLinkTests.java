@@ -108,6 +108,9 @@ class BadLinkTests {
 
 	@Test
 	void anUploadThatOutlastsTheKeepAliveIntervalKeepsItsConnection() {
+		// Linux buffers up to 4 MB. Those take 16 s on this link, in which the session
+		// sees no progress, and it allows only 15 s.
+		this.service.limitSendBuffer(256_000);
 		startOnSlowLink();
 		this.service.mqtt().publishDurably("out/image", new byte[4 * LARGE_PAYLOAD]);
 		eventually().until(() -> !this.service.received("out/image").isEmpty() || this.service.newConnections() > 0);
@@ -141,8 +144,7 @@ class BadLinkTests {
 	@Test
 	void aMessageForWhichTheBrokerAlwaysDisconnectsIsTheOnlyDeadLetter() {
 		// Mosquitto disconnects for a topic with too many levels. Over MQTT 5 it reports
-		// a
-		// violation, after which the reconnects would take minutes.
+		// a violation, after which the reconnects would take minutes.
 		startOnSlowLink("gobridge.mqtt.session.protocol=3.1.1");
 		this.service.mqtt().publishDurably("level/".repeat(300), "");
 		eventually().until(() -> this.service.deadLetters() > 0);

@@ -1,5 +1,8 @@
 package io.gobridge.mqtt.application.publishing;
 
+import javax.net.SocketFactory;
+
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,12 +31,14 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.PostgreSql;
+import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.awaitility.core.ConditionFactory;
 
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
 
 /**
  * An application that reaches Mosquitto over a link that a test can slow, pause and cut.
@@ -73,6 +78,17 @@ final class RemoteService implements AutoCloseable {
 
 	RemoteService(String name) {
 		this.name = name;
+	}
+
+	/** Gives the application's sockets a fixed send buffer. Call it before the start. */
+	void limitSendBuffer(int bytes) {
+		SocketFactory sockets = mock(SocketFactory.class, (call) -> {
+			Socket socket = new Socket();
+			socket.setSendBufferSize(bytes);
+			return socket;
+		});
+		this.context.registerBean(MqttConnectionOptionsCustomizer.class,
+				() -> (session, options) -> options.setSocketFactory(sockets));
 	}
 
 	/** Starts the application, and waits until it can receive and publish. */
