@@ -163,7 +163,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	private Executor newQueue() {
-		return new SerialQueue("gobridge-mqtt-" + this.name + "-standby", Takeover.THREADS);
+		return new SerialQueue("gobridge-mqtt-" + this.name + "-standby", Turn.THREADS);
 	}
 
 	private synchronized void keep(Lease won) {

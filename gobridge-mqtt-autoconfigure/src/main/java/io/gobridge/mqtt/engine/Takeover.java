@@ -2,7 +2,6 @@ package io.gobridge.mqtt.engine;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -15,7 +14,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.Inbox;
-import io.gobridge.mqtt.runtime.ElasticPool;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SerialQueue;
@@ -33,13 +31,6 @@ import org.jspecify.annotations.Nullable;
  * the sessions stand by, and start together as soon as the process gets it. Thread-safe.
  */
 public final class Takeover {
-
-	/**
-	 * Has no limit, since a takeover may hang on its store. Its idle threads end soon, to
-	 * make room for those of the new connections.
-	 */
-	static final Executor THREADS = new ElasticPool("gobridge-mqtt-takeover-", Duration.ofMillis(100))
-		.executor("gobridge-mqtt-takeover-", Takeover.class.getClassLoader());
 
 	final Turn turn;
 
@@ -69,7 +60,7 @@ public final class Takeover {
 		this.turn = turn;
 		this.sessions = List.copyOf(sessions);
 		this.threadName = threadName;
-		this.attempts = new SerialQueue(threadName, THREADS);
+		this.attempts = new SerialQueue(threadName, Turn.THREADS);
 		this.lock = lock;
 	}
 

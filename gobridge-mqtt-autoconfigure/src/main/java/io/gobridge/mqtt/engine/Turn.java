@@ -1,7 +1,10 @@
 package io.gobridge.mqtt.engine;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
+import io.gobridge.mqtt.runtime.ElasticPool;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,13 @@ import org.jspecify.annotations.Nullable;
  * takeover's lock.
  */
 interface Turn {
+
+	/**
+	 * The threads on which turns are taken. There is no limit, since a takeover may hang
+	 * on its store. Idle threads end soon, to make room for those of the new connections.
+	 */
+	Executor THREADS = new ElasticPool("gobridge-mqtt-takeover-", Duration.ofMillis(100))
+		.executor("gobridge-mqtt-takeover-", Turn.class.getClassLoader());
 
 	Turn ALWAYS = () -> Grant.PERMANENT;
 
