@@ -157,7 +157,7 @@ class DatabaseRequestsTests {
 		Consumer<SQLException> renewals = (failure) -> {
 		};
 		return create("replica.lease.Lease", database, null, new Fence(1, 1, "holder", 0, 0, 0), SessionClock.SYSTEM,
-				SessionClock.SYSTEM.nanoTime(), renewals);
+				SessionClock.SYSTEM.nanoTime(), create("replica.lease.ErasureGuard", SessionClock.SYSTEM), renewals);
 	}
 
 	private void list(String title, ThrowingConsumer<RecordingDatabase> work) {
