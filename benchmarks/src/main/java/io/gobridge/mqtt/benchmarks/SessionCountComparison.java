@@ -104,6 +104,8 @@ final class SessionCountComparison {
 		long margin = this.testbed.options().common().runTime().toMillis();
 		try (Peak threads = new Peak(() -> standby.process().status("Threads"))) {
 			double seconds = sites.underTraffic(() -> {
+				// The time under traffic before and after the kill is an input of the
+				// measurement.
 				Thread.sleep(margin);
 				double takeover = kill(sites, leader, standby);
 				Thread.sleep(margin);

@@ -90,6 +90,7 @@ final class SiteDeployment implements AutoCloseable {
 		publishToAll();
 		new Thread(running, "under-traffic").start();
 		while (!running.isDone()) {
+			// The pause sets the rate of the traffic.
 			Thread.sleep(1000);
 			publishToAll();
 		}

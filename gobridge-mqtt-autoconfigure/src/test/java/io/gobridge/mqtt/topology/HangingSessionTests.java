@@ -41,7 +41,7 @@ import static org.mockito.Mockito.mockStatic;
 @Tag("slow")
 class HangingSessionTests extends SiteFixture {
 
-	/** More than any shared pool has threads. */
+	/** More than the threads that the session loops share. */
 	private static final int HANGING = 20;
 
 	private static final String HEALTHY = "healthy";
