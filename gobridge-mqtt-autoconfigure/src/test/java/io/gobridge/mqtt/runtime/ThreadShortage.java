@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 /**
  * Refuses the engine every new thread, with the error that the JVM throws at a limit on
- * processes. Paho and the test itself still get threads.
+ * processes. The test itself still gets threads.
  */
 public final class ThreadShortage implements AutoCloseable {
 
@@ -28,13 +28,18 @@ public final class ThreadShortage implements AutoCloseable {
 		await().until(() -> this.refusals.get() >= before + 2);
 	}
 
-	/** Ends the shortage, and waits for the starts that it has delayed. */
+	/** Ends the shortage, and waits until threads start without delay again. */
 	@Override
 	public void close() {
 		ThreadStarter.admission = this.usual;
-		CompletableFuture<Void> behind = new CompletableFuture<>();
-		ThreadStarter.SHARED.run(() -> behind.complete(null));
-		behind.join();
+		// The starter postpones new starts for a moment after the last delayed one.
+		Thread runner;
+		do {
+			CompletableFuture<Thread> behind = new CompletableFuture<>();
+			ThreadStarter.SHARED.run(() -> behind.complete(Thread.currentThread()));
+			runner = behind.join();
+		}
+		while (runner != Thread.currentThread());
 	}
 
 }
