@@ -50,12 +50,12 @@ class RollingUpdateTests {
 
 	/**
 	 * A slow connection to the broker keeps unsent messages in the outbox of the leader
-	 * that runs the earlier release.
+	 * that runs the earlier release. It must stay slow until the successor has started.
 	 */
 	@Test
 	void everyPublishOfAFilledOutboxArrivesThroughAnUpdate() {
 		Round round = Round.ofSchedule("platform=postgresql databases=1 replicas=2 sessions=1 handler=single "
-				+ "deduplicate=true concurrency=1; 0 slow leader broker 45; 0 burst standby 3; 3 deploy standby 0; "
+				+ "deduplicate=true concurrency=1; 0 slow leader broker 75; 0 burst standby 3; 3 deploy standby 0; "
 				+ "20 deploy leader 0");
 		round.running(ClassPaths.ofRelease(), ClassPaths.BUILD).run(new Totals());
 		System.out.println("replicas: publishes in the outbox at each stop: " + round.unsentAtStops());
