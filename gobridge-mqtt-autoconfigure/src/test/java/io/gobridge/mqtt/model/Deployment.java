@@ -40,13 +40,18 @@ final class Deployment {
 
 	private final BiConsumer<InboxEvent, DeployedHandler> changes;
 
+	/** Gets each handler that is split, and the new handler that is split off. */
+	private final BiConsumer<DeployedHandler, DeployedHandler> splits;
+
 	private final boolean preset;
 
 	int number;
 
-	Deployment(Random random, boolean preset, BiConsumer<InboxEvent, DeployedHandler> changes) {
+	Deployment(Random random, boolean preset, BiConsumer<InboxEvent, DeployedHandler> changes,
+			BiConsumer<DeployedHandler, DeployedHandler> splits) {
 		this.preset = preset;
 		this.changes = changes;
+		this.splits = splits;
 		for (int i = 2 + random.nextInt(2); i > 0; i--) {
 			add(pick(FILTERS, random), random);
 		}
@@ -187,6 +192,8 @@ final class Deployment {
 		DeployedHandler humidity = add("s/+/h", random);
 		humidity.splitFrom.addAll(handler.parts);
 		humidity.lineage.addAll(handler.lineage);
+		humidity.stableSince = this.number;
+		this.splits.accept(handler, humidity);
 		if (declared) {
 			List<String> ids = new ArrayList<>(handler.earlierIds);
 			ids.add(handler.id);

@@ -33,7 +33,10 @@ final class InboxMessage {
 
 	private final int size;
 
-	/** The handlers that subscribed to the topic when this message was acknowledged. */
+	/**
+	 * The handlers that subscribed to the topic when this message was acknowledged, or
+	 * that {@linkplain #followSplit took their place} in a split.
+	 */
 	final Set<DeployedHandler> owedTo = new HashSet<>();
 
 	/**
@@ -113,6 +116,18 @@ final class InboxMessage {
 	 */
 	boolean keepsItsPlace() {
 		return this.resends == 0 && !this.leftToBroker && this.skips == 0;
+	}
+
+	/**
+	 * Owes this message to the handler that takes over its topic in a split, unless the
+	 * original handler has completed it. If the new handler is later merged with another
+	 * that is owed the message, the inbox rightly keeps only one copy for both.
+	 */
+	void followSplit(DeployedHandler original, DeployedHandler part) {
+		if (part.subscribes(this.topic) && this.owedTo.removeIf((handler) -> original.parts.contains(handler)
+				&& this.outcomes.stream().noneMatch((served) -> served.contains(handler)))) {
+			this.owedTo.add(part);
+		}
 	}
 
 	MqttDelivery send() {

@@ -175,7 +175,8 @@ final class InboxRun implements HandlerCalls.Host {
 		if (bulky) {
 			this.volume.enlarge();
 		}
-		this.deployment = new Deployment(this.random, preset, this::changed);
+		this.deployment = new Deployment(this.random, preset, this::changed,
+				(original, part) -> this.messages.forEach((message) -> message.followSplit(original, part)));
 		this.largestPayload = bulky ? 60_000 : Deployment.pick(List.of(400, 4000, 12_000, 20_000), this.random);
 		this.faults.percent = Deployment.pick(List.of(0, 5, 30), this.random);
 		this.setup = preset ? InboxSetup.withPreset(this.random, this.largestPayload <= 400) : InboxSetup.PLAIN;

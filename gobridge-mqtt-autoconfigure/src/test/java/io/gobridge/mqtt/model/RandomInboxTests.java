@@ -175,6 +175,7 @@ class RandomInboxTests {
 
 	@ParameterizedTest(name = "{1}")
 	@CsvSource(textBlock = """
+			81, a route that is split off and then merged gets a message once for both handlers
 			6210, a route that is removed during a takeover does not pass the older records
 			9523, a route that is removed during a takeover does not pass the older records
 			7230, a route that is registered again does not get a message whose dead letter waits
