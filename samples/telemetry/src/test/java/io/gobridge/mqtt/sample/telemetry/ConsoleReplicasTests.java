@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.sample.telemetry.DrillCluster.Balancing;
 import io.gobridge.mqtt.sample.telemetry.DrillCluster.Replica;
@@ -126,11 +127,10 @@ class ConsoleReplicasTests {
 
 	private void findTheSilentDoor(String prefix) {
 		long before = cluster.handled("doors");
-		for (int i = 0; i < 60; i++) {
-			if (i != 30 + 17) {
-				publish(prefix + "/" + i % 30, "open");
-			}
-		}
+		IntStream.range(0, 30).forEach((door) -> publish(prefix + "/" + door, "open"));
+		// Separates the rounds, since messages that are read together get the same time.
+		await().until(() -> cluster.handled("doors") == before + 30);
+		IntStream.range(0, 30).filter((door) -> door != 17).forEach((door) -> publish(prefix + "/" + door, "shut"));
 		await().until(() -> cluster.handled("doors") == before + 59);
 		this.page.pressInRow("#routes", "doors", "Open");
 		this.page.showTab("Topics");
