@@ -282,6 +282,15 @@ final class Deployment implements AutoCloseable {
 		return this.brokerLog;
 	}
 
+	/**
+	 * Stops the engine's periodic check of its de-duplication keys, for measurements that
+	 * remove the keys between runs. The engine would conclude that its keys go to a
+	 * tenant's table, and make one more query for each transaction.
+	 */
+	void stopKeyCleaner() throws Exception {
+		this.application.ask("stop-key-cleaner");
+	}
+
 	ReadingPublisher publisher() {
 		return this.publisher;
 	}

@@ -41,7 +41,8 @@ final class KeyTrack extends RateTrack {
 	}
 
 	@Override
-	void connect() {
+	void connect() throws Exception {
+		this.deployment.stopKeyCleaner();
 		this.deployment.table().clear();
 	}
 

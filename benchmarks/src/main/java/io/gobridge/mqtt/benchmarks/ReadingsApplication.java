@@ -9,6 +9,7 @@ import java.lang.management.MemoryType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
+import io.gobridge.mqtt.deduplication.JdbcDeduplication;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.router.traffic.Recording;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
@@ -106,6 +107,8 @@ final class ReadingsApplication {
 			case "refresh" -> context.getBean(MqttTopologyManager.class).refresh().join();
 			case "hang" -> context.getBean(CustomerSessions.class).hang();
 			case "release" -> context.getBean(CustomerSessions.class).release();
+			case "stop-key-cleaner" ->
+				context.getBeanProvider(JdbcDeduplication.class).ifAvailable(JdbcDeduplication::close);
 			case "most-calls" -> {
 				return context.getBean(CustomerSessions.class).takeMostCalls();
 			}

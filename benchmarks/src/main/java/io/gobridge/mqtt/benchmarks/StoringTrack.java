@@ -21,6 +21,7 @@ final class StoringTrack extends DeploymentTrack {
 
 	@Override
 	void connect() throws Exception {
+		this.deployment.stopKeyCleaner();
 		this.deployment.awaitRows(this.fleet.ingest(), TIMEOUT);
 		this.deployment.table().clear();
 	}
