@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @EnabledIfMosquitto
 @EnabledIfPostgreSql
-@EnabledIfSystemProperty(named = "test.release", matches = "1113f8de")
+@EnabledIfSystemProperty(named = "test.release", matches = "36cca5e2")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @Tag("slow")
 class RollingUpdateTests {
