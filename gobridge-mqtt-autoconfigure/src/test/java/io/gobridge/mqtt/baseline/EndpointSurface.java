@@ -217,6 +217,8 @@ final class EndpointSurface {
 		String giveUp = "POST mqtt/replica/routes/{id}/give-up";
 		call(giveUp, "unknown", null);
 		this.application.registerFleet();
+		// The route is not shared, so this only asks for a confirmation.
+		call("POST mqtt/replica/drain", "", "{\"lastReplica\": true}");
 		call(giveUp, "fleet", null);
 		this.application.failFleet();
 		await().atMost(Duration.ofMinutes(1)).until(() -> send(giveUp, "fleet", null).status() == 400);
