@@ -79,20 +79,21 @@ public final class ReleasedData implements AutoCloseable {
 
 	/** Returns the data of the second and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> second() {
-		return Stream
-			.concat(Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de")
-				.map((release) -> new ReleasedData(release, null, false)), secondInDatabases());
+		return Stream.concat(
+				Stream.of("0fc4182", "21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2")
+					.map((release) -> new ReleasedData(release, null, false)),
+				secondInDatabases());
 	}
 
 	public static Stream<ReleasedData> secondInDatabases() {
 		return Stream.concat(Stream.concat(databases("0fc4182", false), databases("0fc4182", true)),
-				Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de")
+				Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2")
 					.flatMap((release) -> databases(release, true)));
 	}
 
 	/** Returns the data of the third and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> third() {
-		return Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de")
+		return Stream.of("21927824", "c798cb40", "c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2")
 			.flatMap(ReleasedData::stores);
 	}
 
@@ -102,18 +103,18 @@ public final class ReleasedData implements AutoCloseable {
 
 	/** Returns the data of the fifth and all later releases, in every kind of store. */
 	public static Stream<ReleasedData> fifth() {
-		return Stream.of("c43941ba", "2658347e", "5448114b", "1113f8de").flatMap(ReleasedData::stores);
+		return Stream.of("c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2").flatMap(ReleasedData::stores);
 	}
 
 	/**
 	 * Returns the data of the sixth and all later releases, in every kind of database.
 	 */
 	public static Stream<ReleasedData> sixthInDatabases() {
-		return Stream.of("2658347e", "5448114b", "1113f8de").flatMap((release) -> databases(release, true));
+		return Stream.of("2658347e", "5448114b", "1113f8de", "36cca5e2").flatMap((release) -> databases(release, true));
 	}
 
 	public static Stream<ReleasedData> seventhInDatabases() {
-		return Stream.of("5448114b", "1113f8de").flatMap((release) -> databases(release, true));
+		return Stream.of("5448114b", "1113f8de", "36cca5e2").flatMap((release) -> databases(release, true));
 	}
 
 	private static Stream<ReleasedData> stores(String release) {
@@ -137,7 +138,7 @@ public final class ReleasedData implements AutoCloseable {
 	}
 
 	public boolean isFromFifthRelease() {
-		return List.of("c43941ba", "2658347e", "5448114b", "1113f8de").contains(this.release);
+		return List.of("c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2").contains(this.release);
 	}
 
 	public boolean isEmbedded() {

@@ -25,11 +25,10 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -46,8 +45,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class ReleasedProvidedSessionTests {
 
-	private static final String RELEASE = "1113f8de";
-
 	/**
 	 * The broker resumes the session, which becomes active only if it finds its ledger.
 	 */
@@ -60,36 +57,40 @@ class ReleasedProvidedSessionTests {
 
 	private final SiteApplication application = new SiteApplication(this.broker);
 
-	@Test
-	void aProvidedSessionContinuesFromItsDirectory(@TempDir Path store) throws IOException {
-		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", RELEASE, "provided"), store);
+	@ParameterizedTest
+	@ValueSource(strings = { "1113f8de", "36cca5e2" })
+	void aProvidedSessionContinuesFromItsDirectory(String release, @TempDir Path store) throws IOException {
+		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", release, "provided"), store);
 		this.application.resilient(store)
 			.run((context) -> assertContinues(context, 1, "first at QoS 0", "copy at QoS 1", "second at QoS 1"));
 	}
 
 	@ParameterizedTest
-	@EnumSource
-	void aProvidedSessionContinuesFromItsDatabase(DatabaseKind kind) {
+	@CsvSource({ "1113f8de, H2", "1113f8de, POSTGRESQL", "1113f8de, MARIADB", "36cca5e2, H2", "36cca5e2, POSTGRESQL",
+			"36cca5e2, MARIADB" })
+	void aProvidedSessionContinuesFromItsDatabase(String release, DatabaseKind kind) {
 		// The message "copy" reuses a stored key with another payload, so it becomes a
 		// second dead letter.
-		this.application.replicated(restore(kind))
+		this.application.replicated(restore(release, kind))
 			.run((context) -> assertContinues(context, 2, "first at QoS 0", "second at QoS 1"));
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "H2, 1798844037726, 1798844037436", "POSTGRESQL, 1798844048381, 1798844047160",
-			"MARIADB, 1798844060020, 1798844059692" })
-	void theOldestArrivalOfAProvidedSessionIsRead(DatabaseKind kind, long readAt, long oldest) throws SQLException {
-		assertThat(new ArrivalTable(restore(kind)).read()).singleElement().satisfies((entry) -> {
+	@CsvSource({ "1113f8de, H2, 1798844037726, 1798844037436", "1113f8de, POSTGRESQL, 1798844048381, 1798844047160",
+			"1113f8de, MARIADB, 1798844060020, 1798844059692", "36cca5e2, H2, 1798988545657, 1798988545435",
+			"36cca5e2, POSTGRESQL, 1798988551976, 1798988551710", "36cca5e2, MARIADB, 1798988558136, 1798988557910" })
+	void theOldestArrivalOfAProvidedSessionIsRead(String release, DatabaseKind kind, long readAt, long oldest)
+			throws SQLException {
+		assertThat(new ArrivalTable(restore(release, kind)).read()).singleElement().satisfies((entry) -> {
 			assertThat(entry.identity().providedSession()).isEqualTo(SiteApplication.SESSION);
 			assertThat(entry.arrival()).isEqualTo(new ArrivalTable.Arrival(entry.lease().number(),
 					Instant.ofEpochMilli(readAt), Instant.ofEpochMilli(oldest)));
 		});
 	}
 
-	private static DataSource restore(DatabaseKind kind) {
-		DataSource database = kind.createAsOf(RELEASE);
-		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(RELEASE + "/provided")).execute(database);
+	private static DataSource restore(String release, DatabaseKind kind) {
+		DataSource database = kind.createAsOf(release);
+		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/provided")).execute(database);
 		return database;
 	}
 

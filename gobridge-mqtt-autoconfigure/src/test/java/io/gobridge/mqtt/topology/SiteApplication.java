@@ -15,7 +15,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /**
- * An application with one provided session. Release 1113f8de stored its data in
+ * An application with one provided session. Releases have stored its data in
  * {@code released-data}, so its names must not change.
  */
 final class SiteApplication {

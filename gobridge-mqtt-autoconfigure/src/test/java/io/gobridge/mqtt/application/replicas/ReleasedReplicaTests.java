@@ -45,7 +45,7 @@ class ReleasedReplicaTests {
 	@ParameterizedTest
 	@CsvSource({ "c43941ba, H2", "c43941ba, POSTGRESQL", "c43941ba, MARIADB", "2658347e, H2", "2658347e, POSTGRESQL",
 			"2658347e, MARIADB", "5448114b, H2", "5448114b, POSTGRESQL", "5448114b, MARIADB", "1113f8de, H2",
-			"1113f8de, POSTGRESQL", "1113f8de, MARIADB" })
+			"1113f8de, POSTGRESQL", "1113f8de, MARIADB", "36cca5e2, H2", "36cca5e2, POSTGRESQL", "36cca5e2, MARIADB" })
 	void leaseBacklogAndPauseAreTakenOver(String release, DatabaseKind kind) {
 		DataSource database = kind.createAsOf(release);
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/replica")).execute(database);

@@ -182,12 +182,13 @@ class ReplicaErasureTests {
 		assertThat(this.first.stored()).isEmpty();
 	}
 
-	@Test
-	void theLeaseOfAKilledErasureInFormat1IsTakenOnlyAfterAFreshAnswer() throws IOException {
+	@ParameterizedTest
+	@ValueSource(strings = { "owners-1", "36cca5e2/owners" })
+	void theLeaseOfAKilledErasureInFormat1IsTakenOnlyAfterAFreshAnswer(String directory) throws IOException {
 		cutOffSecond();
 		this.second.enter("gone", Map.of("url", this.first.broker.url()));
 		this.second.providerFails = true;
-		this.first.sql.update(Files.readString(Path.of("src/test/resources/released-data/owners-1/erasure.sql")));
+		this.first.sql.update(Files.readString(Path.of("src/test/resources/released-data", directory, "erasure.sql")));
 		this.link.welcome();
 		assertSecondWaitsForAnAnswer("gone");
 		this.second.providerFails = false;

@@ -208,9 +208,10 @@ class RivalSessionsTests {
 	}
 
 	@ParameterizedTest
-	@ValueSource(strings = { "resilient", "replicated" })
-	void ownersOfFormat1DecideBetweenRivalsAndAreErased(String preset) throws IOException {
-		Path fixture = Path.of("src/test/resources/released-data/owners-1");
+	@CsvSource({ "resilient, owners-1", "replicated, owners-1", "resilient, 36cca5e2/owners",
+			"replicated, 36cca5e2/owners" })
+	void ownersOfFormat1DecideBetweenRivalsAndAreErased(String preset, String directory) throws IOException {
+		Path fixture = Path.of("src/test/resources/released-data", directory);
 		this.sites = new Sites(preset, DatabaseKind.POSTGRESQL, this.store);
 		if (this.sites.isReplicated()) {
 			Files.readAllLines(fixture.resolve("rows.sql")).forEach(this.sites.sql::update);

@@ -1,0 +1,1 @@
+INSERT INTO GOBRIDGE_SESSION_LEASE (inbox_id, client_id, application_name, lease_number, beat, holder, imported, has_inbox) VALUES (1954840492210861439, 'gobridge:session-1:fleet/gone:{0}', 'fleet', 2, 8589934592, 'gobridge:erasure-1:1f61c2ac-1ef9-4c32-9793-58840895d3f9', null, true);
