@@ -17,7 +17,8 @@ import io.gobridge.mqtt.transaction.DeclaredTransaction;
 public interface BatchRouteHandler extends MqttRouteHandler {
 
 	/**
-	 * Reads one delivery: converts and validates what the handler needs.
+	 * Reads one delivery: converts and validates what the handler needs. Each result goes
+	 * to one call only, so a delivery is read again after a failed batch.
 	 * @param delivery the delivery
 	 * @return its element in the list that {@link #handle(List)} receives
 	 * @throws Exception if it cannot be read or is invalid

@@ -156,7 +156,7 @@ final class BatchCalls {
 		if (unreadable != null) {
 			throw (unreadable instanceof Exception exception) ? exception : new CompletionException(unreadable);
 		}
-		return elements.stream().map(Element::value).toList();
+		return elements.stream().map(Element::takeValue).toList();
 	}
 
 	private void settle(HandlerCall call, List<Element> taken, Deque<Element> left, int together, RollbackWatch watch,
@@ -350,7 +350,7 @@ final class BatchCalls {
 			this.suspect = suspect;
 		}
 
-		/** Reads the message unless that was done, and returns why it cannot be read. */
+		/** Reads the message unless it has a value, and returns why it cannot be read. */
 		@Nullable Throwable read(BatchRouteHandler handler, @Nullable TransactionalHandler transactional) {
 			try {
 				if (this.value == null) {
@@ -373,8 +373,14 @@ final class BatchCalls {
 			return this.delivery;
 		}
 
-		Object value() {
-			return Objects.requireNonNull(this.value);
+		/**
+		 * Gives the value to one call. The handler may change it, so a further call reads
+		 * the message again.
+		 */
+		Object takeValue() {
+			Object taken = Objects.requireNonNull(this.value);
+			this.value = null;
+			return taken;
 		}
 
 		Object group() {

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.dispatch;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +25,8 @@ import io.gobridge.mqtt.session.InboundFlow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -42,6 +45,8 @@ class BatchTests extends RouterFixture {
 	private Function<String, @Nullable CompletionStage<?>> outcome = (batch) -> null;
 
 	private InboundFlow.OfEpoch epoch = open(1, false);
+
+	private final List<String> converted = new ArrayList<>();
 
 	private int packetId;
 
@@ -162,6 +167,40 @@ class BatchTests extends RouterFixture {
 		assertThat(this.connection.written).hasSize(8);
 		assertThat(this.routes.get(0).snapshot().handled()).isEqualTo(7);
 		assertThat(this.routes.get(0).snapshot().failed()).isOne();
+	}
+
+	@Test
+	void aBatchThatSucceedsIsConvertedOnce() {
+		batches(3, UnaryOperator.identity());
+		accept("a1", "x!", "b1");
+		assertThat(this.converted).containsExactly("a1", "x!", "b1");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aFailedBatchIsConvertedAgainForEachCall(boolean namesIndex) {
+		batches(4, UnaryOperator.identity());
+		this.outcome = (batch) -> {
+			if (namesIndex && batch.contains("c3")) {
+				throw new MqttBatchException(batch.indexOf("c3") / 3, new IllegalStateException("of the test"));
+			}
+			fail(batch.contains("c3"));
+			return null;
+		};
+		accept("a1", "b2", "c3", "d4");
+		assertThat(this.converted).containsExactly(String.join(" ", this.handled).split(" "));
+	}
+
+	@Test
+	void aMessageWhoseSecondConversionFailsTakesNoOtherWithIt() {
+		batches(4, UnaryOperator.identity());
+		this.outcome = (batch) -> {
+			fail(this.handled.size() == 1);
+			return null;
+		};
+		accept("a1", "b2", "c?", "d4");
+		assertThat(this.handled).containsExactly("a1 b2 c? d4", "a1", "b2 d4");
+		assertThat(this.connection.written).hasSize(4);
 	}
 
 	@Test
@@ -287,7 +326,8 @@ class BatchTests extends RouterFixture {
 		@Override
 		public Object read(MqttDelivery delivery) {
 			String text = ((Delivered) delivery).text();
-			if (text.endsWith("!")) {
+			BatchTests.this.converted.add(text);
+			if (text.endsWith("!") || (text.endsWith("?") && !BatchTests.this.handled.isEmpty())) {
 				throw new MqttConversionException("of the test");
 			}
 			return text;
