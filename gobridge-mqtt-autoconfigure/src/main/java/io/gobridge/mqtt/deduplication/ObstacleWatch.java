@@ -140,7 +140,8 @@ final class ObstacleWatch {
 		if (DatabaseFailures.isLockConflict(failure)) {
 			return SharingObstacle.LOCK_CONFLICT;
 		}
-		if (this.ended && !DatabaseFailures.isRollback(failure)) {
+		// A driver that fails over by itself also loses the savepoint.
+		if (this.ended && !DatabaseFailures.isRollback(failure) && !DatabaseFailures.isUnavailable(failure)) {
 			return SharingObstacle.ENDED_IN_CALL;
 		}
 		if (TransactionRefusals.contains(failure)) {

@@ -52,9 +52,9 @@ public enum SqlError {
 
 	/**
 	 * The whole transaction is rolled back. The code is MariaDB's, with
-	 * {@code innodb_snapshot_isolation}.
+	 * {@code innodb_snapshot_isolation}. Its driver reports 25S03 after reconnecting.
 	 */
-	ROLLED_BACK(state("40.*").or(state("HY000").and(code(1020)))),
+	ROLLED_BACK(state("40.*|25S03").or(state("HY000").and(code(1020)))),
 
 	/** PostgreSQL refuses a statement, because an earlier one has failed. */
 	TRANSACTION_ABORTED(state("25P02")),

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import javax.sql.DataSource;
+
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
@@ -21,6 +23,7 @@ import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.MariaDb;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -32,6 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -41,6 +46,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static io.gobridge.mqtt.deduplication.SharingApplication.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * A shared transaction covers the handler calls of several messages. Tests that no row is
@@ -133,6 +139,43 @@ class SharedTransactionEndingTests {
 	@SuppressWarnings("unchecked")
 	private static <T extends Throwable> void throwAsKotlinDoes(Throwable failure) throws T {
 		throw (T) failure;
+	}
+
+	/** The connection then works, but the transaction and its savepoint are gone. */
+	@Test
+	void sharingContinuesAfterTheDriverHasReconnectedByItself() {
+		assumeTrue(MariaDb.isInstalled() && !MariaDb.isMySql(), "needs MariaDB");
+		MariaDb server = MariaDb.start();
+		DataSource reconnecting = new DriverManagerDataSource(
+				server.url().replace("mariadb://", "mariadb:sequential://"));
+		this.application = new SharingApplication(BROKER, reconnecting, false, this.beans);
+		this.application.script = (id, acknowledgment) -> {
+			if (id == 2 && this.first.getAndSet(false)) {
+				long connection = this.application.jdbc.queryForObject("select connection_id()", Long.class);
+				new JdbcTemplate(server.dataSource()).execute("kill " + connection);
+			}
+		};
+
+		this.application.deliver(3);
+
+		assertRowsBeforeNext(4, range(1, 3));
+		assertThat(this.application.route().transactionalHandler().sharing().suspension()).isNull();
+	}
+
+	@Test
+	void sharingContinuesIfADriverReportsALostConnectionThatItHasReplaced() {
+		start(false);
+		this.application.script = (id, acknowledgment) -> {
+			if (id == 2 && this.first.getAndSet(false)) {
+				this.application.jdbc.execute("rollback");
+				throw new SQLTransientConnectionException("Failed over during a transaction", "08007");
+			}
+		};
+
+		this.application.deliver(3);
+
+		assertRowsBeforeNext(4, range(1, 3));
+		assertThat(this.application.route().transactionalHandler().sharing().suspension()).isNull();
 	}
 
 	@Test
