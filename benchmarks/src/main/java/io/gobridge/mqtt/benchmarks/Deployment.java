@@ -284,8 +284,8 @@ final class Deployment implements AutoCloseable {
 
 	/**
 	 * Stops the engine's periodic check of its de-duplication keys, for measurements that
-	 * remove the keys between runs. The engine would conclude that its keys go to a
-	 * tenant's table, and make one more query for each transaction.
+	 * remove the keys between runs. The engine would search for the missing keys until
+	 * its next check, with one more query for each transaction.
 	 */
 	void stopKeyCleaner() throws Exception {
 		this.application.ask("stop-key-cleaner");

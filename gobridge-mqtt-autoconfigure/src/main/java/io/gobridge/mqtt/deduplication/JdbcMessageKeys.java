@@ -181,8 +181,8 @@ final class JdbcMessageKeys implements MessageKeys {
 			.toList();
 		// Query only the aliases first. Most messages are new, so no alias is stored and
 		// the larger query is not needed.
-		Map<ByteBuffer, KeyTable.Row> rows = (aliases.isEmpty() || table.find(aliases).isEmpty()) ? Map.of()
-				: table.findWithPayloads(keys.stream().flatMap(List::stream).toList());
+		Map<ByteBuffer, KeyTable.Row> rows = (aliases.isEmpty() || !table.census().strays().findsAny(table, aliases))
+				? Map.of() : table.findWithPayloads(keys.stream().flatMap(List::stream).toList());
 		return keys.stream().map((candidates) -> resolve(candidates, rows)).toList();
 	}
 

@@ -56,7 +56,7 @@ final class KeyCensus {
 			this.asked.add(kind);
 		}
 		// The queries say nothing about the tables that have the stray keys.
-		return this.strays.exist() || ((kind == DeduplicationKeys.SORTED) ? this.sortedKeys : this.digests);
+		return this.strays.mayExist() || ((kind == DeduplicationKeys.SORTED) ? this.sortedKeys : this.digests);
 	}
 
 	void expired(byte[] key) {
