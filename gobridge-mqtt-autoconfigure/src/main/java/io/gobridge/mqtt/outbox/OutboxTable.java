@@ -37,8 +37,8 @@ import org.springframework.util.StringUtils;
  * the publisher tries to insert the same key. No earlier copy of the database has that
  * key, and unlike a read, the insert finds it even from an older snapshot.
  * <p>
- * After a restart of the database, a transaction needs a second connection once to find
- * its table. If the pool is exhausted and its settings cannot be copied, the waiting
+ * After a restart of the database, the transactions need one further connection to find
+ * the table. If the pool is exhausted and its settings cannot be copied, the waiting
  * publishes fail after 10 s.
  */
 public final class OutboxTable {
@@ -93,7 +93,7 @@ public final class OutboxTable {
 			this.home.ask();
 		}
 		Finding finding = this.findings.get(place);
-		if (finding == null || !finding.holds(this.home.known(), now)) {
+		if (finding == null || !finding.holds(this.home.knownTo(place), now)) {
 			// Ever more rarely, since servers and drivers log each refused statement.
 			long life = (finding != null) ? Math.min(2 * finding.life(), LONGEST_RECHECK_NANOS) : RECHECK_NANOS;
 			finding = find(connection, place, outbox, now, life);

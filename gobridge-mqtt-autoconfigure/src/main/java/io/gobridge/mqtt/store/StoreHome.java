@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.transaction.PoolBypass;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,10 @@ public final class StoreHome {
 
 	private @Nullable CompletableFuture<TablePlace> question;
 
+	private volatile @Nullable Login login;
+
+	private @Nullable CompletableFuture<Boolean> bypass;
+
 	StoreHome(JdbcStore store, DataSource pool) {
 		this.store = store;
 		this.pool = pool;
@@ -46,6 +51,18 @@ public final class StoreHome {
 	/** Returns the last answer of a store's thread. */
 	public @Nullable TablePlace known() {
 		return this.known;
+	}
+
+	/**
+	 * Like {@link #seenFrom}, but from the answers so far, without waiting. Keeps asking
+	 * a store's thread until that has confirmed an answer from outside the pool.
+	 */
+	public @Nullable TablePlace knownTo(TablePlace caller) {
+		TablePlace found = onServerOf(caller);
+		if (found != null && found != this.known) {
+			ask();
+		}
+		return (found != null) ? found : this.known;
 	}
 
 	/** Asks a store's thread for its place, unless that question is already open. */
@@ -66,13 +83,16 @@ public final class StoreHome {
 	 * @throws StoreException if the home cannot be reached
 	 */
 	public TablePlace seenFrom(TablePlace caller) {
-		TablePlace last = this.known;
+		TablePlace last = knownTo(caller);
 		if (last != null && last.schema() != null && last.hasTablesOf(caller)) {
 			return last;
 		}
 		CompletableFuture<TablePlace> answer = ask();
-		TablePlace found = succeeds(answer, POOL_WAIT) ? null
-				: StoreThreads.<@Nullable TablePlace>callDetached(() -> withoutPool(caller, last));
+		if (!succeeds(answer, POOL_WAIT) && onServerOf(caller) == null) {
+			CompletableFuture<Boolean> unpooled = askWithoutPool();
+			succeeds(answer.isCompletedExceptionally() ? unpooled : CompletableFuture.anyOf(unpooled, answer), TIMEOUT);
+		}
+		TablePlace found = onServerOf(caller);
 		return (found != null) ? found : Futures.join(answer.exceptionally((failure) -> {
 			throw (failure instanceof RuntimeException cause) ? cause : timedOut();
 		}));
@@ -96,27 +116,45 @@ public final class StoreHome {
 		}
 	}
 
-	/** Finds the home if it is on the caller's server, whose pool may be exhausted. */
-	private @Nullable TablePlace withoutPool(TablePlace caller, @Nullable TablePlace last) {
-		String schema = (last != null) ? last.schema() : null;
-		if (last != null && schema != null && last.hasServerOf(caller)) {
+	/** Returns the home if the answers so far put it on the caller's server. */
+	private @Nullable TablePlace onServerOf(TablePlace caller) {
+		TablePlace last = this.known;
+		Login seen = this.login;
+		TablePlace direct = (seen != null && seen.after() == last) ? seen.place() : null;
+		// The pool, or a wrapper around it, may choose another schema than the login. So
+		// no caller is led from its own schema to that of the login.
+		if (last == null || last.schema() == null) {
+			return (direct != null && direct.hasTablesOf(caller)) ? direct : null;
+		}
+		if (last.hasServerOf(caller)) {
 			return last;
 		}
-		DataSource unpooled = PoolBypass.of(this.pool);
-		try (Connection connection = (unpooled != null) ? unpooled.getConnection() : null) {
-			if (connection == null) {
-				return null;
-			}
-			TablePlace direct = TablePlace.of(connection);
-			// The pool, or a wrapper around it, may choose another schema than the login.
-			if (schema != null) {
-				return direct.hasServerOf(caller) ? new TablePlace(direct.server(), schema, direct.user()) : null;
-			}
-			return direct.hasTablesOf(caller) ? direct : null;
+		return (direct != null && direct.hasServerOf(caller))
+				? new TablePlace(direct.server(), last.schema(), direct.user()) : null;
+	}
+
+	/** Opens one connection outside the pool for all callers that wait. */
+	private synchronized CompletableFuture<Boolean> askWithoutPool() {
+		if (this.bypass == null || this.bypass.isDone()) {
+			this.bypass = CompletableFuture.supplyAsync(this::logIn,
+					(task) -> Threads.start(Threads.detached("gobridge-mqtt-jdbc-call", null, task)));
 		}
-		catch (SQLException | RuntimeException ex) {
+		return this.bypass;
+	}
+
+	private boolean logIn() {
+		TablePlace last = this.known;
+		DataSource unpooled = PoolBypass.of(this.pool);
+		if (unpooled == null) {
+			return false;
+		}
+		try (Connection connection = unpooled.getConnection()) {
+			this.login = new Login(TablePlace.of(connection), last);
+			return true;
+		}
+		catch (SQLException ex) {
 			// The store's thread reports the cause.
-			return null;
+			return false;
 		}
 	}
 
@@ -154,6 +192,15 @@ public final class StoreHome {
 				"got no connection within " + TIMEOUT.toSeconds() + " s",
 				"Check that this database can be reached, and that transactions leave a connection of its pool free.",
 				new SQLTransientConnectionException("No connection", "08001"));
+	}
+
+	/**
+	 * The place of a connection outside the pool, which selects no tenant either.
+	 *
+	 * @param after the answer of a store's thread at that time. Any later answer, even an
+	 * equal one, outdates this record
+	 */
+	private record Login(TablePlace place, @Nullable TablePlace after) {
 	}
 
 }
