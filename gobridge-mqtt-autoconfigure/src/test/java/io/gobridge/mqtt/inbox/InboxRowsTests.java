@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.replica.volume.StoredInbox;
 import io.gobridge.mqtt.session.Degradation.Reason;
@@ -186,13 +187,29 @@ class InboxRowsTests {
 		this.rows = new StoredInbox(database, "billing");
 
 		SteppedInbox inbox = lead("first", "second", "late");
-		assertThat(inbox.inbox.journal().followsCrash()).isTrue();
-		assertThat(inbox.drain("first")).containsExactly(0, 3, 5);
+		InboxEntry oldest = inbox.reader("first").poll();
+		assertThat(SteppedInbox.number(oldest)).isZero();
+		assertThat(inbox.inbox.journal().precedesCrash(oldest)).isTrue();
+		inbox.reader("first").settle(oldest);
+		assertThat(inbox.drain("first")).containsExactly(3, 5);
 		assertThat(inbox.drain("second")).containsExactly(1, 2, 3);
 		assertThat(inbox.drain("late")).containsExactly(4);
 		assertThat(inbox.problems()).isEmpty();
 		inbox.close();
 		assertThat(this.rows.unnamedFiles()).isEmpty();
+	}
+
+	@Test
+	void onlyAMessageThatWasStoredBeforeACrashCanHaveCausedIt() {
+		SteppedInbox crashed = lead("route");
+		crashed.append(0, 100, "route");
+		crashed.run();
+		SteppedInbox inbox = lead("route");
+		inbox.append(1, 100, "route");
+		inbox.run();
+		assertThat(inbox.inbox.journal().precedesCrash(inbox.reader("route").poll())).isTrue();
+		assertThat(inbox.inbox.journal().precedesCrash(inbox.reader("route").poll())).isFalse();
+		inbox.close();
 	}
 
 	private SteppedInbox lead(String... routes) {

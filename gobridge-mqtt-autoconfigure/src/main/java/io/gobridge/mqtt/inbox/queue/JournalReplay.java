@@ -175,7 +175,7 @@ public final class JournalReplay {
 					(this.running.size() == 1) ? "1 message was" : this.running.size() + " messages were",
 					String.join(", ", new LinkedHashSet<>(describeRunning())));
 		}
-		return new ProgressJournal(this.session, this.files, this.suspects);
+		return new ProgressJournal(this.session, this.files, this.suspects, this.log.nextSequence());
 	}
 
 	private List<String> describeRunning() {

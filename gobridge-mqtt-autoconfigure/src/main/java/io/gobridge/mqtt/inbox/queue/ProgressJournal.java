@@ -43,8 +43,8 @@ public final class ProgressJournal {
 	/** The suspects, and how often the process crashed while each ran alone. */
 	private final Map<Subject, Integer> suspects;
 
-	/** Whether the last process has left a file, which an ordinary stop does not. */
-	private final boolean followsCrash;
+	/** The first sequence number after a crash, or 0 after an ordinary stop. */
+	private final long firstAfterCrash;
 
 	/** Guards the three fields below. */
 	private final Mutex recording = new Mutex();
@@ -71,16 +71,21 @@ public final class ProgressJournal {
 	/** Whether the thread that has the write lock is to write again before it leaves. */
 	private volatile boolean due;
 
-	ProgressJournal(String session, JournalFiles files, Map<Subject, Integer> suspects) {
+	ProgressJournal(String session, JournalFiles files, Map<Subject, Integer> suspects, long nextSequence) {
 		this.session = session;
 		this.files = files;
 		this.suspects = new ConcurrentHashMap<>(suspects);
-		this.followsCrash = files.hasClosedFiles();
+		// An ordinary stop leaves no file.
+		this.firstAfterCrash = files.hasClosedFiles() ? nextSequence : 0;
 		this.writing.run(this::beginFile);
 	}
 
-	public boolean followsCrash() {
-		return this.followsCrash;
+	/**
+	 * Whether the last process crashed with this message in its inbox. No other message
+	 * can have caused the crash, since handlers get only stored messages.
+	 */
+	public boolean precedesCrash(InboxEntry entry) {
+		return entry.sequence < this.firstAfterCrash;
 	}
 
 	/**

@@ -17,8 +17,8 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
  * lease has <i>lapsed</i>, which means that it could not be renewed.
  * <p>
  * A message that kills its process would then leave no trace, and kill each replica in
- * turn. So after a crash, the first calls wait until they are recorded. If the fatal
- * message is not among them, the next leader begins that much closer to it.
+ * turn. So after a crash, the first calls for the backlog wait until they are recorded.
+ * If the fatal message is not among them, the next leader begins that much closer to it.
  */
 final class ReplicaRecorder implements CallRecorder {
 
@@ -30,14 +30,15 @@ final class ReplicaRecorder implements CallRecorder {
 
 	private final BooleanSupplier stopped;
 
-	/** How many more calls wait until they are recorded. */
-	private final AtomicInteger careful;
+	/**
+	 * How many more calls for messages from before a crash wait until they are recorded.
+	 */
+	private final AtomicInteger careful = new AtomicInteger(RECORDED_AFTER_CRASH);
 
 	private ReplicaRecorder(ProgressJournal journal, CallRecorder recorder, BooleanSupplier stopped) {
 		this.journal = journal;
 		this.recorder = recorder;
 		this.stopped = stopped;
-		this.careful = new AtomicInteger(journal.followsCrash() ? RECORDED_AFTER_CRASH : 0);
 	}
 
 	/**
@@ -69,9 +70,18 @@ final class ReplicaRecorder implements CallRecorder {
 	}
 
 	private boolean mustBeRecorded(List<RoutedDelivery> deliveries) {
-		return (this.careful.get() > 0 && this.careful.getAndDecrement() > 0)
+		return (this.careful.get() > 0 && anyPrecedesCrash(deliveries) && this.careful.getAndDecrement() > 0)
 				|| (deliveries.size() == 1 && deliveries.get(0).settlement() instanceof InboxReceipt receipt
 						&& this.journal.isSuspect(receipt.entry));
+	}
+
+	private boolean anyPrecedesCrash(List<RoutedDelivery> deliveries) {
+		for (RoutedDelivery delivery : deliveries) {
+			if (delivery.settlement() instanceof InboxReceipt receipt && this.journal.precedesCrash(receipt.entry)) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	private static CancellationException cancelled() {
