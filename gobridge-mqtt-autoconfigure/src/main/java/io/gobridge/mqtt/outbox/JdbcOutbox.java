@@ -300,7 +300,7 @@ public final class JdbcOutbox implements Outbox {
 	}
 
 	private CompletableFuture<Boolean> take() {
-		return this.store.submit((template) -> {
+		return this.store.submitJointly((template) -> {
 			if (!this.lease.hold(template, this.mayCreateLease)) {
 				this.lastPosition = 0;
 				return false;
@@ -334,7 +334,7 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<List<Entry>> read(Set<String> except, int limit) {
-		return this.store.<List<Entry>>submit((template) -> {
+		return this.store.<List<Entry>>submitJointly((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			// First, so that what a poll finds meanwhile is not forgotten.
 			this.busy = false;
@@ -355,7 +355,7 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public CompletableFuture<List<Entry>> read(List<String> keys) {
-		return this.store.submit((template) -> {
+		return this.store.submitJointly((template) -> {
 			JdbcClient client = JdbcClient.create(template);
 			Map<String, Long> sizes = new HashMap<>();
 			for (List<String> part : JdbcStatements.parts(keys, PART)) {
@@ -406,7 +406,7 @@ public final class JdbcOutbox implements Outbox {
 
 	/** Takes a transaction for each part, so that a renewal need not wait for all. */
 	private CompletableFuture<Void> scanBelow(long position, Consumer<Listed> visitor) {
-		return this.store.<List<Map.Entry<Long, Listed>>>submit((template) -> template.query(scanQuery(template),
+		return this.store.<List<Map.Entry<Long, Listed>>>submitJointly((template) -> template.query(scanQuery(template),
 				(row, number) -> Map.entry(row.getLong(3), new Listed(row.getString(1), JdbcText.read(row, "TOPIC"))),
 				this.name, position, SCANNED_ROWS))
 			.thenCompose((rows) -> {
@@ -464,7 +464,7 @@ public final class JdbcOutbox implements Outbox {
 	}
 
 	private CompletableFuture<Void> takeOut(String statement, List<Object[]> rows) {
-		return this.store.update((template) -> template.batchUpdate(statement, rows))
+		return this.store.submitJointly((template) -> template.batchUpdate(statement, rows))
 			.thenRun(() -> this.records.addAndGet(-rows.size()));
 	}
 
@@ -475,7 +475,7 @@ public final class JdbcOutbox implements Outbox {
 			this.withoutReceipts = false;
 			return CompletableFuture.completedFuture(Map.of());
 		}
-		return this.store.submit((template) -> outcomes(template, asked));
+		return this.store.submitJointly((template) -> outcomes(template, asked));
 	}
 
 	/**

@@ -46,7 +46,10 @@ public record OutboxBroker(BrokerSchema schema, String outbox, BrokerName broker
 		if (this.schema.isMissing()) {
 			return CompletableFuture.completedFuture(null);
 		}
-		return store.update(this::record).exceptionallyCompose((failure) -> {
+		return store.<@Nullable Void>submitJointly((sql) -> {
+			record(sql);
+			return null;
+		}).exceptionallyCompose((failure) -> {
 			SQLException cause = JdbcFailures.sqlException(failure);
 			return (cause != null && this.schema.explains(cause)) ? CompletableFuture.completedFuture(null)
 					: CompletableFuture.failedFuture(failure);

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.store;
 
+import java.sql.Connection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,6 +51,8 @@ public final class JdbcStore {
 
 	private final StoreHome home;
 
+	private final JointBorrowing joint;
+
 	private volatile boolean reached;
 
 	/**
@@ -73,6 +76,7 @@ public final class JdbcStore {
 		this.executor = executor;
 		this.failures = new JdbcFailures(dataSource);
 		this.home = new StoreHome(this, dataSource);
+		this.joint = new JointBorrowing(this, this.failures);
 	}
 
 	/**
@@ -102,7 +106,16 @@ public final class JdbcStore {
 		});
 	}
 
-	private <T extends @Nullable Object> CompletableFuture<T> onExecutor(Supplier<T> operation) {
+	/**
+	 * Like {@link #submit}, for frequent operations of many sessions, which share their
+	 * wait for the pool. The future completes while the connection is still borrowed, so
+	 * its callbacks must neither block nor run the application's code.
+	 */
+	public <T extends @Nullable Object> CompletableFuture<T> submitJointly(Function<JdbcTemplate, T> operation) {
+		return this.joint.submit(operation);
+	}
+
+	<T extends @Nullable Object> CompletableFuture<T> onExecutor(Supplier<T> operation) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		try {
 			this.executor.execute(() -> {
@@ -142,7 +155,7 @@ public final class JdbcStore {
 	public <T extends @Nullable Object> T join(Function<JdbcTemplate, T> operation) {
 		if (this.transactions.current() == null) {
 			// A publish only inserts, so it holds no lock that others wait for.
-			return callWithRetries(operation);
+			return callWithRetries(null, operation);
 		}
 		try {
 			return operation.apply(this.transactions.template());
@@ -180,17 +193,23 @@ public final class JdbcStore {
 
 	/** Like {@link #call}, on the calling thread, which must select no tenant. */
 	public <T extends @Nullable Object> T callHere(Function<JdbcTemplate, T> operation) {
-		return callWithRetries((template) -> {
+		return callOn(null, operation);
+	}
+
+	<T extends @Nullable Object> T callOn(@Nullable Connection borrowed, Function<JdbcTemplate, T> operation) {
+		return callWithRetries(borrowed, (template) -> {
 			learnLocation(template);
 			IdleTransactionTimeout.apply(template);
 			return operation.apply(template);
 		});
 	}
 
-	private <T extends @Nullable Object> T callWithRetries(Function<JdbcTemplate, T> operation) {
+	private <T extends @Nullable Object> T callWithRetries(@Nullable Connection borrowed,
+			Function<JdbcTemplate, T> operation) {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return this.transactions.executeSeparately(operation);
+				return (borrowed != null) ? this.transactions.executeOnBorrowed(borrowed, operation)
+						: this.transactions.executeSeparately(operation);
 			}
 			catch (DataAccessException | TransactionException ex) {
 				if (attempt == ATTEMPTS

@@ -123,13 +123,26 @@ public final class JdbcTransactions {
 		Object hidden = (holder != null && !holder.isSynchronizedWithTransaction())
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
 		try {
-			return execute(this.separate, this.dataSource, this::isolate, operation);
+			return execute(this.separate, this.dataSource, (begun) -> isolate(this.template, begun), operation);
 		}
 		finally {
 			if (hidden != null) {
 				TransactionSynchronizationManager.bindResource(this.dataSource, hidden);
 			}
 		}
+	}
+
+	Connection borrow() throws SQLException {
+		return this.dataSource.getConnection();
+	}
+
+	/**
+	 * Runs an operation in a new transaction on a {@link #borrow borrowed} connection.
+	 */
+	<T extends @Nullable Object> T executeOnBorrowed(Connection connection, Function<JdbcTemplate, T> operation) {
+		DataSource single = new SingleConnectionDataSource(connection, false);
+		return execute(newTransaction(new JdbcTransactionManager(single)), single,
+				(begun) -> isolate(new JdbcTemplate(single, true), begun), operation);
 	}
 
 	/**
@@ -162,8 +175,8 @@ public final class JdbcTransactions {
 	}
 
 	/** Sets the isolation level to READ COMMITTED, before the first statement. */
-	private void isolate(JdbcTransactionObjectSupport transaction) {
-		this.template.execute((ConnectionCallback<Boolean>) (proxy) -> {
+	private static void isolate(JdbcTemplate template, JdbcTransactionObjectSupport transaction) {
+		template.execute((ConnectionCallback<Boolean>) (proxy) -> {
 			Connection connection = transaction.getConnectionHolder().getConnection();
 			if (Database.of(connection).transactions().isolatedBySql()) {
 				JdbcStatements.execute(connection, READ_COMMITTED);
