@@ -20,6 +20,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.exceptions.MqttClientStateException;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5ConnectBuilder;
@@ -63,12 +64,26 @@ public final class TestClient implements AutoCloseable {
 	 * @return the connected client
 	 */
 	public static TestClient connect(int port, String clientId, UnaryOperator<Mqtt5ConnectBuilder> options) {
-		Mqtt5AsyncClient client = MqttClient.builder()
-			.useMqttVersion5()
-			.identifier(clientId)
-			.serverHost(Ports.LOOPBACK)
-			.serverPort(port)
-			.buildAsync();
+		return connect(builder(port, clientId).buildAsync(), options);
+	}
+
+	/**
+	 * Connects with a durable session, and reconnects by itself. Publishes wait while
+	 * there is no connection.
+	 */
+	public static TestClient reconnecting(int port) {
+		return connect(builder(port, "test-" + UUID.randomUUID()).automaticReconnect()
+			.initialDelay(100, TimeUnit.MILLISECONDS)
+			.maxDelay(500, TimeUnit.MILLISECONDS)
+			.applyAutomaticReconnect()
+			.buildAsync(), (connect) -> connect.cleanStart(false).noSessionExpiry());
+	}
+
+	private static Mqtt5ClientBuilder builder(int port, String clientId) {
+		return MqttClient.builder().useMqttVersion5().identifier(clientId).serverHost(Ports.LOOPBACK).serverPort(port);
+	}
+
+	private static TestClient connect(Mqtt5AsyncClient client, UnaryOperator<Mqtt5ConnectBuilder> options) {
 		TestClient result = new TestClient(client);
 		client.publishes(MqttGlobalPublishFilter.ALL, result::received);
 		await(client.connect(options.apply(Mqtt5Connect.builder()).build()), "CONNACK");
@@ -135,7 +150,7 @@ public final class TestClient implements AutoCloseable {
 	}
 
 	/**
-	 * Whether there is a connection; it does not come back by itself.
+	 * Whether there is a connection.
 	 * @return whether there is
 	 */
 	public boolean isConnected() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.TestClient;
 
@@ -21,8 +22,8 @@ import static io.gobridge.mqtt.application.replicas.EventSize.await;
 final class Devices implements AutoCloseable {
 
 	/**
-	 * The number of devices. It is odd, so that each device reaches both members of a
-	 * shared subscription.
+	 * The usual number of devices. It is odd, so that each device reaches both members of
+	 * a shared subscription.
 	 */
 	static final int COUNT = 7;
 
@@ -34,7 +35,11 @@ final class Devices implements AutoCloseable {
 
 	private static final int RATE = 200;
 
-	private final TestClient client;
+	final int count;
+
+	private final int rate;
+
+	private final List<TestClient> clients;
 
 	private final int qos0Devices;
 
@@ -53,14 +58,32 @@ final class Devices implements AutoCloseable {
 	 * again when that number is reached
 	 */
 	Devices(int port, int first, int qos0Devices, IntSupplier limit) {
-		this.client = TestClient.connect(port);
+		this(List.of(TestClient.connect(port)), COUNT, RATE, first, qos0Devices, limit);
+	}
+
+	private Devices(List<TestClient> clients, int count, int rate, int first, int qos0Devices, IntSupplier limit) {
+		this.clients = clients;
+		this.count = count;
+		this.rate = rate;
 		this.next = first;
 		this.qos0Devices = qos0Devices;
 		this.load = CompletableFuture.runAsync(() -> publish(limit), (task) -> new Thread(task, "devices").start());
 	}
 
+	/**
+	 * Starts devices that never wait for the service, and keep their readings while the
+	 * broker is down.
+	 * @param gateways the number of connections that the devices share. Their topics are
+	 * {@code readings/<gateway>/<device>}
+	 * @param rate the readings a second of all devices together
+	 */
+	static Devices unceasing(int port, int gateways, int count, int rate) {
+		List<TestClient> clients = Stream.generate(() -> TestClient.reconnecting(port)).limit(gateways).toList();
+		return new Devices(clients, count, rate, 0, 0, () -> Integer.MAX_VALUE);
+	}
+
 	private void publish(IntSupplier limit) {
-		long interval = Duration.ofSeconds(1).dividedBy(RATE).toNanos();
+		long interval = Duration.ofSeconds(1).dividedBy(this.rate).toNanos();
 		int allowed = 0;
 		for (long due = System.nanoTime(); this.publishing; due += interval) {
 			LockSupport.parkNanos(due - System.nanoTime());
@@ -95,7 +118,7 @@ final class Devices implements AutoCloseable {
 	 */
 	synchronized void send(int count) {
 		for (int i = 0; i < count; i++) {
-			int device = this.next % COUNT;
+			int device = this.next % this.count;
 			sendReading(device, this.next, (device < this.qos0Devices) ? 0 : 1);
 			this.next++;
 		}
@@ -111,16 +134,17 @@ final class Devices implements AutoCloseable {
 
 	/** Publishes a message of the given size on the topic {@code marks}. */
 	synchronized void sendLarge(int size) {
-		send("marks", 1, "x".repeat(size));
+		send(0, "marks", 1, "x".repeat(size));
 	}
 
 	/** Publishes a reading whose payload no route can convert. */
 	synchronized void sendUnreadable() {
-		send("readings/0", 1, "unreadable");
+		send(0, "readings/0", 1, "unreadable");
 	}
 
 	private void sendReading(int device, int number, int qos) {
-		send("readings/" + device, qos, "{\"device\":%d,\"number\":%d}".formatted(device, number));
+		String gateway = (this.clients.size() > 1) ? device % this.clients.size() + "/" : "";
+		send(device, "readings/" + gateway + device, qos, "{\"device\":%d,\"number\":%d}".formatted(device, number));
 	}
 
 	/**
@@ -129,14 +153,14 @@ final class Devices implements AutoCloseable {
 	 */
 	synchronized String mark() {
 		String mark = "before " + this.next + ".";
-		send("marks", 1, mark);
+		send(0, "marks", 1, mark);
 		return mark;
 	}
 
-	private void send(String topic, int qos, String payload) {
-		this.acknowledgements
-			.add(this.client.publishAsync(topic, qos, payload.getBytes(StandardCharsets.UTF_8), (none) -> {
-			}));
+	private void send(int device, String topic, int qos, String payload) {
+		TestClient client = this.clients.get(device % this.clients.size());
+		this.acknowledgements.add(client.publishAsync(topic, qos, payload.getBytes(StandardCharsets.UTF_8), (none) -> {
+		}));
 	}
 
 	/**
@@ -144,8 +168,15 @@ final class Devices implements AutoCloseable {
 	 * published. Otherwise returns at once.
 	 */
 	void continueFor(Duration time) {
-		long target = this.next + time.toSeconds() * RATE;
-		await("the readings of " + time).until(() -> !EventSize.FULL || !this.publishing || this.next >= target);
+		if (EventSize.FULL) {
+			awaitReadingsOf(time);
+		}
+	}
+
+	/** Waits until the given time's worth of readings is published. */
+	void awaitReadingsOf(Duration time) {
+		long target = this.next + time.toSeconds() * this.rate;
+		await("the readings of " + time).until(() -> !this.publishing || this.next >= target);
 	}
 
 	/**
@@ -161,7 +192,7 @@ final class Devices implements AutoCloseable {
 	@Override
 	public void close() {
 		this.publishing = false;
-		this.client.close();
+		this.clients.forEach(TestClient::close);
 	}
 
 }

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.application.replicas;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
@@ -31,14 +32,18 @@ final class Event implements AutoCloseable {
 	private final boolean waiting;
 
 	private Event(String name, Service service, int qos0Devices, boolean waiting) {
+		this(name, service, waiting, (event) -> new Devices(service.broker.port(), event.first, qos0Devices,
+				() -> waiting ? event.first + event.handled() + Devices.WITHIN_QUEUE : Integer.MAX_VALUE));
+	}
+
+	private Event(String name, Service service, boolean waiting, Function<Event, Devices> devices) {
 		this.name = name;
 		this.service = service;
 		this.first = service.nextReading;
 		this.tenures = service.tenures();
 		this.earlierLetters = service.deadLetters().size();
 		this.waiting = waiting;
-		this.devices = new Devices(service.broker.port(), this.first, qos0Devices,
-				() -> waiting ? this.first + handled() + Devices.WITHIN_QUEUE : Integer.MAX_VALUE);
+		this.devices = devices.apply(this);
 		awaitSteadyTraffic();
 	}
 
@@ -64,6 +69,11 @@ final class Event implements AutoCloseable {
 		return new Event(name, service, 0, true);
 	}
 
+	/** Begins the first event of a service, with devices that already publish. */
+	static Event beginWith(Devices devices, String name, Service service) {
+		return new Event(name, service, false, (event) -> devices);
+	}
+
 	/** Waits until both routes handle what is published from now on. */
 	void awaitSteadyTraffic() {
 		awaitTraffic(this.service.plain, this.service.deduplicated);
@@ -72,7 +82,7 @@ final class Event implements AutoCloseable {
 
 	void awaitTraffic(ReadingTable... tables) {
 		int from = this.devices.next();
-		int sources = Devices.COUNT * this.service.members();
+		int sources = this.devices.count * this.service.members();
 		// Sends extra readings, since the devices may have finished, or be waiting for
 		// the other route.
 		this.devices.send(sources);

@@ -86,6 +86,10 @@ final class PostgreSqlTap implements AutoCloseable {
 		return requests().stream().flatMap(List::stream).toList();
 	}
 
+	int openConnections() {
+		return this.clients.size();
+	}
+
 	/** The highest number of connections that were open at the same time. */
 	int mostConnections() {
 		return this.mostConnections.get();

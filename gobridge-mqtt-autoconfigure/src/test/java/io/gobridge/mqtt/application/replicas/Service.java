@@ -82,6 +82,12 @@ final class Service implements AutoCloseable {
 		this.url = database.url();
 	}
 
+	/** Creates a service whose table {@link #plain} is in another database. */
+	Service(String name, TestBroker broker, ReplicatedDatabase database, ReadingTable plain) {
+		this(name, broker, null, (table) -> table.equals("plain") ? plain : database.createTable(table));
+		this.url = database.url();
+	}
+
 	private Service(String name, TestBroker broker, PostgreSql database, Function<String, ReadingTable> tables) {
 		this.broker = broker;
 		this.database = database;
@@ -218,7 +224,8 @@ final class Service implements AutoCloseable {
 	 * which each takeover raises.
 	 */
 	int tenures() {
-		return storeJdbc().queryForObject("select sum(lease_number) from GOBRIDGE_SESSION_LEASE", Integer.class);
+		return storeJdbc().queryForObject("select coalesce(sum(lease_number), 0) from GOBRIDGE_SESSION_LEASE",
+				Integer.class);
 	}
 
 	/** Returns the route and the error code of each dead letter, oldest first. */
@@ -228,7 +235,7 @@ final class Service implements AutoCloseable {
 	}
 
 	private JdbcTemplate storeJdbc() {
-		return (this.store != null) ? new JdbcTemplate(this.store.dataSource()) : this.plain.jdbc();
+		return (this.store != null) ? new JdbcTemplate(this.store.dataSource()) : this.deduplicated.jdbc();
 	}
 
 	@Override
