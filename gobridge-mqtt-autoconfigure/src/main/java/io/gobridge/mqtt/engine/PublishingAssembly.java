@@ -62,6 +62,7 @@ final class PublishingAssembly {
 			customer.allow(reason.message(), reason);
 			owner.coordinator.report((facts) -> facts.secondRoundFailed(reason, hopeless));
 		});
+		assembly.handle.shareSilentAddresses(owner.handle);
 		assembly.handle.dialAfter(second::permission);
 		owner.handle.dialAfter(second.sequencer()::makeWayForSession);
 		return assembly;

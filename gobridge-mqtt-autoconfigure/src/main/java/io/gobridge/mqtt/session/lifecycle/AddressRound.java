@@ -1,15 +1,19 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.session.Disconnection;
 
 /**
  * Chooses the address to dial. A round tries each address once, in the configured order.
- * If the last connection went silent, its address comes last, since a frozen broker would
- * hold up the round for the whole connect timeout.
+ * Silent addresses come last, since a frozen broker would hold up the round for the whole
+ * connect timeout. That includes those that the session's other connection found silent.
+ * An address counts as silent until it accepts either connection, or until the connection
+ * that avoided it has ended.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class AddressRound {
@@ -18,9 +22,15 @@ final class AddressRound {
 
 	private final List<String> order;
 
+	private final SessionHandle handle;
+
+	private final Set<String> silent;
+
 	private int position;
 
-	AddressRound(List<String> configured) {
+	AddressRound(List<String> configured, SessionHandle handle) {
+		this.handle = handle;
+		this.silent = handle.silentAddresses();
 		this.configured = configured;
 		this.order = new ArrayList<>(configured);
 	}
@@ -30,21 +40,28 @@ final class AddressRound {
 		return this.order.get(this.position);
 	}
 
-	/** Begins a round in the configured order. */
+	/** Begins a round. */
 	void restart() {
 		this.order.clear();
 		this.order.addAll(this.configured);
+		// Copies, since the other connection may change the sets during the sort.
+		this.order.sort(Comparator.<String, Boolean>comparing(Set.copyOf(this.silent)::contains)
+			.thenComparing(Set.copyOf(this.handle.silentAddressesOfOther())::contains));
 		this.position = 0;
 	}
 
+	void connected() {
+		this.silent.remove(current());
+		this.handle.silentAddressesOfOther().remove(current());
+	}
+
 	/** Begins the round that follows a connection to the current address. */
-	void connectionEnded(boolean silent) {
-		String address = current();
-		restart();
-		if (silent) {
-			this.order.remove(address);
-			this.order.add(address);
+	void connectionEnded(boolean wentSilent) {
+		this.silent.clear();
+		if (wentSilent) {
+			this.silent.add(current());
 		}
+		restart();
 	}
 
 	/**
@@ -52,11 +69,16 @@ final class AddressRound {
 	 * about its address, which therefore keeps its turn.
 	 * @return whether the round has moved on to an address that it has not tried yet
 	 */
-	boolean attemptFailed(Disconnection reason) {
+	boolean attemptFailed(Disconnection reason, boolean timedOut) {
 		if (reason.kind() == Disconnection.Kind.CLOSED) {
 			return false;
 		}
-		this.position = (this.position + 1) % this.order.size();
+		if (timedOut && reason.kind() == Disconnection.Kind.UNREACHABLE) {
+			this.silent.add(current());
+		}
+		if (++this.position == this.order.size()) {
+			restart();
+		}
 		return this.position != 0;
 	}
 

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.session.lifecycle;
 
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -108,6 +109,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 	/** The current attempt is a connection that is up. */
 	private boolean up;
 
+	private long dialledAt;
+
 	private long upSince;
 
 	private boolean redialAtOnce;
@@ -137,7 +140,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.runs = runs;
 		this.status = status;
 		this.policy = new ReconnectPolicy(settings.reconnect(), clock, random);
-		this.addresses = new AddressRound(settings.addresses());
+		this.addresses = new AddressRound(settings.addresses(), handle);
 		this.protocol = new ProtocolChoice(settings, handle);
 		this.cleanStart = settings.mode().isDurable() && settings.cleanStart();
 	}
@@ -227,6 +230,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		Attempt attempt = new Attempt(address, this.handle.protocol(), clean, this.sessionEnded, this,
 				this.handle.tenure());
 		this.current = attempt;
+		this.dialledAt = this.clock.nanoTime();
 		if (unreadable != null) {
 			attempt.notRecalled(unreadable);
 		}
@@ -297,6 +301,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		this.upSince = this.clock.nanoTime();
 		this.sessionEnded = false;
 		this.protocol.connected();
+		this.addresses.connected();
 		this.cleanStart = false;
 		this.resumes = true;
 		MigrationRequired lost = this.status.connected(attempt, epoch, this.history);
@@ -385,8 +390,10 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		Disconnection explained = this.protocol.explain(attempt, reason);
 		this.policy.attemptFailed(reason);
+		boolean timedOut = reason.cause() instanceof SocketTimeoutException
+				|| this.clock.nanoTime() - this.dialledAt >= this.settings.connectTimeout().toNanos();
 		// Within a round, the next address is tried at once.
-		Duration delay = this.addresses.attemptFailed(reason) ? Duration.ZERO : this.policy.nextDelay();
+		Duration delay = this.addresses.attemptFailed(reason, timedOut) ? Duration.ZERO : this.policy.nextDelay();
 		Guard.run("tell of a failed attempt", () -> this.status.attemptFailed(attempt, explained, delay));
 		return delay;
 	}

@@ -1,7 +1,9 @@
 package io.gobridge.mqtt.session.lifecycle;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -29,6 +31,10 @@ public final class SessionHandle {
 	private final @Nullable Election election;
 
 	private final @Nullable SessionLease lease;
+
+	private final Set<String> silentAddresses = ConcurrentHashMap.newKeySet();
+
+	private volatile Set<String> silentAddressesOfOther = ConcurrentHashMap.newKeySet();
 
 	private volatile Tenure tenure;
 
@@ -129,6 +135,23 @@ public final class SessionHandle {
 	 */
 	public void dialAfter(Supplier<CompletableFuture<Void>> permission) {
 		this.permission = permission;
+	}
+
+	/**
+	 * Lets two connections to the same broker learn of silent addresses from each other.
+	 * @param other the handle of the other connection
+	 */
+	public void shareSilentAddresses(SessionHandle other) {
+		this.silentAddressesOfOther = other.silentAddresses;
+		other.silentAddressesOfOther = this.silentAddresses;
+	}
+
+	Set<String> silentAddresses() {
+		return this.silentAddresses;
+	}
+
+	Set<String> silentAddressesOfOther() {
+		return this.silentAddressesOfOther;
 	}
 
 	CompletableFuture<Void> permissionToDial() {

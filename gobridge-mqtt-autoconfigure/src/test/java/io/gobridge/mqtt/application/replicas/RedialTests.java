@@ -120,6 +120,24 @@ class RedialTests {
 	}
 
 	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void aTakeoverDoesNotDialTheFrozenAddressThatTheStandbyHasLeft(boolean startsDuringFreeze) {
+		String[] keys = { "session.keep-alive=3s", "session.connect-timeout=5s" };
+		Replica leader = start("replicated", this.second.url()).awaitLeading();
+		if (startsDuringFreeze) {
+			this.first.stall();
+		}
+		Replica standby = start("replicated", bothAddresses(), keys);
+		awaitPublish(standby);
+		this.first.stall();
+		awaitPublish(standby);
+		int connections = this.first.connectionCount();
+		leader.close();
+		standby.awaitLeading();
+		assertThat(this.first.connectionCount()).isPositive().isEqualTo(connections);
+	}
+
+	@ParameterizedTest
 	@ValueSource(strings = { "resilient", "replicated" })
 	void bothConnectionsOfAFirstStartUseTheFirstAddress(String preset) {
 		awaitPublish(start(preset, bothAddresses(), "publish.own-connection=true").awaitLeading());

@@ -51,6 +51,20 @@ class AddressOrderTests {
 		assertThat(dialled()).containsExactly("a", "b", "b");
 	}
 
+	@Test
+	void anAddressThatTheOtherConnectionFoundSilentComesLastUntilItAnswers() {
+		SessionFixture other = new SessionFixture(
+				(settings) -> settings.mode(SessionMode.EPHEMERAL).addresses("mqtt://a:1883"));
+		other.handle.shareSilentAddresses(this.fixture.handle);
+		other.connected().end(SILENT);
+		this.fixture.start();
+		this.fixture.end(ScriptedConnector.unreachable());
+		this.fixture.end(ScriptedConnector.unreachable());
+		this.fixture.accept(false);
+		redialAfter(ScriptedConnector.lost());
+		assertThat(dialled()).containsExactly("b", "c", "a", "a");
+	}
+
 	private void redialAfter(Disconnection reason) {
 		this.fixture.end(reason);
 		this.fixture.advance(this.fixture.delay());
