@@ -266,6 +266,7 @@ final class InFlight {
 	private void leave(PendingPublish pending) {
 		if (pending.qos() == 2) {
 			this.open.abandon(pending.packetId);
+			pending.packetId = 0;
 		}
 		else {
 			release(pending);

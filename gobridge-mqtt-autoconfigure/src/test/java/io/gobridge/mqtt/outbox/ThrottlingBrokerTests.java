@@ -65,6 +65,8 @@ class ThrottlingBrokerTests {
 
 	private long bufferMemory = PublishSettings.DEFAULT_BUFFER_MEMORY;
 
+	private int firstQos = 1;
+
 	private int rejected;
 
 	private int connections;
@@ -119,8 +121,10 @@ class ThrottlingBrokerTests {
 		assertThat(this.accepted).hasSize(50).isSorted();
 	}
 
-	@Test
-	void messageThatIsAlwaysSkippedBecomesADeadLetter() {
+	@ParameterizedTest
+	@ValueSource(ints = { 1, 2 })
+	void messageThatIsAlwaysSkippedBecomesADeadLetter(int qos) {
+		this.firstQos = qos;
 		this.ignored = (number) -> number == 0;
 		start(3000, 10);
 		this.loop.advance(Duration.ofMinutes(10));
@@ -174,8 +178,8 @@ class ThrottlingBrokerTests {
 	private void start(int backlog, int rateLimit) {
 		for (int i = 0; i < backlog; i++) {
 			String id = Integer.toString(i);
-			this.store.add(new OutboxRecord(id, this.clock.now(), new OutboundPublish(id, new byte[1], 1, false, false,
-					null, null, null, null, UserProperties.empty())));
+			this.store.add(new OutboxRecord(id, this.clock.now(), new OutboundPublish(id, new byte[1],
+					(i == 0) ? this.firstQos : 1, false, false, null, null, null, null, UserProperties.empty())));
 		}
 		Duration timeout = Duration.ofSeconds(30);
 		this.messages = new OutboundMessages("s",
@@ -196,8 +200,8 @@ class ThrottlingBrokerTests {
 	}
 
 	private void connect() {
-		ConnAck ack = new ConnAck(ProtocolVersion.MQTT_5, this.sessionPresent && this.connections > 0, 100, 1, true,
-				null, 0, true, true, true, null, null, null, null, null);
+		ConnAck ack = new ConnAck(ProtocolVersion.MQTT_5, this.sessionPresent && this.connections > 0, 100,
+				this.firstQos, true, null, 0, true, true, true, null, null, null, null, null);
 		this.epoch = TestEpochs.of(++this.connections, ack, new Connection());
 		this.outbox.opened(this.epoch);
 	}
