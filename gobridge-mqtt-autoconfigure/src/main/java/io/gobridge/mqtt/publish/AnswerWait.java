@@ -32,8 +32,6 @@ final class AnswerWait {
 
 	private int seconds;
 
-	private int secondsSincePing;
-
 	private int silentSeconds;
 
 	private boolean laterPacketAnswered;
@@ -56,22 +54,14 @@ final class AnswerWait {
 			return isTimeout(this.seconds) ? Verdict.IGNORED : Verdict.WAITING;
 		}
 		// This takes effect at the next check. After a pause the broker reads both
-		// packets
-		// at once, and may answer the later one while it still stores the message.
+		// packets at once, and may answer the later one while it stores the message.
 		this.laterPacketAnswered = overtaken || (this.ping != null && this.ping.isDone());
 		if (this.laterPacketAnswered) {
 			return Verdict.WAITING;
 		}
-		if (isTimeout(2L * ++this.secondsSincePing)) {
-			// Mosquitto discards answers when too many packets wait for the socket, so
-			// the
-			// PINGREQ is repeated. Each PINGRESP completes the oldest ping.
-			this.secondsSincePing = 0;
-			CompletableFuture<Void> sent = connection.ping();
-			if (this.ping == null) {
-				this.ping = sent;
-				return Verdict.WAITING;
-			}
+		if (this.ping == null && isTimeout(2L * this.seconds)) {
+			this.ping = connection.ping();
+			return Verdict.WAITING;
 		}
 		return isTimeout(this.silentSeconds - secondsToSend(this.pending)) ? Verdict.SILENT : Verdict.WAITING;
 	}

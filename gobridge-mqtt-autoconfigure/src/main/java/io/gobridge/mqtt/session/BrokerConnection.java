@@ -85,7 +85,7 @@ public interface BrokerConnection {
 	int sizeOf(OutboundPublish publish);
 
 	/**
-	 * Sends a PINGREQ behind what is queued.
+	 * Sends a PINGREQ behind what is queued, and repeats it until it is answered.
 	 * @return completes when the broker has answered, and has thus read all of that, or
 	 * when the connection has ended
 	 */
@@ -99,8 +99,8 @@ public interface BrokerConnection {
 	}
 
 	/**
-	 * When the socket last took bytes that were queued ahead of the oldest unanswered
-	 * PINGREQ. Later bytes prove nothing, since a dead link's buffer takes them too.
+	 * When the socket last took bytes that were queued ahead of a PINGREQ. While nothing
+	 * arrives, only the first PINGREQ counts, since a dead link's buffer takes bytes too.
 	 */
 	default long lastWriteAheadOfPing() {
 		return 0;

@@ -56,6 +56,7 @@ final class InboundPackets {
 	 */
 	void arrived() {
 		this.keepAlive.received();
+		this.connection.pings().bytesArrived();
 		this.receivedAt = this.clock.now().toEpochMilli();
 	}
 
@@ -87,7 +88,7 @@ final class InboundPackets {
 			case PacketType.PUBACK, PacketType.PUBREC, PacketType.PUBREL, PacketType.PUBCOMP ->
 				published(type, buffer, body, end);
 			case PacketType.SUBACK, PacketType.UNSUBACK -> subscribed(type, buffer, body, end);
-			case PacketType.PINGRESP -> this.connection.pingAnswered();
+			case PacketType.PINGRESP -> this.connection.pings().answered();
 			case PacketType.DISCONNECT ->
 				this.connection.end().cut(Disconnections.ofServer(ServerDisconnect.decode(buffer, body, end)));
 			case PacketType.CONNACK -> {

@@ -63,6 +63,8 @@ final class KeepAlive {
 
 	void received() {
 		this.received = this.clock.nanoTime();
+		// Any bytes count as the answer, since the broker may discard the PINGRESP.
+		this.pingOutstanding = false;
 	}
 
 	void sent() {
@@ -79,10 +81,6 @@ final class KeepAlive {
 
 	long lastSentAheadOfPing() {
 		return this.sentAheadOfPing;
-	}
-
-	void pingAnswered() {
-		this.pingOutstanding = false;
 	}
 
 	/**

@@ -1,11 +1,10 @@
 package io.gobridge.mqtt.transport;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
@@ -63,8 +62,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 */
 	private static final Duration BROKEN_PIPE = Duration.ofMillis(500);
 
-	private static final Duration THREAD_CHECK = Duration.ofSeconds(1);
-
 	private final ConnectionThreads threads;
 
 	private final ConnectRequest request;
@@ -83,8 +80,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	private final KeepAlive keepAlive;
 
-	/** One for each unanswered PINGREQ, in the order in which they were sent. */
-	private final Queue<Ping> pings = new ConcurrentLinkedQueue<>();
+	private final Pings pings = new Pings(this.queue);
 
 	private final PendingSubscriptions subscriptions;
 
@@ -106,6 +102,8 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	private volatile @Nullable AnnouncedLimits announcedLimits;
 
 	private volatile @Nullable ProxyServer proxy;
+
+	private volatile @Nullable InetAddress peer;
 
 	private volatile boolean tunnelOpen;
 
@@ -192,6 +190,10 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		this.proxy = proxy;
 	}
 
+	void reached(@Nullable InetAddress address) {
+		this.peer = address;
+	}
+
 	void tunnelOpened() {
 		this.tunnelOpen = true;
 	}
@@ -216,6 +218,10 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		return this.keepAlive;
 	}
 
+	Pings pings() {
+		return this.pings;
+	}
+
 	PendingSubscriptions subscriptions() {
 		return this.subscriptions;
 	}
@@ -235,7 +241,10 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	private void startWriter(Transport transport) {
 		Thread reader = Thread.currentThread();
 		Thread writer = this.threads.start(this, "writer", new WireWriter(this.queue, transport, this, LAST_WORDS));
-		this.threadCheck = ProcessTimer.every(THREAD_CHECK.toNanos(), () -> checkThreads(reader, writer));
+		this.threadCheck = ProcessTimer.every(Duration.ofSeconds(1).toNanos(), () -> {
+			checkThreads(reader, writer);
+			this.pings.secondPassed();
+		});
 	}
 
 	/**
@@ -284,7 +293,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		switch (this.keepAlive.check()) {
 			case ALIVE -> {
 			}
-			case PING -> ping();
+			case PING -> this.pings.send();
 			case LOST -> this.end.cut(Disconnections.silent());
 		}
 	}
@@ -336,11 +345,14 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	}
 
 	private void cleanUp() {
+		if (this.pings.isSilent()) {
+			this.addresses.wentSilent(this.peer);
+		}
 		this.queue.close();
 		cancel(this.attemptTimeout);
 		cancel(this.keepAliveCheck);
 		this.subscriptions.close();
-		this.pings.forEach((ping) -> ping.answered().complete(null));
+		this.pings.close();
 		this.identification.end();
 	}
 
@@ -361,12 +373,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 
 	@Override
 	public CompletableFuture<Void> ping() {
-		CompletableFuture<Void> answered = new CompletableFuture<>();
-		boolean sent = this.queue.send((out) -> {
-			this.pings.add(new Ping(this.queue.totalAppended(), answered));
-			PacketEncoder.pingReq(out);
-		});
-		return sent ? answered : CompletableFuture.completedFuture(null);
+		return this.pings.roundTrip();
 	}
 
 	@Override
@@ -387,14 +394,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	@Override
 	public @Nullable AnnouncedLimits announcedLimits() {
 		return this.announcedLimits;
-	}
-
-	void pingAnswered() {
-		this.keepAlive.pingAnswered();
-		Ping oldest = this.pings.poll();
-		if (oldest != null) {
-			oldest.answered().complete(null);
-		}
 	}
 
 	@Override
@@ -476,8 +475,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	@Override
 	public void written() {
 		this.keepAlive.sent();
-		Ping oldest = this.pings.peek();
-		if (oldest != null && this.queue.totalWritten() < oldest.bytesAhead()) {
+		if (this.pings.isWritingAhead()) {
 			this.keepAlive.sentAheadOfPing();
 		}
 	}
@@ -505,9 +503,6 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		}
 		IOException exception = (cause instanceof IOException ex) ? ex : new IOException(cause);
 		ProcessTimer.after(BROKEN_PIPE, () -> lost(exception));
-	}
-
-	private record Ping(long bytesAhead, CompletableFuture<Void> answered) {
 	}
 
 }

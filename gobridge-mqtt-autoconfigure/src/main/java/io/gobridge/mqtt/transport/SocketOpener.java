@@ -71,6 +71,7 @@ final class SocketOpener {
 		try {
 			this.connection.end().guard(this::interruptUntilReturned);
 			Socket socket = openSocket();
+			this.connection.reached(socket.getInetAddress());
 			socket.setTcpNoDelay(true);
 			// The attempt as a whole is bounded from outside.
 			socket.setSoTimeout(0);

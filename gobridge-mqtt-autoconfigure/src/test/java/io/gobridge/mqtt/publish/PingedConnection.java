@@ -11,8 +11,6 @@ final class PingedConnection extends FakeConnection {
 
 	private final List<CompletableFuture<Void>> pings = new ArrayList<>();
 
-	private int dueAnswers;
-
 	private long reads;
 
 	private long writes;
@@ -26,21 +24,16 @@ final class PingedConnection extends FakeConnection {
 	}
 
 	void answerPings() {
-		for (; this.dueAnswers > 0; this.dueAnswers--) {
+		while (!this.pings.isEmpty()) {
 			read();
 			this.pings.remove(0).complete(null);
 		}
-	}
-
-	void discardPingAnswers() {
-		this.dueAnswers = 0;
 	}
 
 	@Override
 	public CompletableFuture<Void> ping() {
 		CompletableFuture<Void> ping = new CompletableFuture<>();
 		this.pings.add(ping);
-		this.dueAnswers++;
 		return ping;
 	}
 

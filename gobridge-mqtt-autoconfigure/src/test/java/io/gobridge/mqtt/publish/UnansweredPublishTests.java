@@ -94,16 +94,6 @@ class UnansweredPublishTests {
 	}
 
 	@Test
-	void aDiscardedPingAnswerDoesNotMakeTheSessionWaitForever() {
-		pass(8, this.link::read);
-		this.link.discardPingAnswers();
-		assertThat(secondsUntilReconnect(() -> {
-			this.link.read();
-			this.link.answerPings();
-		})).isLessThan(10);
-	}
-
-	@Test
 	void aTimeoutNamesTheSecondConnectionOnlyBehindIncomingData() {
 		CompletableFuture<PublishResult> behindData = this.fixture.publish("a", 1);
 		pass(28, this.link::read);

@@ -89,12 +89,12 @@ class KeepAliveTests {
 		}
 
 		@Test
-		void anythingThatComesIsALifeSign() {
+		void anythingThatComesIsALifeSignAndTheNextSilenceGetsItsOwnPing() {
 			this.keepAlive.start(8);
 			assertThat(run(Duration.ofSeconds(8), this.keepAlive::sent)).startsWith("PING");
 			this.keepAlive.received();
-			assertThat(run(Duration.ofSeconds(11), this.keepAlive::sent)).isEqualTo("nothing");
-			assertThat(run(Duration.ofSeconds(2), this.keepAlive::sent)).startsWith("LOST");
+			assertThat(run(Duration.ofSeconds(13), this.keepAlive::sent)).isEqualTo("PING at 14000");
+			assertThat(run(Duration.ofSeconds(8), this.keepAlive::sent)).isEqualTo("LOST at 19000");
 		}
 
 		@Test
@@ -118,7 +118,7 @@ class KeepAliveTests {
 			this.keepAlive.sent();
 			assertThat(this.keepAlive.check()).isNotEqualTo(Verdict.LOST);
 			this.keepAlive.received();
-			assertThat(run(Duration.ofSeconds(8), this.keepAlive::sent)).isEqualTo("nothing");
+			assertThat(run(Duration.ofSeconds(8), this.keepAlive::sent)).startsWith("PING");
 		}
 
 	}

@@ -87,6 +87,13 @@ public final class HostAddresses {
 		this.proven = true;
 	}
 
+	/** A connection has gone silent. No effect if a newer one went elsewhere. */
+	public void wentSilent(@Nullable InetAddress address) {
+		if (address != null && address.equals(this.last)) {
+			this.proven = false;
+		}
+	}
+
 	/**
 	 * Finds the addresses of a host.
 	 */
