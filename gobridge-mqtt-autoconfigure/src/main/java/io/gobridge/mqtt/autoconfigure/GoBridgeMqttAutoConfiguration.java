@@ -230,7 +230,7 @@ public final class GoBridgeMqttAutoConfiguration {
 					() -> mqttSessionStores.assignments().stream().map(StoreAssignment::settings).toList(),
 					properties.getTopology().getMaxSessions());
 			mqttProviderPoll.giveSessionsTo(all.provide(blueprint, admission, factory, mqttRouteRegistry.provided(),
-					mqttProviderPoll::freshAnswer));
+					mqttProviderPoll::freshAnswer, mqttApplicationThreads));
 		}
 		mqttSessionStores.share(all, new StoreOwners(properties, environment)::of);
 		mqttLocalChangeWarning.sharedIf((name) -> all.get(name).mayRunElsewhere());
@@ -245,10 +245,10 @@ public final class GoBridgeMqttAutoConfiguration {
 	Retirements mqttRetirements(MqttProperties properties, MqttSessionNames mqttSessionNames,
 			SessionEngines mqttSessionEngines, SessionStores mqttSessionStores, ObjectProvider<SslBundles> sslBundles,
 			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers, ObjectProvider<SessionClock> clock,
-			ApplicationEventPublisher events) {
+			ApplicationEventPublisher events, ApplicationThreads mqttApplicationThreads) {
 		RetirementFactory factory = new RetirementFactory(mqttSessionStores,
 				optionsCustomizers.orderedStream().toList(), sslBundles,
-				clock.getIfAvailable(() -> SessionClock.SYSTEM), events::publishEvent);
+				clock.getIfAvailable(() -> SessionClock.SYSTEM), events::publishEvent, mqttApplicationThreads);
 		return factory.create(mqttSessionEngines, mqttSessionNames, properties.getRetired());
 	}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -25,7 +26,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.retire.RetiredSession;
 import io.gobridge.mqtt.retire.Retirement;
 import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.runtime.InheritingThreads;
+import io.gobridge.mqtt.runtime.ApplicationThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.KeyPrefix;
@@ -48,7 +49,8 @@ import org.springframework.boot.ssl.SslBundles;
  * Creates what ends a session: from its properties, or from a session in use.
  */
 record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomizer> customizers,
-		ObjectProvider<SslBundles> bundles, SessionClock clock, Consumer<MqttSessionEvent> events) {
+		ObjectProvider<SslBundles> bundles, SessionClock clock, Consumer<MqttSessionEvent> events,
+		ApplicationThreads threads) {
 
 	/**
 	 * Creates what ends the configured sessions, and others on request.
@@ -212,10 +214,18 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 				(connector, address, protocol) -> new EmptyingEngine(
 						EmptyingSettings.engine(used,
 								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
-						protocol, store, connector, this.clock, this.events, own ? null : engine.template()),
+						protocol, store, connector, this.clock, this::announce, own ? null : engine.template()),
 				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network,
-						used.origin().trusted(this.customizers), new InheritingThreads()),
-				this.clock, this.events, own ? engine::countStoredWork : () -> null);
+						used.origin().trusted(this.customizers), this.threads::start),
+				this.clock, this::announce, own ? engine::countStoredWork : () -> null);
+	}
+
+	/** Calls the listeners on a new thread, since all retirements share their threads. */
+	private void announce(MqttSessionEvent event) {
+		String name = "gobridge-mqtt-" + event.session() + "-events";
+		ClassLoader loader = Thread.currentThread().getContextClassLoader();
+		CompletableFuture.runAsync(() -> this.events.accept(event), (task) -> this.threads.start(name, loader, task))
+			.join();
 	}
 
 }

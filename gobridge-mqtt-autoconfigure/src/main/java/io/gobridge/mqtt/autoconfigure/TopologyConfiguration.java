@@ -7,6 +7,7 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.inventory.ProvidedData;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.runtime.ApplicationThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.topology.DefaultMqttTopologyManager;
@@ -46,9 +47,9 @@ class TopologyConfiguration {
 	@Bean
 	ConnectionTrials mqttConnectionTrials(SettingsFactory mqttSettingsFactory,
 			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers,
-			ObjectProvider<BrokerConnector> connector) {
+			ObjectProvider<BrokerConnector> connector, ApplicationThreads mqttApplicationThreads) {
 		return new ConnectionTrials(mqttSettingsFactory::provided, optionsCustomizers.orderedStream().toList(),
-				connector.getIfAvailable());
+				connector.getIfAvailable(), mqttApplicationThreads::start);
 	}
 
 	@Bean

@@ -17,6 +17,8 @@ import io.gobridge.mqtt.deadletter.DeadLetterRun.State;
 import io.gobridge.mqtt.deadletter.Redrive.Role;
 import io.gobridge.mqtt.deadletter.RedriveResult.Outcome;
 import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -146,6 +148,7 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 				.redrive(found, targetRoute,
 						(correction != null) ? correction.apply(found.deadLetter().delivery()) : null)
 				.whenComplete((result, ex) -> log(found.deadLetter(), result, correction != null)))
+			.map((redrive) -> Futures.completingOn(CallerThreads.SINGLE_USE, redrive))
 			.orElseGet(() -> CompletableFuture.completedFuture(new RedriveResult(id, Outcome.NOT_FOUND, null, null)));
 	}
 
@@ -208,7 +211,8 @@ public final class StoredDeadLetters implements MqttDeadLetters, SmartLifecycle 
 			logger.info("{} the selected dead letters, {} in all. The console and the endpoint mqttdeadletters "
 					+ "show the progress, and can stop it", verb(action), run.progress().total());
 			this.threads.execute(run);
-			return run.ended().whenComplete((result, ex) -> log(result));
+			return Futures.completingOn(CallerThreads.SINGLE_USE,
+					run.ended().whenComplete((result, ex) -> log(result)));
 		}
 		finally {
 			this.lock.unlock();

@@ -13,7 +13,6 @@ import java.util.function.BiFunction;
 import io.gobridge.mqtt.engine.election.ConnectionTrial;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Futures;
-import io.gobridge.mqtt.runtime.InheritingThreads;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
@@ -52,6 +51,8 @@ public final class ConnectionTrials implements AutoCloseable {
 
 	private final Executor threads;
 
+	private final Executor readers;
+
 	/**
 	 * The running and waiting trials, by their keys. A double click shares one trial: on
 	 * a broker that ignores client identifiers, a second trial would find the session of
@@ -65,15 +66,17 @@ public final class ConnectionTrials implements AutoCloseable {
 	 * Starts no thread before the first trial.
 	 * @param settings builds a provided session's settings from its name and keys
 	 * @param connector replaces the network connector, or {@code null}
+	 * @param readers starts the threads that call the application's beans
 	 */
 	public ConnectionTrials(BiFunction<String, Map<String, String>, EngineSettings> settings,
-			List<MqttConnectionOptionsCustomizer> customizers, @Nullable BrokerConnector connector) {
+			List<MqttConnectionOptionsCustomizer> customizers, @Nullable BrokerConnector connector, Executor readers) {
+		this.readers = readers;
 		this.settings = settings;
 		this.customizers = customizers;
 		this.connector = connector;
 		ClassLoader loader = Thread.currentThread().getContextClassLoader();
 		this.threads = Threads.pool(MAX_RUNNING, Duration.ofSeconds(1),
-				(task) -> Threads.daemon("gobridge-mqtt-" + NAME, loader, task));
+				(task) -> Threads.detached("gobridge-mqtt-" + NAME, loader, task));
 	}
 
 	/** Begins a trial, or throws if the keys are invalid or no trial can begin. */
@@ -88,7 +91,7 @@ public final class ConnectionTrials implements AutoCloseable {
 			else {
 				result.complete(null);
 			}
-		}, CallerThreads.SHARED);
+		}, CallerThreads.SINGLE_USE);
 		return result;
 	}
 
@@ -122,7 +125,7 @@ public final class ConnectionTrials implements AutoCloseable {
 
 	private void run(Map<String, String> keys, EngineSettings checked) {
 		try (PahoBrokerConnector network = new PahoBrokerConnector(NAME, SessionClock.SYSTEM, checked.network(),
-				checked.origin().trusted(this.customizers), new InheritingThreads())) {
+				checked.origin().trusted(this.customizers), this.readers)) {
 			assertOpen();
 			new ConnectionTrial(Objects.requireNonNullElse(this.connector, network), checked.session(),
 					checked.needOfMqtt5())

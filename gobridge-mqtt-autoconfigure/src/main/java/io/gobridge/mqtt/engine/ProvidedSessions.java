@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.engine.SessionAdmission.Version;
 import io.gobridge.mqtt.route.ProvidedRoutes;
+import io.gobridge.mqtt.runtime.ApplicationThreads;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.topology.SessionTarget;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +50,8 @@ public final class ProvidedSessions implements SessionTarget {
 
 	/** Asks the providers, and completes when their answer is applied. */
 	private final Supplier<CompletableFuture<Void>> freshAnswer;
+
+	private final ApplicationThreads threads;
 
 	private final Rivals rivals = new Rivals();
 
@@ -99,7 +101,8 @@ public final class ProvidedSessions implements SessionTarget {
 	private boolean closed;
 
 	ProvidedSessions(SessionEngines engines, EngineSettings blueprint, SessionAdmission admission, Factory factory,
-			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer) {
+			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer, ApplicationThreads threads) {
+		this.threads = threads;
 		this.engines = engines;
 		this.blueprint = blueprint;
 		this.admission = admission;
@@ -138,7 +141,7 @@ public final class ProvidedSessions implements SessionTarget {
 	}
 
 	private void applyAgain() {
-		Threads.start("gobridge-mqtt-topology-change", this.loader, this.progress);
+		this.threads.start("gobridge-mqtt-topology-change", this.loader, this.progress);
 	}
 
 	private void change(Map<String, Cause> refused) {
@@ -439,7 +442,8 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 
 		private void runAlone(Runnable task) {
-			Threads.start("gobridge-mqtt-" + this.name + "-lifecycle", ProvidedSessions.this.loader, task);
+			ProvidedSessions.this.threads.start("gobridge-mqtt-" + this.name + "-lifecycle",
+					ProvidedSessions.this.loader, task);
 		}
 
 	}

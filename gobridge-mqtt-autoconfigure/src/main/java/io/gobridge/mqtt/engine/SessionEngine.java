@@ -122,7 +122,7 @@ public final class SessionEngine implements AutoCloseable {
 	private synchronized CompletableFuture<Void> inOrder(Supplier<CompletableFuture<Void>> request) {
 		this.requested = this.requested.exceptionally((failure) -> null)
 			.thenComposeAsync((none) -> request.get(), this.assembly.callers);
-		return this.requested.copy();
+		return Futures.completingOn(this.assembly.callers, this.requested);
 	}
 
 	/** Called before the start, for a session that is no replica. */

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.ProvidedRoutes;
+import io.gobridge.mqtt.runtime.ApplicationThreads;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.MutableSessionSet;
 import io.gobridge.mqtt.runtime.SessionSet;
@@ -85,8 +86,9 @@ public final class SessionEngines implements AutoCloseable {
 	 * @param blueprint the settings that those sessions inherit
 	 */
 	public SessionTarget provide(EngineSettings blueprint, SessionAdmission admission, ProvidedSessions.Factory factory,
-			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer) {
-		ProvidedSessions sessions = new ProvidedSessions(this, blueprint, admission, factory, routes, freshAnswer);
+			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer, ApplicationThreads threads) {
+		ProvidedSessions sessions = new ProvidedSessions(this, blueprint, admission, factory, routes, freshAnswer,
+				threads);
 		this.provided = sessions;
 		return sessions;
 	}

@@ -298,7 +298,7 @@ public final class Takeover {
 	}
 
 	private void follow(SessionEngine engine, Grant grant) {
-		Thread follower = Threads.daemon(this.threadName, null, () -> {
+		Thread follower = Threads.detached(this.threadName, null, () -> {
 			if (grant.isOver()) {
 				returnToStandby(engine, grant);
 			}

@@ -185,7 +185,7 @@ public final class Retirements implements SmartLifecycle {
 	private void open() {
 		if (this.threads == null) {
 			ScheduledThreadPoolExecutor threads = Threads.scheduler(AT_A_TIME,
-					(task) -> Threads.daemon("gobridge-mqtt-retired", null, task));
+					(task) -> Threads.detached("gobridge-mqtt-retired", null, task));
 			threads.setKeepAliveTime(10, TimeUnit.SECONDS);
 			threads.allowCoreThreadTimeOut(true);
 			this.threads = threads;

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
+import org.jspecify.annotations.Nullable;
+
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
@@ -11,6 +13,9 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * thread-local values of the thread that starts the application, so a value that one
  * session's code selects is not passed on to new threads. Idle threads end, so nothing
  * needs closing.
+ * <p>
+ * Each executor that a method returns has threads of its own. So a value that stays on a
+ * thread reaches no other session, not even a later one of the same name.
  */
 public final class ApplicationThreads implements SmartInitializingSingleton {
 
@@ -21,7 +26,7 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 
 	private final InheritingThreads callerSource = new InheritingThreads();
 
-	/** Shared, or each session would keep idle threads for its own busiest moment. */
+	/** One pool, or each session would keep idle threads for its own busiest moment. */
 	private final ElasticPool lanes = new ElasticPool(this.laneSource, Duration.ofSeconds(10));
 
 	private final ElasticPool callers = new ElasticPool(this.callerSource, Duration.ofSeconds(1));
@@ -35,6 +40,15 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 	/** Runs a task on a new thread. */
 	public void start(Runnable task) {
 		this.source.execute(task);
+	}
+
+	/** Runs a task on a new thread with this name and context class loader. */
+	public void start(String name, @Nullable ClassLoader loader, Runnable task) {
+		start(() -> {
+			Thread.currentThread().setName(name);
+			Thread.currentThread().setContextClassLoader(loader);
+			task.run();
+		});
 	}
 
 	/** Returns platform threads for a session's lanes, with the caller's class loader. */
@@ -53,6 +67,11 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 	/** Returns the threads that complete a session's futures. */
 	public CallerThreads callers(String session) {
 		return new CallerThreads(this.callers, session);
+	}
+
+	/** Like {@link CallerThreads#SINGLE_USE}, with the application's values. */
+	public Executor singleUseCallers(String threadName) {
+		return CallerThreads.singleUse((work) -> start(threadName, CallerThreads.class.getClassLoader(), work));
 	}
 
 	/** Returns a queue, such as for listeners. One that hangs delays no other queue. */

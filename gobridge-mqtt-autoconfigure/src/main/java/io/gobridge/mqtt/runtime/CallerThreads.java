@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * There is one thread, so that futures complete in the order in which the session
  * completed them, and one more whenever all of them are waiting for something. A thread
  * that waits for a socket, as in JDBC, looks like one that computes. So a thread is also
- * added after a second without a completion, up to a bound. All sessions share the idle
- * threads.
+ * added after a second without a completion, up to a bound.
  */
 public final class CallerThreads implements Executor {
 
@@ -42,13 +41,25 @@ public final class CallerThreads implements Executor {
 	/** A stall adds no thread while this many compute or wait for a socket. */
 	static final int MAX_RUNNING = 16;
 
+	private static final Executor CHECKS = CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS,
+			Runnable::run);
+
 	/**
-	 * Completes futures that belong to no session. The JDK's common pool would throw if
-	 * it could not start a thread.
+	 * Runs the engine's own work that belongs to no session, and never a callback of the
+	 * application. The JDK's common pool would throw if it could not start a thread.
 	 */
 	public static final Executor SHARED = new CallerThreads(new ElasticPool(Duration.ofSeconds(1)), "shared");
 
+	/**
+	 * Completes futures whose callbacks may work for any session. Each task gets a new
+	 * thread, so that it sees no thread-local value of an earlier one.
+	 */
+	public static final Executor SINGLE_USE = singleUse(
+			(work) -> Threads.start("gobridge-mqtt-callback", CallerThreads.class.getClassLoader(), work));
+
 	private final Executor pool;
+
+	private final boolean singleUse;
 
 	private final Executor checks;
 
@@ -68,12 +79,21 @@ public final class CallerThreads implements Executor {
 
 	CallerThreads(ElasticPool pool, String session) {
 		this(pool.executor(ApplicationThreads.prefix(session, "callers"), CallerThreads.class.getClassLoader()),
-				CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+				CHECKS);
 	}
 
 	CallerThreads(Executor pool, Executor checks) {
+		this(pool, checks, false);
+	}
+
+	private CallerThreads(Executor pool, Executor checks, boolean singleUse) {
 		this.pool = pool;
 		this.checks = checks;
+		this.singleUse = singleUse;
+	}
+
+	static Executor singleUse(Executor newThreads) {
+		return new CallerThreads(newThreads, CHECKS, true);
 	}
 
 	@Override
@@ -112,6 +132,22 @@ public final class CallerThreads implements Executor {
 		for (Runnable task = next(thread); task != null; task = next(thread)) {
 			Threads.survive(task);
 			Thread.interrupted();
+			if (this.singleUse) {
+				handOver(thread);
+				return;
+			}
+		}
+	}
+
+	/** Leaves the remaining tasks to a new thread. */
+	private synchronized void handOver(Thread used) {
+		this.completed++;
+		this.threads.remove(used);
+		if (this.tasks.isEmpty()) {
+			this.active.decrementAndGet();
+		}
+		else {
+			borrowThread();
 		}
 	}
 

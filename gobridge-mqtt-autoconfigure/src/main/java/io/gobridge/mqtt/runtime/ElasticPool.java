@@ -3,6 +3,7 @@ package io.gobridge.mqtt.runtime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedList;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,9 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each task an idle thread, or else a new one, so its users must bound their tasks.
- * While no thread can be started, tasks wait in order for one that becomes free.
+ * <p>
+ * A thread serves one {@link #executor} for life, since a task may leave thread-local
+ * values behind. The executors share only the room for threads: an idle thread ends when
+ * another executor needs its place.
+ * <p>
+ * While no thread can be started, an executor's tasks wait in order for one of its
+ * threads to become free, or for the place of another executor's thread.
  */
 public final class ElasticPool {
+
+	/**
+	 * With this many idle threads, each new thread replaces one of them. So the pool
+	 * exceeds its busiest moment by no more than this. Without any, two executors that
+	 * alternate would start a thread for each task.
+	 */
+	static final int SPARE_THREADS = 32;
 
 	private static final ThreadLocal<@Nullable PooledThread> CURRENT = new ThreadLocal<>();
 
@@ -22,17 +36,13 @@ public final class ElasticPool {
 
 	private final long idleNanos;
 
-	private final Queue<Task> waiting = new ArrayDeque<>();
-
 	/** The latest is reused first, so that surplus threads stay idle and end. */
 	private final Deque<PooledThread> idle = new ArrayDeque<>();
 
 	private final AtomicLong numbers = new AtomicLong();
 
-	private final Runnable start = this::startMissing;
-
-	/** How many new threads have yet to look for their first task. */
-	private int starting;
+	/** How many tasks of all executors wait for a thread. */
+	private int waitingTasks;
 
 	/**
 	 * Creates a pool whose threads inherit no thread-local value. It need not be closed.
@@ -49,18 +59,18 @@ public final class ElasticPool {
 	}
 
 	/**
-	 * Returns an executor on this pool's threads.
+	 * Returns an executor whose threads run no other executor's tasks.
 	 * @param prefix the name of a thread that runs its tasks, before the thread's number
 	 * @param loader the context class loader of that thread
 	 */
 	public Executor executor(String prefix, @Nullable ClassLoader loader) {
-		return (work) -> execute(new Task(prefix, loader, work));
+		return new Owner(prefix, loader);
 	}
 
 	/**
 	 * Runs the last action of a task, which must not block. On a pool's thread, the
-	 * thread first becomes free, so that a task that the action submits needs no further
-	 * thread.
+	 * thread first becomes free, so that a task that the action submits to the same
+	 * executor needs no further thread.
 	 */
 	public static void endWith(Runnable action) {
 		PooledThread current = CURRENT.get();
@@ -72,86 +82,143 @@ public final class ElasticPool {
 		}
 	}
 
-	private void execute(Task task) {
-		PooledThread taker = assign(task);
+	/** Returns the thread to wake: the one that has the task, or one that is to end. */
+	private synchronized @Nullable PooledThread assign(Owner owner, Runnable task) {
+		PooledThread taker = findIdle(owner);
 		if (taker != null) {
-			LockSupport.unpark(taker.thread);
-		}
-		else {
-			ThreadStarter.SHARED.run(this.start);
-		}
-	}
-
-	private synchronized @Nullable PooledThread assign(Task task) {
-		PooledThread taker = this.idle.poll();
-		if (taker != null) {
+			this.idle.remove(taker);
+			owner.idleThreads--;
 			taker.next = task;
+			return taker;
 		}
-		else {
-			this.waiting.add(task);
+		owner.waiting.add(task);
+		this.waitingTasks++;
+		PooledThread replaced = (this.idle.size() >= SPARE_THREADS) ? this.idle.getLast() : null;
+		if (replaced != null) {
+			retire(replaced);
 		}
-		return taker;
+		return replaced;
 	}
 
-	private void startMissing() {
-		while (reserveStart()) {
+	private @Nullable PooledThread findIdle(Owner owner) {
+		for (PooledThread candidate : this.idle) {
+			if (candidate.owner == owner) {
+				return candidate;
+			}
+		}
+		return null;
+	}
+
+	private void startMissing(Owner owner) {
+		while (reserveStart(owner)) {
 			try {
-				this.source.execute(new PooledThread()::work);
+				this.source.execute(new PooledThread(owner)::work);
 			}
 			catch (OutOfMemoryError ex) {
 				synchronized (this) {
-					this.starting--;
+					owner.starting--;
 				}
 				throw ex;
 			}
 		}
 	}
 
-	private synchronized boolean reserveStart() {
-		boolean missing = this.waiting.size() > this.starting;
+	private synchronized boolean reserveStart(Owner owner) {
+		boolean missing = owner.waiting.size() > owner.starting;
 		if (missing) {
-			this.starting++;
+			owner.starting++;
 		}
 		return missing;
 	}
 
 	/**
-	 * Returns {@code false} if another thread is idle already. After a shortage, late
+	 * Ends a new thread if its executor has an idle one already. After a shortage, late
 	 * threads would otherwise keep the process at its limit.
 	 */
-	private synchronized boolean begin(PooledThread started) {
-		this.starting--;
-		boolean needed = this.idle.isEmpty();
-		if (needed) {
-			takeOrIdle(started);
-		}
-		return needed;
+	private synchronized void begin(PooledThread started) {
+		started.owner.starting--;
+		started.retired = started.owner.idleThreads > 0;
+		takeOrIdle(started);
 	}
 
-	private synchronized void takeOrIdle(PooledThread free) {
-		free.next = this.waiting.poll();
-		if (free.next == null) {
+	private synchronized void endTask(PooledThread free) {
+		free.next = null;
+		free.retired = isInTheWay(free);
+		takeOrIdle(free);
+	}
+
+	private void takeOrIdle(PooledThread free) {
+		if (free.retired) {
+			return;
+		}
+		free.next = free.owner.waiting.poll();
+		if (free.next != null) {
+			this.waitingTasks--;
+		}
+		else {
 			this.idle.push(free);
+			free.owner.idleThreads++;
 		}
 	}
 
-	/** Returns {@code false} if the thread has just been given a task. */
-	private synchronized boolean retire(PooledThread unused) {
-		return this.idle.removeLastOccurrence(unused);
+	/** Whether another executor waits for a thread that the system refuses. */
+	private synchronized boolean isInTheWay(PooledThread free) {
+		return ThreadStarter.SHARED.isRetrying() && this.waitingTasks > free.owner.waiting.size();
 	}
 
-	private record Task(String prefix, @Nullable ClassLoader loader, Runnable work) {
+	/** Ends an idle thread, unless it has just been given a task. */
+	private synchronized void retire(PooledThread unused) {
+		if (this.idle.removeLastOccurrence(unused)) {
+			unused.owner.idleThreads--;
+			unused.retired = true;
+		}
+	}
+
+	/** One executor. The pool's monitor guards its state. */
+	private final class Owner implements Executor {
+
+		private final String prefix;
+
+		private final @Nullable ClassLoader loader;
+
+		private final Queue<Runnable> waiting = new LinkedList<>();
+
+		private final Runnable start = () -> startMissing(this);
+
+		/** How many new threads have yet to look for their first task. */
+		private int starting;
+
+		private int idleThreads;
+
+		private Owner(String prefix, @Nullable ClassLoader loader) {
+			this.prefix = prefix;
+			this.loader = loader;
+		}
+
+		@Override
+		public void execute(Runnable task) {
+			PooledThread woken = assign(this, task);
+			if (woken != null) {
+				LockSupport.unpark(woken.thread);
+			}
+			if (woken == null || woken.owner != this) {
+				ThreadStarter.SHARED.run(this.start);
+			}
+		}
+
 	}
 
 	private final class PooledThread {
 
-		private final long number = ElasticPool.this.numbers.getAndIncrement();
+		private final Owner owner;
 
-		private String prefix = "";
+		private final String name;
 
 		private @Nullable Thread thread;
 
-		private volatile @Nullable Task next;
+		private volatile @Nullable Runnable next;
+
+		private volatile boolean retired;
 
 		private @Nullable Runnable lastAction;
 
@@ -160,12 +227,18 @@ public final class ElasticPool {
 		 */
 		private final Runnable mark = () -> CURRENT.set(this);
 
+		private PooledThread(Owner owner) {
+			this.owner = owner;
+			this.name = owner.prefix + ElasticPool.this.numbers.getAndIncrement();
+		}
+
 		private void work() {
 			this.thread = Thread.currentThread();
+			Thread.currentThread().setName(this.name);
 			Threads.survive(this.mark);
-			boolean needed = begin(this);
-			while (needed && runNext()) {
-				takeOrIdle(this);
+			begin(this);
+			while (runNext()) {
+				endTask(this);
 				Runnable action = this.lastAction;
 				this.lastAction = null;
 				if (action != null) {
@@ -175,39 +248,32 @@ public final class ElasticPool {
 		}
 
 		private boolean runNext() {
-			Task task = awaitTask();
+			Runnable task = awaitTask();
 			if (task == null) {
 				return false;
 			}
-			adopt(task);
-			Threads.survive(task.work());
+			Thread.currentThread().setContextClassLoader(this.owner.loader);
+			Threads.survive(task);
 			return true;
 		}
 
-		private void adopt(Task task) {
-			Thread.currentThread().setContextClassLoader(task.loader());
-			try {
-				if (!task.prefix().equals(this.prefix)) {
-					Thread.currentThread().setName(task.prefix() + this.number);
-					this.prefix = task.prefix();
-				}
-			}
-			catch (OutOfMemoryError ex) {
-				// A task under the wrong name is better than a lost task.
-			}
-		}
-
-		private @Nullable Task awaitTask() {
+		private @Nullable Runnable awaitTask() {
 			long end = SessionClock.SYSTEM.nanoTime() + ElasticPool.this.idleNanos;
 			while (true) {
 				// An interrupt was meant for the previous task.
 				Thread.interrupted();
-				Task task = this.next;
-				long left = end - SessionClock.SYSTEM.nanoTime();
-				if (task != null || (left <= 0 && retire(this))) {
+				Runnable task = this.next;
+				if (task != null || this.retired) {
 					return task;
 				}
-				LockSupport.parkNanos(this, left);
+				long left = end - SessionClock.SYSTEM.nanoTime();
+				if (left <= 0 || isInTheWay(this)) {
+					retire(this);
+				}
+				else {
+					// Wakes early, to notice a shortage of threads.
+					LockSupport.parkNanos(this, Math.min(left, ThreadStarter.INTERVAL.toNanos()));
+				}
 			}
 		}
 

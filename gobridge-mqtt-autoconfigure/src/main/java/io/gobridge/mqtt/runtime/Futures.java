@@ -2,6 +2,7 @@ package io.gobridge.mqtt.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,15 @@ public final class Futures {
 		else {
 			future.complete(value);
 		}
+	}
+
+	/**
+	 * Returns a copy of a future for the application. Its callbacks run on the given
+	 * threads, and not on the shared thread that completes the original.
+	 */
+	public static <T> CompletableFuture<T> completingOn(Executor threads, CompletableFuture<T> future) {
+		return future.isDone() ? future.copy() : future.whenCompleteAsync((value, failure) -> {
+		}, threads);
 	}
 
 }

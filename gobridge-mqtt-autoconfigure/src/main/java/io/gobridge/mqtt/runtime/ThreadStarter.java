@@ -21,7 +21,7 @@ final class ThreadStarter {
 
 	private static final Logger logger = LoggerFactory.getLogger(Threads.class);
 
-	private static final Duration INTERVAL = Duration.ofMillis(200);
+	static final Duration INTERVAL = Duration.ofMillis(200);
 
 	static final ThreadStarter SHARED = new ThreadStarter(jdkTimer(), SessionClock.SYSTEM);
 
@@ -72,6 +72,11 @@ final class ThreadStarter {
 		if (this.retrying || !attempt(start)) {
 			postpone(start);
 		}
+	}
+
+	/** Whether starts wait, because the system has refused a thread. */
+	boolean isRetrying() {
+		return this.retrying;
 	}
 
 	/** Runs a start once, and returns whether it has succeeded. */

@@ -24,7 +24,8 @@ public final class Threads {
 	}
 
 	/**
-	 * Creates a daemon thread, not yet started.
+	 * Creates a daemon thread, not yet started. It inherits the caller's thread-local
+	 * values, so it must not serve another session.
 	 * @param loader its context class loader, or {@code null} to inherit the caller's,
 	 * which may belong to whichever web application needs the thread first
 	 */
@@ -49,9 +50,9 @@ public final class Threads {
 		return thread;
 	}
 
-	/** Starts a {@link #daemon} thread, now or as soon as possible. */
+	/** Starts a {@link #detached} thread, now or as soon as possible. */
 	public static void start(String name, @Nullable ClassLoader loader, Runnable task) {
-		start(daemon(name, loader, task));
+		start(detached(name, loader, task));
 	}
 
 	/**

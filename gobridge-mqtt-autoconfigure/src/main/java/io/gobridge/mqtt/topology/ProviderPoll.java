@@ -59,8 +59,8 @@ public final class ProviderPoll implements AutoCloseable {
 
 	private final SessionClock clock;
 
-	/** Runs the application's callbacks. Its threads end when idle. */
-	private final Executor callers = new ApplicationThreads().callers("topology");
+	/** Runs the application's callbacks, which may work for any session. */
+	private final Executor callers = new ApplicationThreads().singleUseCallers("gobridge-mqtt-topology-callers");
 
 	private final AtomicBoolean enabled = new AtomicBoolean();
 

@@ -115,10 +115,11 @@ final class AbandonedStatements {
 		Map<DataSource, Map<Long, Long>> found = new ConcurrentHashMap<>();
 		CountDownLatch answers = new CountDownLatch(pools.size());
 		for (DataSource pool : pools) {
-			Threads.start("gobridge-mqtt-jdbc-activity", null, () -> {
+			// Inherits from the handler, whose tenant may select the database.
+			Threads.start(Threads.daemon("gobridge-mqtt-jdbc-activity", null, () -> {
 				found.put(pool, find(pool, true));
 				answers.countDown();
-			});
+			}));
 		}
 		CLOCK.await(answers, FIRST_ANSWER);
 		return found;

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -26,21 +27,45 @@ class ElasticPoolTests {
 	private final Executor executor = this.pool.executor("a-", null);
 
 	@Test
-	void anIdleThreadServesAnotherExecutorWithItsNameAndClassLoaderAndNoInterrupt() throws Exception {
-		Thread thread = CompletableFuture.supplyAsync(() -> {
-			Thread.currentThread().interrupt();
-			return Thread.currentThread();
-		}, this.executor).get();
-		assertThat(thread.getName()).isEqualTo("a-0");
-		await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+	void anIdleThreadServesOnlyItsOwnExecutorWithItsClassLoaderAndNoInterrupt() throws Exception {
 		ClassLoader loader = new ClassLoader() {
 		};
+		Executor own = this.pool.executor("a-", loader);
+		Thread thread = CompletableFuture.supplyAsync(() -> {
+			Thread.currentThread().interrupt();
+			Thread.currentThread().setContextClassLoader(null);
+			return Thread.currentThread();
+		}, own).get();
+		assertThat(thread.getName()).isEqualTo("a-0");
+		awaitIdle(thread);
+		assertThat(idleThreadOf(this.executor)).isNotSameAs(thread);
 		CompletableFuture.runAsync(() -> {
 			assertThat(Thread.currentThread()).isSameAs(thread);
-			assertThat(thread.getName()).isEqualTo("b-0");
 			assertThat(thread.getContextClassLoader()).isSameAs(loader);
 			assertThat(thread.isInterrupted()).isFalse();
-		}, this.pool.executor("b-", loader)).get();
+		}, own).get();
+	}
+
+	@Test
+	void manyExecutorsKeepOnlyTheLatestIdleThreads() {
+		List<Thread> threads = Stream.generate(() -> idleThreadOf(this.pool.executor("a-", null)))
+			.limit(10 + ElasticPool.SPARE_THREADS)
+			.toList();
+		await().until(() -> threads.stream().filter(Thread::isAlive).toList(),
+				threads.subList(10, threads.size())::equals);
+	}
+
+	@Test
+	void inAShortageAnIdleThreadMakesRoomForAnotherExecutor() {
+		assertMakesRoom(idleThreadOf(this.executor));
+	}
+
+	@Test
+	void inAShortageAnExecutorThatAlwaysHasWorkMakesRoomForAnother() {
+		Thread thread = idleThreadOf(this.executor);
+		this.shortage.begin();
+		keepBusy(thread);
+		assertMakesRoom(thread);
 	}
 
 	@Test
@@ -100,6 +125,31 @@ class ElasticPoolTests {
 		Executor brief = new ElasticPool(Duration.ofMillis(1)).executor("a-", null);
 		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, brief).get();
 		await().until(() -> !thread.isAlive());
+	}
+
+	private void keepBusy(Thread thread) {
+		if (thread.isAlive()) {
+			this.executor.execute(() -> keepBusy(thread));
+		}
+	}
+
+	private void assertMakesRoom(Thread thread) {
+		this.shortage.begin();
+		CompletableFuture<Thread> other = CompletableFuture.supplyAsync(Thread::currentThread,
+				this.pool.executor("b-", null));
+		await().until(() -> !thread.isAlive());
+		this.shortage.close();
+		assertThat(other.join()).isNotSameAs(thread);
+	}
+
+	private static Thread idleThreadOf(Executor executor) {
+		Thread thread = CompletableFuture.supplyAsync(Thread::currentThread, executor).join();
+		awaitIdle(thread);
+		return thread;
+	}
+
+	private static void awaitIdle(Thread thread) {
+		await().pollInterval(Duration.ofMillis(1)).until(() -> thread.getState() == Thread.State.TIMED_WAITING);
 	}
 
 }

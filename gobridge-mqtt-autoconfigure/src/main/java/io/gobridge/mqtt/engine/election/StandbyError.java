@@ -23,7 +23,7 @@ final class StandbyError {
 
 	/** Shared, since an outage may hit all sessions. Each queues one question at most. */
 	private static final Executor QUESTIONS = Threads.pool(4, Duration.ofSeconds(1),
-			(task) -> Threads.daemon("gobridge-mqtt-leader-error", StandbyError.class.getClassLoader(), task));
+			(task) -> Threads.detached("gobridge-mqtt-leader-error", StandbyError.class.getClassLoader(), task));
 
 	private final SessionPort port;
 

@@ -173,7 +173,7 @@ final class SessionEraser implements AutoCloseable {
 
 		private void end(@Nullable Throwable failure) {
 			SessionEraser.this.requests.remove(this.session);
-			CallerThreads.SHARED.execute(() -> Futures.complete(this.result, null, failure));
+			CallerThreads.SINGLE_USE.execute(() -> Futures.complete(this.result, null, failure));
 		}
 
 	}

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -291,7 +292,9 @@ public final class ReturnValues {
 	private static CompletableFuture<@Nullable Object> poll(BooleanSupplier done,
 			CompletableFuture<@Nullable Object> result, int polls) {
 		if (done.getAsBoolean()) {
-			result.complete(null);
+			// The session's converters follow, and all sessions share the polling thread.
+			Executor thread = (polls == 0) ? Runnable::run : CallerThreads.SINGLE_USE;
+			thread.execute(() -> result.complete(null));
 		}
 		else {
 			long delay = Backoff.delay(FIRST_POLL, 2, polls, LAST_POLL).toMillis();

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -91,6 +92,10 @@ public final class CallRunner {
 
 	SessionLoop loop() {
 		return this.context.loop();
+	}
+
+	Executor callers() {
+		return this.context.ports().callers();
 	}
 
 	RouterStatistics statistics() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -694,6 +695,11 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	}
 
 	@Override
+	public Executor callers() {
+		return this.runner.callers();
+	}
+
+	@Override
 	public boolean hasLostConnection() {
 		return this.settlement != null && !isOwed();
 	}
@@ -787,13 +793,16 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 	}
 
 	public CompletableFuture<SettlementResult> reject(String reason) {
-		return this.deferred ? alreadySettled()
-				: DeferredAcknowledgment.guard(inContext(this.recovery.rejected(this, reason)), this);
+		return this.deferred ? alreadySettled() : forApplication(this.recovery.rejected(this, reason));
 	}
 
 	public CompletableFuture<SettlementResult> redeliver() {
-		return this.deferred ? alreadySettled()
-				: DeferredAcknowledgment.guard(inContext(this.recovery.redeliver(this)), this);
+		return this.deferred ? alreadySettled() : forApplication(this.recovery.redeliver(this));
+	}
+
+	/** A recovery may end on a store's thread, which serves other sessions too. */
+	private CompletableFuture<SettlementResult> forApplication(CompletableFuture<SettlementResult> recovered) {
+		return DeferredAcknowledgment.guard(inContext(Futures.completingOn(callers(), recovered)), this);
 	}
 
 	/**

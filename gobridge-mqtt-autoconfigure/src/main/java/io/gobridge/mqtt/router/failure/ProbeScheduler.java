@@ -171,7 +171,7 @@ public final class ProbeScheduler {
 		for (int i = Math.min(this.ending.size(), MAX_RUNNING); i > 0; i--) {
 			if (!execute(this::drainEnding) && this.life.isStopping()) {
 				// The executor may have shut down.
-				CallerThreads.SHARED.execute(this::drainEnding);
+				CallerThreads.SINGLE_USE.execute(this::drainEnding);
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.router.settlement;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.AttemptContext;
@@ -74,6 +75,9 @@ public final class DeferredAcknowledgment {
 	public interface Target {
 
 		AttemptContext context();
+
+		/** Returns the threads for the callbacks of the delivery's session. */
+		Executor callers();
 
 		boolean hasLostConnection();
 

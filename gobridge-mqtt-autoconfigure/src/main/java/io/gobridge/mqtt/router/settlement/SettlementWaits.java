@@ -96,7 +96,7 @@ final class SettlementWaits {
 			if (isHeldUp() && (awaited || millis == LAST_PROBE.toMillis())) {
 				// Completes on another thread, since dependent stages could block the
 				// timer thread.
-				defaultExecutor().execute(() -> this.target.context().run(this::completeEarly));
+				this.target.callers().execute(() -> this.target.context().run(this::completeEarly));
 			}
 			else {
 				probeLater();

@@ -25,7 +25,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
-import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.event.MqttSessionRetiredEvent;
@@ -120,6 +119,7 @@ class RetirementOnBrokersTests {
 				MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
 				assertThat(payloads(letters)).hasSize(BACKLOG + JOBS + 1).contains("other", "old/0", "jobs/0");
 				Queue<MqttSessionRetiredEvent> events = context.getBean(Events.class).events;
+				await().until(() -> !events.isEmpty());
 				assertThat(events).singleElement().satisfies((event) -> assertThat(event.clientId()).isEqualTo("old"));
 			});
 			assertThat(isPresent()).isFalse();
