@@ -12,17 +12,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session loop as a {@link SerialQueue} on the pool of all sessions. The pool keeps a
- * thread for each loop in use, up to {@value #MAX_THREADS}. It keeps them while they are
- * idle, since the system may later refuse a new thread.
+ * thread for each loop in use, up to {@value #USUAL_THREADS}. It keeps them while they
+ * are idle, since the system may later refuse a new thread.
+ * <p>
+ * A loop can block after all, in a log appender. The pool then grows, up to
+ * {@value #MAX_THREADS} threads, so that the sessions that log nothing continue.
  */
 final class PooledSessionLoop implements SessionLoop {
 
-	static final int MAX_THREADS = 8;
+	static final int USUAL_THREADS = 8;
 
-	private static final ThreadPoolExecutor POOL = new PoolWorkers.Pool(MAX_THREADS, Duration.ofMillis(100),
+	/** Enough for 200 replicated sessions, which have two loops each. */
+	static final int MAX_THREADS = 512;
+
+	private static final ThreadPoolExecutor THREADS = new PoolWorkers.Pool(USUAL_THREADS, Duration.ofMillis(100),
 			WireThreads.shared("gobridge-mqtt-loops"));
 
+	private static final StorePool POOL = new StorePool(THREADS, THREADS, PooledSessionLoop::resize, StorePool.CHECKS);
+
 	private static int loopsInUse;
+
+	private static int stalledLoops;
 
 	private final SerialQueue queue;
 
@@ -44,7 +54,23 @@ final class PooledSessionLoop implements SessionLoop {
 
 	private static synchronized void countLoops(int change) {
 		loopsInUse += change;
-		POOL.setCorePoolSize(Math.min(loopsInUse, MAX_THREADS));
+		resize(stalledLoops);
+	}
+
+	private static synchronized int resize(int stalled) {
+		stalledLoops = stalled;
+		int size = sizeWith(stalled);
+		// The core size may never exceed the maximum. Lowering the maximum ends surplus
+		// threads even if traffic never lets them idle.
+		THREADS.setMaximumPoolSize(MAX_THREADS);
+		THREADS.setCorePoolSize(Math.min(loopsInUse, size));
+		THREADS.setMaximumPoolSize(size);
+		return size;
+	}
+
+	/** Doubles at each check, since hundreds of loops may be about to block too. */
+	static int sizeWith(int stalled) {
+		return Math.min(USUAL_THREADS + 2 * stalled, MAX_THREADS);
 	}
 
 	@Override

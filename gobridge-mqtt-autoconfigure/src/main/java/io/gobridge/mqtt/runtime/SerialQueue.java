@@ -80,7 +80,7 @@ public final class SerialQueue implements Executor {
 		}
 		thread.setName(this.threadName);
 		thread.setContextClassLoader(this.loader);
-		for (Runnable task = next(); task != null; task = isPoolNeededByOthers() ? null : next()) {
+		for (Runnable task = next(); task != null; task = isNeededByOthers(this.pool) ? null : next()) {
 			Threads.survive(task);
 			Thread.interrupted();
 		}
@@ -105,9 +105,9 @@ public final class SerialQueue implements Executor {
 		return this.tasks.poll();
 	}
 
-	private boolean isPoolNeededByOthers() {
-		return (this.pool instanceof ThreadPoolExecutor bounded && !bounded.getQueue().isEmpty())
-				|| (this.pool instanceof StorePool store && store.hasWaiting());
+	private static boolean isNeededByOthers(Executor pool) {
+		return (pool instanceof ThreadPoolExecutor bounded && !bounded.getQueue().isEmpty())
+				|| (pool instanceof StorePool store && (store.hasWaiting() || isNeededByOthers(store.threads)));
 	}
 
 	private synchronized void endTurn() {

@@ -9,14 +9,17 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.IntUnaryOperator;
 
 /**
- * Runs the {@link SerialQueue serial queues} that work on one store, a limited number at
- * a time. Its threads inherit no thread-local value, and end when they are idle.
+ * Runs the {@link SerialQueue serial queues} that work on one store, or the session
+ * loops, a limited number at a time. Its threads inherit no thread-local value, and end
+ * when they are idle.
  * <p>
  * A task may block for good, on a locked row or in an outage, while the task that ends
- * that wait is still queued. So a task stops counting against the limit once it has kept
- * others waiting from one check to the next. At worst, each queue then has a thread.
+ * that wait is still queued. So a task is <i>stalled</i> once it has kept others waiting
+ * from one check to the next, and the pool is larger until it ends. At worst, each queue
+ * then has a thread.
  */
 public final class StorePool implements Executor {
 
@@ -25,7 +28,7 @@ public final class StorePool implements Executor {
 
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-	private static final Executor CHECKS = (check) -> ProcessTimer.after(CHECK_INTERVAL, check);
+	static final Executor CHECKS = (check) -> ProcessTimer.after(CHECK_INTERVAL, check);
 
 	private static final Executor THREADS = new ElasticPool(Duration.ofSeconds(10)).executor("gobridge-mqtt-worker-",
 			StorePool.class.getClassLoader());
@@ -35,14 +38,21 @@ public final class StorePool implements Executor {
 	/** Keeps the entry in {@link #POOLS} for as long as this pool is in use. */
 	final Object store;
 
-	private final int limit;
+	final Executor threads;
+
+	private final IntUnaryOperator resize;
 
 	private final Executor checks;
 
 	private final Queue<Task> waiting = new LinkedList<>();
 
-	/** The running tasks that count against the limit. */
-	private final Set<Task> counted = new HashSet<>();
+	private final Set<Task> running = new HashSet<>();
+
+	/** How many of the running tasks are stalled. */
+	private int stalled;
+
+	/** How many tasks may run, stalled ones included. */
+	private int size;
 
 	private boolean checkScheduled;
 
@@ -52,8 +62,18 @@ public final class StorePool implements Executor {
 	}
 
 	StorePool(Object store, int limit, Executor checks) {
+		this(store, THREADS, (stalled) -> limit + stalled, checks);
+	}
+
+	/**
+	 * Creates a pool with its own threads and growth.
+	 * @param resize is told the number of stalled tasks, and returns the pool's new size
+	 */
+	StorePool(Object store, Executor threads, IntUnaryOperator resize, Executor checks) {
 		this.store = store;
-		this.limit = limit;
+		this.threads = threads;
+		this.resize = resize;
+		this.size = resize.applyAsInt(0);
 		this.checks = checks;
 	}
 
@@ -85,17 +105,17 @@ public final class StorePool implements Executor {
 
 	private void startWaiting() {
 		try {
-			while (hasWaiting() && this.counted.size() < this.limit) {
+			while (hasWaiting() && this.running.size() < this.size) {
 				// The task leaves the queue last, so that a full heap cannot lose it.
-				this.counted.add(this.waiting.element());
-				THREADS.execute(this.waiting.element());
+				this.running.add(this.waiting.element());
+				this.threads.execute(this.waiting.element());
 				this.waiting.remove();
 			}
 		}
 		finally {
 			if (hasWaiting() && !this.checkScheduled) {
-				Set<Task> running = Set.copyOf(this.counted);
-				this.checks.execute(() -> check(running));
+				Set<Task> runningNow = Set.copyOf(this.running);
+				this.checks.execute(() -> check(runningNow));
 				this.checkScheduled = true;
 			}
 		}
@@ -104,19 +124,34 @@ public final class StorePool implements Executor {
 	private synchronized void check(Set<Task> runningBefore) {
 		this.checkScheduled = false;
 		if (hasWaiting()) {
-			this.counted.removeAll(runningBefore);
+			for (Task task : runningBefore) {
+				if (!task.stalled && this.running.contains(task)) {
+					task.stalled = true;
+					this.stalled++;
+				}
+			}
+			this.size = this.resize.applyAsInt(this.stalled);
 			startWaiting();
 		}
 	}
 
 	private synchronized void ended(Task task) {
-		this.counted.remove(task);
+		if (this.running.remove(task) && task.stalled) {
+			task.stalled = false;
+			this.stalled--;
+			this.size = this.resize.applyAsInt(this.stalled);
+		}
 		startWaiting();
 	}
 
 	private final class Task implements Runnable {
 
 		private final Runnable work;
+
+		/** Created in advance, since a full heap must not keep the task counted. */
+		private final Runnable end = () -> ended(this);
+
+		private boolean stalled;
 
 		private Task(Runnable work) {
 			this.work = work;
@@ -125,7 +160,7 @@ public final class StorePool implements Executor {
 		@Override
 		public void run() {
 			Threads.survive(this.work);
-			ElasticPool.endWith(() -> ended(this));
+			ElasticPool.endWith(this.end);
 		}
 
 	}

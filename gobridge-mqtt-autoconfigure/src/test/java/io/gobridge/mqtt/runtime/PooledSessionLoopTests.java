@@ -51,7 +51,7 @@ class PooledSessionLoopTests {
 				assertThat(this.loop.inLoop()).isFalse();
 			}, other));
 		}
-		assertThat(threads.stream().filter(Thread::isAlive)).hasSizeBetween(1, PooledSessionLoop.MAX_THREADS)
+		assertThat(threads.stream().filter(Thread::isAlive)).hasSizeBetween(1, PooledSessionLoop.USUAL_THREADS)
 			.allMatch(Thread::isDaemon);
 		loops.forEach(SessionLoop::close);
 	}
@@ -74,6 +74,18 @@ class PooledSessionLoopTests {
 		this.loop.close();
 		this.loop.open();
 		assertThat(this.loop.failure()).isNull();
+	}
+
+	@Test
+	void stalledLoopsReachTheCeilingWithinSixChecksAndNeverPassIt() {
+		List<Runnable> blocked = new ArrayList<>();
+		List<Runnable> checks = new ArrayList<>();
+		StorePool pool = new StorePool(this, blocked::add, PooledSessionLoop::sizeWith, checks::add);
+		IntStream.range(0, 1_000).forEach((task) -> pool.execute(Thread::yield));
+		for (int threads : List.of(8, 24, 56, 120, 248, 504, 512, 512)) {
+			assertThat(blocked).hasSize(threads);
+			checks.remove(0).run();
+		}
 	}
 
 	@Test
