@@ -305,7 +305,7 @@ final class PropertiesMapper {
 	private LaneSettings lanes(SessionSettings settings, Executor handlers, boolean hasInbox) {
 		RouteProperties route = this.properties.getRoute();
 		// Without an inbox, a lane that waits would use up the broker's window.
-		LaneTurns.Share share = (hasInbox && this.turns != null) ? this.turns.newShare() : null;
+		LaneTurns.Share share = (hasInbox && this.turns != null) ? this.turns.newShare(this.session) : null;
 		return new LaneSettings(handlers, settings.receiveMaximum(), route.getQueueCapacity(), route.getConcurrency(),
 				share);
 	}

@@ -12,7 +12,7 @@ class LaneLimitChoiceTests {
 	@CsvSource({ ", false, 200", "20, false, 20", "0, false,", ", true,", "20, true, 20", "0, true," })
 	void virtualThreadsAreLimitedOnlyIfTheKeyIsSet(Integer key, boolean virtualThreads, Integer limit) {
 		LaneTurns turns = SettingsFactory.turns(key, virtualThreads);
-		assertThat((turns != null) ? turns.newShare().allowance() : null).isEqualTo(limit);
+		assertThat((turns != null) ? turns.newShare("test").allowance() : null).isEqualTo(limit);
 	}
 
 }

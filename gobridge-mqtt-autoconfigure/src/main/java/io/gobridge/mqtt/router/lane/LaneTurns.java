@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.lane;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +46,9 @@ public final class LaneTurns {
 
 	/** A call that takes longer stops counting, since it may wait for another route. */
 	public static final Duration LONGEST_CALL = Duration.ofMinutes(1);
+
+	/** A lane that waits this long for a turn causes a warning. */
+	private static final Duration LONG_WAIT = Duration.ofSeconds(10);
 
 	private static final Logger logger = LoggerFactory.getLogger(LaneTurns.class);
 
@@ -96,8 +100,8 @@ public final class LaneTurns {
 	}
 
 	/** Creates the share of a session. It need not be closed. */
-	public Share newShare() {
-		return new Share();
+	public Share newShare(String session) {
+		return new Share(session);
 	}
 
 	/** Makes a change under the lock, and then starts the turns that it allows. */
@@ -143,25 +147,46 @@ public final class LaneTurns {
 	}
 
 	private void check() {
-		boolean warns = this.lock.get(() -> {
-			boolean due = !this.warned && this.waitingSince != null && isLongAgo(this.waitingSince);
-			this.warned |= due;
-			return due;
-		});
+		Runnable warning = this.lock.<@Nullable Runnable>get(this::takeWarning);
 		change(() -> {
 			this.checkScheduled = false;
-			this.granted.stream().filter((turn) -> turn.timed && isLongAgo(turn.since)).toList().forEach(Turn::release);
+			this.granted.stream()
+				.filter((turn) -> turn.timed && hasPassed(LONGEST_CALL, turn.since))
+				.toList()
+				.forEach(Turn::release);
 		});
-		if (warns) {
-			logger.warn("Provided or registered routes have waited throughout the last minute, since "
-					+ "gobridge.mqtt.max-busy-lanes is {}. Look for an outage, and for handlers that hang or are slow. "
-					+ "If their dependencies can take more calls, raise that limit, or set it to 0 for none. "
-					+ "docs/provided-routes.md#thousands-of-routes", this.lock.<Integer>get(() -> this.limit));
+		if (warning != null) {
+			warning.run();
 		}
 	}
 
-	private boolean isLongAgo(long nanoTime) {
-		return this.clock.nanoTime() - nanoTime >= LONGEST_CALL.toNanos();
+	/** Returns the warning if it is due, which is once until no lane waits any more. */
+	private @Nullable Runnable takeWarning() {
+		if (this.warned || !isWaitTooLong()) {
+			return null;
+		}
+		this.warned = true;
+		Map<String, Integer> held = new HashMap<>();
+		this.granted.forEach((turn) -> held.merge(turn.share.session, 1, Integer::sum));
+		// Not empty, since a lane waits only while its session has a turn.
+		Map.Entry<String, Integer> most = Collections.max(held.entrySet(), Map.Entry.comparingByValue());
+		int lanes = this.limit;
+		return () -> logger.warn("Provided or registered routes keep waiting for a turn, since "
+				+ "gobridge.mqtt.max-busy-lanes is {}. Session '{}' holds the most turns: {}. "
+				+ "Look there for an outage, and for handlers that hang or are slow. "
+				+ "If their dependencies can take more calls, raise that limit, or set it to 0 for none. "
+				+ "docs/provided-routes.md#thousands-of-routes", lanes, most.getKey(), most.getValue());
+	}
+
+	/** Whether short waits have filled a minute, or one lane has waited long. */
+	private boolean isWaitTooLong() {
+		return (this.waitingSince != null && hasPassed(LONGEST_CALL, this.waitingSince)) || this.rotation.stream()
+			.flatMap((share) -> share.waiting.stream())
+			.anyMatch((turn) -> hasPassed(LONG_WAIT, turn.created));
+	}
+
+	private boolean hasPassed(Duration time, long since) {
+		return this.clock.nanoTime() - since >= time.toNanos();
 	}
 
 	/** The order in which the requests of one session are served. */
@@ -183,9 +208,15 @@ public final class LaneTurns {
 		private final TreeSet<Turn> waiting = new TreeSet<>(
 				Comparator.comparing((Turn turn) -> turn.rank).thenComparingLong((turn) -> turn.number));
 
+		private final String session;
+
 		private int busy;
 
 		private int spare;
+
+		private Share(String session) {
+			this.session = session;
+		}
 
 		/**
 		 * Creates a turn that is not requested yet.
@@ -210,7 +241,7 @@ public final class LaneTurns {
 		 * them.
 		 */
 		public Executor beside(Executor threads) {
-			Share own = newShare();
+			Share own = newShare(this.session);
 			return (task) -> own.newTurn((turn) -> threads.execute(() -> {
 				turn.restartClock();
 				try {
@@ -275,6 +306,8 @@ public final class LaneTurns {
 		private final Share share;
 
 		private final Consumer<Turn> start;
+
+		private final long created = LaneTurns.this.clock.nanoTime();
 
 		private Rank rank = Rank.ORDINARY;
 

@@ -54,8 +54,9 @@ abstract class LimitedLanesFixture extends InboxRouterFixture {
 		RouterContext context = context(order, receiveMaximum);
 		LaneTurns turns = new LaneTurns(this.limit, this.clock,
 				(check) -> this.loop.schedule(check, Duration.ofSeconds(1)));
-		return new Router(context.settings(), new LaneSettings(this::execute, receiveMaximum, 4, 1, turns.newShare()),
-				this.loop, new WaitingClock(), context.ports(), Losses.unobserved(), false);
+		return new Router(context.settings(),
+				new LaneSettings(this::execute, receiveMaximum, 4, 1, turns.newShare("test")), this.loop,
+				new WaitingClock(), context.ports(), Losses.unobserved(), false);
 	}
 
 	private void execute(Runnable task) {

@@ -137,15 +137,29 @@ class LaneTurnsTests {
 	}
 
 	@Test
-	void oneWarningNamesTheKeyOnceLanesHaveWaitedThroughoutAMinute(CapturedOutput output) {
-		request("a-first", "a-second", "a-third");
-		pass(50);
-		end("a-first");
-		requestMany(100);
-		pass(59);
+	void oneWarningNamesTheKeyAndTheSessionWithMostTurnsOnceALaneHasWaitedTenSeconds(CapturedOutput output) {
+		this.turns = limit(null);
+		requestMany(250);
+		request("b1", "b2", "b3", "b4");
+		pass(9);
 		assertThat(output).doesNotContain("max-busy-lanes");
+		pass(1);
+		assertThat(output).contains("gobridge.mqtt.max-busy-lanes is 200", "Session 'a' holds the most turns: 200");
+		assertThat(this.begun).hasSize(201).endsWith("b1");
 		pass(300);
-		assertThat(output).containsOnlyOnce("gobridge.mqtt.max-busy-lanes");
+		assertThat(output).containsOnlyOnce("max-busy-lanes");
+	}
+
+	@Test
+	void shortWaitsCauseAWarningOnlyOnceTheyHaveFilledAMinute(CapturedOutput output) {
+		requestMany(3);
+		for (int lane = 0; lane < 12; lane++) {
+			assertThat(output).doesNotContain("max-busy-lanes");
+			pass(5);
+			request("a" + (lane + 3));
+			end("a" + lane);
+		}
+		assertThat(output).containsOnlyOnce("max-busy-lanes");
 	}
 
 	@Test
@@ -174,7 +188,7 @@ class LaneTurnsTests {
 	}
 
 	private Share session(String lane) {
-		return this.sessions.computeIfAbsent(lane.charAt(0), (name) -> this.turns.newShare());
+		return this.sessions.computeIfAbsent(lane.charAt(0), (name) -> this.turns.newShare(name.toString()));
 	}
 
 	private void requestMany(int lanes) {
