@@ -134,10 +134,19 @@ class ManySessionsTests {
 
 	@Test
 	void resilientSessionsLoseNothingInAKillAndADatabaseOutageUnderALimitOf1024Processes() throws Exception {
-		LimitedProcess limited = new LimitedProcess(1_024);
+		assertSurvivesAKillAndAnOutage("resilient", 1_024);
+	}
+
+	@Test
+	void replicatedSessionsLoseNothingInAKillAndADatabaseOutageUnderALimitOf2048Processes() throws Exception {
+		assertSurvivesAKillAndAnOutage("replicated", 2_048);
+	}
+
+	private void assertSurvivesAKillAndAnOutage(String preset, int limit) throws Exception {
+		LimitedProcess limited = new LimitedProcess(limit);
 		this.sites.add(SESSIONS, this.sites.broker.url(), "5");
 		try (ProcessPeaks peaks = new ProcessPeaks()) {
-			ChildProcess first = this.sites.start(limited, "resilient");
+			ChildProcess first = this.sites.start(limited, preset);
 			this.sites.awaitSessions(first, "present", SESSIONS);
 			peaks.watch(first);
 			this.sites.awaitSessions(first, "subscribed", SESSIONS);
@@ -147,7 +156,7 @@ class ManySessionsTests {
 
 			first.kill();
 			this.sites.burst(10 * SESSIONS, 128, SESSIONS);
-			ChildProcess second = this.sites.start(limited, "resilient");
+			ChildProcess second = this.sites.start(limited, preset);
 			this.sites.awaitSessions(second, "present", SESSIONS);
 			peaks.watch(second);
 			this.sites.awaitSessions(second, "subscribed", SESSIONS);
