@@ -118,7 +118,7 @@ final class StoreWorker {
 				return CompletableFuture.failedFuture(this.failures.closed());
 			}
 			if (this.thread == null) {
-				Thread worker = Threads.daemon("gobridge-mqtt-store", null, this::run);
+				Thread worker = Threads.detached("gobridge-mqtt-store", null, this::run);
 				Threads.start(worker);
 				this.thread = worker;
 			}

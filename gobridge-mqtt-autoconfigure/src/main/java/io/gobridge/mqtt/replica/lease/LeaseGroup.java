@@ -75,7 +75,7 @@ public final class LeaseGroup {
 	private volatile Map<Long, LeaseRow> lastRead = Map.of();
 
 	private final Executor followUps = Threads.pool(1, Duration.ofSeconds(1),
-			(task) -> Threads.daemon("gobridge-mqtt-lease-reports", null, task));
+			(task) -> Threads.detached("gobridge-mqtt-lease-reports", null, task));
 
 	/**
 	 * The variants of the {@link TrialWrites} that have succeeded: {@code true} with the

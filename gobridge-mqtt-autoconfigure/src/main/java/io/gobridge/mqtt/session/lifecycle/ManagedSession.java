@@ -484,8 +484,7 @@ public final class ManagedSession implements MqttSession {
 		}
 		quiesced.complete(null);
 		result.complete(null);
-		// Not on the thread for callers: a listener that never returns may hold it.
-		unanswered.forEach((request) -> request.completeExceptionally(stoppedException()));
+		unanswered.forEach((request) -> this.requests.fail(request, "Session '" + name() + "' was stopped"));
 	}
 
 	private ConnectionClosedException stoppedException() {
