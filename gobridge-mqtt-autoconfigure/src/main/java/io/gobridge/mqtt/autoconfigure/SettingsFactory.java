@@ -27,6 +27,7 @@ import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.runtime.ApplicationThreads;
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.MqttAuthenticator;
@@ -95,8 +96,9 @@ final class SettingsFactory {
 					"Set it to 1 or more, or to 0 for no limit.");
 		}
 		boolean unlimited = (limit != null) ? limit == 0 : virtualThreads;
+		// The check may block in the log, so it must not run on the timer itself.
 		return unlimited ? null : new LaneTurns(limit, SessionClock.SYSTEM,
-				CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run));
+				CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, CallerThreads.SHARED));
 	}
 
 	List<EngineSettings> configured() {
