@@ -329,7 +329,7 @@ public final class JdbcOutbox implements Outbox {
 	public CompletableFuture<Void> release() {
 		this.releases.incrementAndGet();
 		this.lastPosition = 0;
-		return this.store.update(this.lease::release);
+		return this.store.updateJointly(this.lease::release);
 	}
 
 	@Override
@@ -464,7 +464,7 @@ public final class JdbcOutbox implements Outbox {
 	}
 
 	private CompletableFuture<Void> takeOut(String statement, List<Object[]> rows) {
-		return this.store.submitJointly((template) -> template.batchUpdate(statement, rows))
+		return this.store.updateJointly((template) -> template.batchUpdate(statement, rows))
 			.thenRun(() -> this.records.addAndGet(-rows.size()));
 	}
 

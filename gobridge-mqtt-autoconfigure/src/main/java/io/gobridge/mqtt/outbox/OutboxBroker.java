@@ -46,10 +46,7 @@ public record OutboxBroker(BrokerSchema schema, String outbox, BrokerName broker
 		if (this.schema.isMissing()) {
 			return CompletableFuture.completedFuture(null);
 		}
-		return store.<@Nullable Void>submitJointly((sql) -> {
-			record(sql);
-			return null;
-		}).exceptionallyCompose((failure) -> {
+		return store.updateJointly(this::record).exceptionallyCompose((failure) -> {
 			SQLException cause = JdbcFailures.sqlException(failure);
 			return (cause != null && this.schema.explains(cause)) ? CompletableFuture.completedFuture(null)
 					: CompletableFuture.failedFuture(failure);

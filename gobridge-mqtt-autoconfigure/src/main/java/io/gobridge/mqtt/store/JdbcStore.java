@@ -115,6 +115,14 @@ public final class JdbcStore {
 		return this.joint.submit(operation);
 	}
 
+	/** Like {@link #submitJointly}, for an operation without a result. */
+	public CompletableFuture<Void> updateJointly(Consumer<JdbcTemplate> operation) {
+		return this.<@Nullable Void>submitJointly((template) -> {
+			operation.accept(template);
+			return null;
+		});
+	}
+
 	<T extends @Nullable Object> CompletableFuture<T> onExecutor(Supplier<T> operation) {
 		CompletableFuture<T> result = new CompletableFuture<>();
 		try {

@@ -70,6 +70,18 @@ class ContendedPoolTests {
 		assertThat(rival).isCompletedWithValue(false);
 	}
 
+	@Test
+	void theHoldOfARestartedSenderDoesNotOvertakeItsRelease() {
+		Outbox restarted = outbox("first");
+		restarted.hold();
+		restarted.release();
+		restarted.hold();
+		this.storeTasks.forEach(Runnable::run);
+		CompletableFuture<Boolean> rival = outbox("first").hold();
+		this.storeTasks.forEach(Runnable::run);
+		assertThat(rival).isCompletedWithValue(false);
+	}
+
 	private static CompletableFuture<?> read(Outbox outbox, int times) {
 		CompletableFuture<?> first = outbox.read(Set.of(), 1);
 		return (times == 1) ? first : first.thenCompose((none) -> read(outbox, times - 1));
