@@ -92,7 +92,7 @@ class RandomInboxTests {
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "H2, 15", "POSTGRESQL, 6", "MARIADB, 6" })
+	@CsvSource({ "H2, 15", "POSTGRESQL, 15", "MARIADB, 15" })
 	void failingCommitsAndStaleLeadersLoseNoMessage(DatabaseKind kind, int runs) {
 		Set<InboxEvent> faults = EnumSet.range(InboxEvent.FAILED_COMMIT, InboxEvent.LATE_COMMIT);
 		search(kind, true, InboxStep::onDatabase, runs, faults);

@@ -81,7 +81,8 @@ class ConnectionTrialOnMosquittoTests extends SiteFixture {
 			trial.apply("session.expiry", protocol.equals("5") ? "1s" : null).join();
 			device.publish("t/1", 1, "m50");
 			awaitMessages(51);
-			assertThat(live.snapshot().epoch()).isGreaterThan(epoch);
+			// A message can reach its handler before the snapshot shows its connection.
+			await().until(() -> live.snapshot().epoch() > epoch);
 			assertThat(live.snapshot().sessionsLost()).isZero();
 			instance.context().close();
 		}

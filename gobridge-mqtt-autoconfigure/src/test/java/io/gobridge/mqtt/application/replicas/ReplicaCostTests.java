@@ -99,6 +99,9 @@ class ReplicaCostTests extends ResourceFixture {
 		TappedReplica leader = replica(1).awaitLeading(1);
 		TappedReplica standby = replica(1).awaitReady();
 		sendAndAwait(2000);
+		// Lets the leader store its journal. Otherwise the standby repeats the last calls
+		// while it dials, and their requests are counted too.
+		awaitRenewals(2);
 		int dialled = this.dials.connectionCount();
 		standby.outsidePool.recordWhile(() -> this.dials.connectionCount() == dialled);
 
