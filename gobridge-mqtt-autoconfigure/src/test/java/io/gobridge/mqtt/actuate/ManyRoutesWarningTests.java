@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.actuate;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -61,10 +60,9 @@ class ManyRoutesWarningTests {
 	}
 
 	private ApplicationContextRunner application(int registries) {
-		ApplicationContextRunner runner = new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
-							MetricsAutoConfiguration.class, CompositeMeterRegistryAutoConfiguration.class))
+		ApplicationContextRunner runner = TestApplication
+			.runner(MqttMetricsAutoConfiguration.class, MetricsAutoConfiguration.class,
+					CompositeMeterRegistryAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=meters", "management.metrics.use-global-registry=false",
 					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.sessions.other.url=" + this.broker.url());
 		for (int i = 0; i < registries; i++) {

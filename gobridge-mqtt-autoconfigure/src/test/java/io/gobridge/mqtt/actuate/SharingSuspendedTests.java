@@ -3,13 +3,13 @@ package io.gobridge.mqtt.actuate;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -43,10 +41,9 @@ class SharingSuspendedTests {
 	@Test
 	void theEndpointAndAMeterShowThatSharingIsSuspended(@TempDir Path folder) {
 		JdbcTransactionManager manager = new JdbcTransactionManager(DatabaseKind.H2.createEmpty());
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttEndpointAutoConfiguration.class,
-							MetricsAutoConfiguration.class, MqttMetricsAutoConfiguration.class))
+		TestApplication
+			.runner(MqttEndpointAutoConfiguration.class, MetricsAutoConfiguration.class,
+					MqttMetricsAutoConfiguration.class)
 			.withBean(SimpleMeterRegistry.class)
 			.withBean(JdbcTransactionManager.class, () -> manager)
 			.withBean(Readings.class, () -> new Readings(new TransactionTemplate(manager)))

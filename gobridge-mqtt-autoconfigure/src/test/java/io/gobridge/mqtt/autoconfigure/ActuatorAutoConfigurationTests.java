@@ -18,6 +18,7 @@ import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -69,13 +70,12 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 class ActuatorAutoConfigurationTests {
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class,
-				MqttHealthAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
+	private final ApplicationContextRunner contextRunner = TestApplication
+		.runner(JacksonAutoConfiguration.class, MqttHealthAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
 				MqttEndpointAutoConfiguration.class, MqttObservationAutoConfiguration.class,
 				EndpointAutoConfiguration.class, JacksonEndpointAutoConfiguration.class,
 				HealthContributorAutoConfiguration.class, HealthContributorRegistryAutoConfiguration.class,
-				HealthEndpointAutoConfiguration.class, MetricsAutoConfiguration.class))
+				HealthEndpointAutoConfiguration.class, MetricsAutoConfiguration.class)
 		.withPropertyValues("gobridge.mqtt.client-id=watched", "gobridge.mqtt.url=mqtt://127.0.0.1:9",
 				"gobridge.mqtt.reconnect.initial-delay=50ms", "management.endpoints.web.exposure.include=mqtt",
 				"management.endpoints.jmx.exposure.include=mqtt", "spring.jmx.enabled=true",
@@ -94,9 +94,7 @@ class ActuatorAutoConfigurationTests {
 				.doesNotHaveBean(MqttEndpoint.class)
 				.doesNotHaveBean("mqttHealthContributor")
 				.doesNotHaveBean(ReceiveObservations.class));
-		new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class,
-					MqttHealthAutoConfiguration.class, MqttMetricsAutoConfiguration.class))
+		TestApplication.runner(MqttHealthAutoConfiguration.class, MqttMetricsAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.client-id=watched", "gobridge.mqtt.url=mqtt://127.0.0.1:9")
 			.withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterRegistry.class))
 			.run((context) -> assertThat(context).hasNotFailed()

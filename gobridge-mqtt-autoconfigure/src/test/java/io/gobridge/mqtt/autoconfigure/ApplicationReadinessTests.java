@@ -1,15 +1,14 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -25,7 +24,7 @@ class ApplicationReadinessTests {
 
 	@Test
 	void aContextThatSpringBootHasNotStartedIsReadyWhenItIsRefreshed() {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withPropertyValues("spring.application.name=ready", "gobridge.mqtt.url=mqtt://127.0.0.1:1",
 					"gobridge.mqtt.session.mode=ephemeral")
 			.run((context) -> assertThat(context.getBean(SessionEngines.class).all()).hasSize(1)

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Map;
 
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
 
@@ -16,8 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class BareZeroTests {
 
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner runner = TestApplication.runner()
 		.withPropertyValues("gobridge.mqtt.url=tcp://127.0.0.1:1", "gobridge.mqtt.client-id=zero",
 				"gobridge.mqtt.auto-startup=false");
 

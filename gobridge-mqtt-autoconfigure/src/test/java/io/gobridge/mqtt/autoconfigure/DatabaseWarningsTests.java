@@ -8,6 +8,7 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -93,9 +93,7 @@ class DatabaseWarningsTests {
 	}
 
 	private void start(String keys, Supplier<DataSource> pool) {
-		ApplicationContextRunner application = new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		ApplicationContextRunner application = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=tcp://127.0.0.1:" + Ports.free(),
 					"gobridge.mqtt.auto-startup=false", "gobridge.mqtt.jdbc.initialize-schema=never",
 					"gobridge.mqtt.store.path=" + this.directory)

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.application.Analyses;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -45,9 +45,8 @@ class ExclusiveConfigurationTests {
 
 	private static final DataSource DATABASE = TestDatabase.h2();
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
-				DataSourceTransactionManagerAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication
+		.runner(MqttJdbcAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class)
 		.withBean(DataSource.class, () -> DATABASE)
 		// Nobody listens there, and who leads is not for the broker to say.
 		.withPropertyValues("gobridge.mqtt.client-id=plant", "gobridge.mqtt.url=mqtt://127.0.0.1:9",

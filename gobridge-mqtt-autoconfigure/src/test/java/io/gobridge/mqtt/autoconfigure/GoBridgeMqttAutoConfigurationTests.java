@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.gobridge.mqtt.application.Analyses;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -19,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -41,8 +41,7 @@ class GoBridgeMqttAutoConfigurationTests {
 
 	private static final String NOWHERE = "mqtt://127.0.0.1:9";
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner(JacksonAutoConfiguration.class)
 		.withPropertyValues("spring.application.name=app");
 
 	private final ApplicationContextRunner nowhere = this.contextRunner

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.autoconfigure;
 
 import java.util.List;
 
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.BatchRollback;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
@@ -11,7 +12,6 @@ import io.gobridge.mqtt.route.RouteRegistration;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -26,8 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class InterceptorConfigurationTests {
 
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner runner = TestApplication.runner()
 		.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=tcp://127.0.0.1:1883",
 				"gobridge.mqtt.auto-startup=false");
 

@@ -21,6 +21,7 @@ import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -42,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -78,8 +78,7 @@ class LifecycleTests {
 	private static final Responder RECEIVE_MAXIMUM_1 = Responder
 		.connack(Packets.connack().with(Property.RECEIVE_MAXIMUM, 1).build());
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner()
 		.withPropertyValues("gobridge.mqtt.client-id=lifecycle", "gobridge.mqtt.session.mode=ephemeral");
 
 	@Test

@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -11,7 +12,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -68,8 +68,7 @@ class MissingInboxWarningTests {
 	}
 
 	private static ApplicationContextRunner application(String... keys) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=meters", "gobridge.mqtt." + URL,
 					"gobridge.mqtt.auto-startup=false")
 			.withPropertyValues(Stream.of(keys).map("gobridge.mqtt."::concat).toArray(String[]::new));

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.integration.SessionClientHints;
 import io.gobridge.mqtt.publish.MqttOperations;
@@ -9,7 +10,6 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -24,9 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MqttIntegrationAutoConfigurationTests {
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttIntegrationAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication
+		.runner(MqttIntegrationAutoConfiguration.class)
 		.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:1", "gobridge.mqtt.session.mode=ephemeral",
 				"gobridge.mqtt.client-id=managed");
 

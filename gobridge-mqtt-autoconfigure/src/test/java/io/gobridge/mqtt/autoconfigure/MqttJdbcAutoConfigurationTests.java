@@ -18,6 +18,7 @@ import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.deadletter.DormantDeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcClientAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
@@ -61,10 +61,9 @@ class MqttJdbcAutoConfigurationTests {
 	@SuppressWarnings("NullAway.Init")
 	private Path temporary;
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
-				DataSourceAutoConfiguration.class, JdbcTemplateAutoConfiguration.class,
-				JdbcClientAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication
+		.runner(MqttJdbcAutoConfiguration.class, DataSourceAutoConfiguration.class, JdbcTemplateAutoConfiguration.class,
+				JdbcClientAutoConfiguration.class)
 		.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=" + URL,
 				"spring.datasource.generate-unique-name=true");
 
@@ -100,9 +99,7 @@ class MqttJdbcAutoConfigurationTests {
 				.doesNotHaveBean(MqttSchemaInitializer.class);
 			assertThat(tables(context)).isEmpty();
 		});
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class))
+		TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=" + URL)
 			.withClassLoader(new FilteredClassLoader("org.springframework.jdbc", "org.springframework.boot.jdbc"))
 			.run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(DataSource.class));

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.engine.DeliveryContextAccessor;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishContext;
 import io.gobridge.mqtt.publish.MqttPublishObservationConvention;
@@ -26,9 +27,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class MqttObservationAutoConfigurationTests {
 
-	private final ApplicationContextRunner withoutRegistry = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttObservationAutoConfiguration.class))
+	private final ApplicationContextRunner withoutRegistry = TestApplication
+		.runner(MqttObservationAutoConfiguration.class)
 		.withPropertyValues("gobridge.mqtt.client-id=observed", "gobridge.mqtt.session.mode=ephemeral",
 				"gobridge.mqtt.url=mqtt://127.0.0.1:1");
 

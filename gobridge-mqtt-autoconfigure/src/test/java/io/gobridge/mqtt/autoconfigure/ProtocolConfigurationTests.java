@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.application.Analyses;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.InvalidRouteException;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -12,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -25,8 +25,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class ProtocolConfigurationTests {
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner()
 		.withPropertyValues("spring.application.name=app", "gobridge.mqtt.auto-startup=false");
 
 	@ParameterizedTest

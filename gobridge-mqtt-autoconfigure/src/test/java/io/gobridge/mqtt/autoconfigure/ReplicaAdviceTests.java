@@ -7,6 +7,7 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -35,8 +36,7 @@ class ReplicaAdviceTests {
 	Path directory;
 
 	private ApplicationContextRunner application(String keys) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withInitializer((context) -> RandomValuePropertySource.addToEnvironment(context.getEnvironment()))
 			.withPropertyValues("HOSTNAME=fleet-7d4b9.example", "spring.application.name=fleet",
 					"gobridge.mqtt.url=tcp://127.0.0.1:" + Ports.free(), "gobridge.mqtt.auto-startup=false",

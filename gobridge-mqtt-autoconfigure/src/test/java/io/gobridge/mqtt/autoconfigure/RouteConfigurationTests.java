@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.application.Analyses;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttFailureHandler;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -33,8 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RouteConfigurationTests {
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner()
 		.withPropertyValues("spring.application.name=app", "gobridge.mqtt.auto-startup=false")
 		.withBean("meters", Meters.class);
 

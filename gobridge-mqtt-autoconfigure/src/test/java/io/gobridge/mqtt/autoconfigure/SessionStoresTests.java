@@ -17,10 +17,11 @@ import io.gobridge.mqtt.engine.DeadLetterStorage;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionMode;
-import io.gobridge.mqtt.store.ChildProcess;
 import io.gobridge.mqtt.store.FileAssumptions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.mockito.Mockito;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -49,8 +49,7 @@ class SessionStoresTests {
 	@SuppressWarnings("NullAway.Init")
 	private Path temporary;
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 		.withPropertyValues("gobridge.mqtt.client-id=kept", "gobridge.mqtt.url=mqtt://127.0.0.1:9");
 
 	@Test

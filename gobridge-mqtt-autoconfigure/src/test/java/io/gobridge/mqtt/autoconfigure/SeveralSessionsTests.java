@@ -9,6 +9,7 @@ import io.gobridge.mqtt.application.Analyses;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -47,8 +47,7 @@ class SeveralSessionsTests {
 
 	@BeforeEach
 	void configure() {
-		this.runner = new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		this.runner = TestApplication.runner()
 			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.store.path=" + this.store);
 	}
 

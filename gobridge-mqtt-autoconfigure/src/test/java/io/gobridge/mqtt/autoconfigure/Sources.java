@@ -7,7 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
+import io.gobridge.mqtt.harness.TestApplication;
+
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
@@ -31,8 +32,7 @@ final class Sources {
 	 * connect, since only its configuration is of interest.
 	 */
 	static ApplicationContextRunner application(PropertySource<?>... sources) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.auto-startup=false")
 			.withInitializer((context) -> {
 				MutablePropertySources all = context.getEnvironment().getPropertySources();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 
 /**
  * A process that answers one line with another.

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.StoreException.Kind;

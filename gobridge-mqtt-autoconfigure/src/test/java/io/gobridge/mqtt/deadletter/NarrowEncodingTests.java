@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
@@ -19,6 +18,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
 import io.gobridge.mqtt.engine.inventory.RecordGroup;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
@@ -49,8 +49,6 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -113,9 +111,7 @@ class NarrowEncodingTests {
 	@Test
 	void aDeadLetterIsRedrivenToItsExactTopic() {
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(DataSource.class, () -> this.database)
 				.withBean(Routes.class)
 				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.dead-letter.store=jdbc",

@@ -16,6 +16,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,13 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
-
-import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.store.ChildProcess;
-import io.gobridge.mqtt.store.EnabledIfPostgreSql;
-import io.gobridge.mqtt.store.PostgreSql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

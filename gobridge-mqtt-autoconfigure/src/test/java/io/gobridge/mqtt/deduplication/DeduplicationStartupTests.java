@@ -11,14 +11,31 @@ import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.integration.MqttRouteMessageProducer;
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.InvalidRouteException;
+import io.gobridge.mqtt.route.MqttHandler;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.method.Settled;
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import kotlin.coroutines.Continuation;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Mono;
+
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -36,24 +53,6 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import reactor.core.publisher.Mono;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.broker.Ports;
-import io.gobridge.mqtt.integration.MqttRouteMessageProducer;
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.BareDelivery;
-import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.InvalidRouteException;
-import io.gobridge.mqtt.route.MqttHandler;
-import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.route.MqttRouteDefinition;
-import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.route.method.Settled;
-import io.gobridge.mqtt.store.DatabaseKind;
-import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -65,8 +64,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  */
 class DeduplicationStartupTests {
 
-	private final ApplicationContextRunner bare = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner bare = TestApplication.runner(JacksonAutoConfiguration.class)
 		.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(),
 				"gobridge.mqtt.auto-startup=false");
 

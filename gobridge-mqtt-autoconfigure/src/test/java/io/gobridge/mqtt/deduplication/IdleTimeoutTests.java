@@ -13,13 +13,13 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -35,7 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -60,8 +59,7 @@ class IdleTimeoutTests {
 	Path directory;
 
 	private ApplicationContextRunner application(String url) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=counter", "gobridge.mqtt.url=" + url,
 					"gobridge.mqtt.store.path=" + this.directory, "gobridge.mqtt.route.retry.initial-interval=1ms",
 					"gobridge.mqtt.jdbc.initialize-schema=always");

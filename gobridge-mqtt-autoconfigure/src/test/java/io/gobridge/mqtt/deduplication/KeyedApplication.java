@@ -10,20 +10,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,9 +54,7 @@ public final class KeyedApplication {
 	public static List<String> deliver(DataSource database, List<String> topics, String... properties) {
 		List<String> handled = new ArrayList<>();
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(JacksonAutoConfiguration.class)
 				.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database))
 				.withBean(KeyedApplication.class)
 				.withPropertyValues("spring.application.name=billing", "gobridge.mqtt.url=" + broker.url(),

@@ -8,15 +8,8 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
@@ -25,6 +18,12 @@ import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.method.Settled;
+
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /** Calls the routes of an application that de-duplicates, without a broker. */
 final class KeyedRoutes {
@@ -38,9 +37,7 @@ final class KeyedRoutes {
 	}
 
 	static ApplicationContextRunner application() {
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner(JacksonAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(),
 					"gobridge.mqtt.auto-startup=false", "gobridge.mqtt.jdbc.initialize-schema=always");
 	}

@@ -11,6 +11,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.message.Acknowledgment;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,30 +36,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.messaging.handler.annotation.SendTo;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.TcpTap;
-import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
-import io.gobridge.mqtt.deadletter.DeadLetterStore;
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.publish.MqttTemplate;
-import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
-import io.gobridge.mqtt.session.lifecycle.ManagedSession;
-import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -205,8 +203,7 @@ class ReplyAtStopTests {
 
 	private ApplicationContextRunner application(boolean inbox) {
 		// A short drain timeout, since each stop uses all of it.
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=responder", "gobridge.mqtt.url=" + this.tap.url(),
 					"gobridge.mqtt.client-id=responder", "gobridge.mqtt.store.path=" + this.directory,
 					"gobridge.mqtt.inbox.enabled=" + inbox, "gobridge.mqtt.shutdown.drain-timeout=200ms")

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 
 import io.github.resilience4j.retry.annotation.Retry;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
@@ -28,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -56,9 +54,7 @@ class RetryAnnotationTests {
 	@Test
 	void theStartWarnsOnceOfEachHandlerWhoseFailedAttemptWouldCommit(CapturedOutput output) {
 		DataSource database = DatabaseKind.H2.createEmpty();
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(),
 					"gobridge.mqtt.auto-startup=false", "spring.application.name=meters")
 			.withBean(DataSource.class, () -> database)

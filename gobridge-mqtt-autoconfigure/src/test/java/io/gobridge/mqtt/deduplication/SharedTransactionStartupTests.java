@@ -5,8 +5,8 @@ import java.util.function.UnaryOperator;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.integration.MqttRouteMessageProducer;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -19,7 +19,6 @@ import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -38,8 +37,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Tag("slow")
 class SharedTransactionStartupTests {
 
-	private final ApplicationContextRunner bare = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner bare = TestApplication.runner()
 		.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(), "gobridge.mqtt.auto-startup=false",
 				"spring.application.name=meters", "gobridge.mqtt.jdbc.initialize-schema=never");
 

@@ -5,16 +5,6 @@ import java.util.concurrent.CompletableFuture;
 
 import javax.sql.DataSource;
 
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.messaging.handler.annotation.SendTo;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
@@ -22,11 +12,19 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.messaging.handler.annotation.SendTo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -50,8 +48,7 @@ class UnsentReplyTests {
 				TestClient peer = TestClient.connect(broker.port());
 				TcpTap tap = TcpTap.to(broker.port())) {
 			// Shorten the timeout that this variant of the test has to wait for.
-			ApplicationContextRunner application = new ApplicationContextRunner()
-				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			ApplicationContextRunner application = TestApplication.runner()
 				.withPropertyValues("spring.application.name=responder", "gobridge.mqtt.url=" + tap.url(),
 						"gobridge.mqtt.client-id=responder", "gobridge.mqtt.store.path=" + this.store,
 						"gobridge.mqtt.inbox.enabled=true",

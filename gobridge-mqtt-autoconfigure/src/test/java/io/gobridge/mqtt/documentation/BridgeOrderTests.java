@@ -7,23 +7,19 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttFailureHandler;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -51,7 +47,7 @@ class BridgeOrderTests {
 			AtomicBoolean timedOut = new AtomicBoolean();
 			// Shortens the publish timeout, which is 30 s by default, and the reconnect
 			// delays.
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withClassLoader(recipe)
 				.withBean(recipe.loadClass(Recipe.PACKAGE + ".Forwarder"))
 				.withBean(MqttFailureHandler.class, () -> (failure) -> {

@@ -3,9 +3,9 @@ package io.gobridge.mqtt.documentation;
 import java.nio.file.Path;
 import java.util.Map;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.MqttSession;
@@ -13,8 +13,6 @@ import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -45,7 +43,7 @@ class EnvironmentCredentialsTests {
 	@EnabledIfMosquitto
 	void theNextConnectionUsesTheRefreshedPassword(@TempDir Path store) {
 		try (MosquittoBroker broker = MosquittoBroker.builder().user("meter", "first").start()) {
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withUserConfiguration(Credentials.class)
 				.withInitializer((context) -> context.getEnvironment().getPropertySources().addLast(secrets("first")))
 				.withPropertyValues("spring.application.name=refresh", "gobridge.mqtt.store.path=" + store,

@@ -17,7 +17,6 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -28,6 +27,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.documentation.ReadingForwarder.Answer;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.session.MqttSession;
@@ -274,9 +274,7 @@ class FailureRecipeTests {
 
 	/** Returns an application with a shortened reconnect delay. */
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner(JacksonAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=recipe", "gobridge.mqtt.url=" + this.tap.url(),
 					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.reconnect.initial-delay=50ms");
 	}

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.actuate.TimerDescriptions;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttPublishObservationConvention;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -65,9 +65,7 @@ class MetersPageTests {
 	/** Tags whose values depend on the application, or are known from MQTT. */
 	private static final Set<String> OPEN_TAGS = Set.of("route", "reason.code");
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner(MqttMetricsAutoConfiguration.class)
 		.withBean(MeterRegistry.class, SimpleMeterRegistry::new)
 		// Nobody listens there, and no connection is needed to have meters.
 		.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:1");

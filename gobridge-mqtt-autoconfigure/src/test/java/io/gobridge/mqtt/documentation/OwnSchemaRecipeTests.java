@@ -8,11 +8,11 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
@@ -23,11 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -94,10 +92,9 @@ class OwnSchemaRecipeTests extends PresetFixture {
 	 */
 	private void run(String applicationUrl, String... keys) {
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient device = TestClient.connect(broker.port())) {
-			new ApplicationContextRunner()
-				.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class,
-						DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
-						MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication
+				.runner(JacksonAutoConfiguration.class, DataSourceAutoConfiguration.class,
+						DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class)
 				.withBean(Readings.class)
 				.withPropertyValues("spring.application.name=meters", "spring.datasource.url=" + applicationUrl,
 						"spring.datasource.username=" + this.user, "DATABASE_PASSWORD=unchecked",

@@ -11,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
@@ -31,9 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -85,9 +83,7 @@ class ReadingBatchTests {
 
 	private void store(MosquittoBroker broker, DataSource dataSource, Class<?> handler) {
 		JdbcTemplate jdbc = new JdbcTemplate(dataSource);
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner(JacksonAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.dead-letter.store=none",
 					"gobridge.mqtt.client-id=" + handler.getSimpleName(), "gobridge.mqtt.route.retry.max-retries=0")
 			.withBean(DataSource.class, () -> dataSource)

@@ -15,21 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.mockito.MockedStatic;
-
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.jdbc.core.JdbcTemplate;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionError;
@@ -37,6 +26,14 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.SkippingLoop;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.mockito.MockedStatic;
+
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -100,9 +97,7 @@ class ReadmeBrokerOutageTests {
 			pool.setDataSource(database.dataSource());
 			JdbcTemplate jdbc = new JdbcTemplate(pool);
 			jdbc.execute("create table reading (site text not null, celsius double precision not null)");
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(JacksonAutoConfiguration.class)
 				.withPropertyValues(readme("properties").lines().toArray(String[]::new))
 				.withPropertyValues("gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.store.path=" + this.folder.resolve("store-" + minutes))

@@ -14,7 +14,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.AfterAll;

@@ -5,8 +5,8 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.transport.DialWarmUp;
@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -35,7 +33,7 @@ class RehearsalTests {
 			throws Exception {
 		try (ServerSocket broker = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 			String url = "mqtt://127.0.0.1:" + broker.getLocalPort();
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=spare",
 						"gobridge.mqtt.url=" + url, "gobridge.mqtt.store.path=" + store,
 						"gobridge.mqtt.auto-startup=false")
@@ -54,7 +52,7 @@ class RehearsalTests {
 
 	@Test
 	void aClusterIsRehearsedToo(@TempDir Path store, @TempDir Path temporary) {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=spare",
 					"gobridge.mqtt.url=mqtt://127.0.0.1:%d,mqtt://127.0.0.1:%d".formatted(Ports.free(), Ports.free()),
 					"gobridge.mqtt.cluster-id=plant", "gobridge.mqtt.store.path=" + store,

@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttIntegrationAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.session.MqttSession;
@@ -33,8 +33,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.IntegrationMessageHeaderAccessor;
 import org.springframework.integration.StaticMessageHeaderAccessor;
@@ -229,9 +227,7 @@ class AsyncFlowFailureTests {
 
 	private void run(Function<ApplicationContext, IntegrationFlow> flow, int expectedDeadLetters) {
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient peer = TestClient.connect(broker.port())) {
-			new ApplicationContextRunner()
-				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class,
-						MqttIntegrationAutoConfiguration.class))
+			TestApplication.runner(MqttIntegrationAutoConfiguration.class)
 				.withUserConfiguration(MqttFlowTests.Integration.class)
 				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.client-id=orders",
 						"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.integration.manual-acks=true",

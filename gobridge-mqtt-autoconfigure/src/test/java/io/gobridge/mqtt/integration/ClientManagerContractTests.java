@@ -15,15 +15,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.gobridge.mqtt.autoconfigure.MqttIntegrationAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -38,18 +38,17 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.eclipse.paho.mqttv5.client.IMqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
@@ -125,10 +124,9 @@ abstract class ClientManagerContractTests {
 	}
 
 	private ApplicationContextRunner runner(String clientId, Class<?> flows) {
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttIntegrationAutoConfiguration.class,
-							MqttMetricsAutoConfiguration.class, MqttObservationAutoConfiguration.class))
+		return TestApplication
+			.runner(MqttIntegrationAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
+					MqttObservationAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.url=" + url(), "gobridge.mqtt.client-id=" + clientId,
 					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.route.retry.initial-interval=1ms",
 					"gobridge.mqtt.reconnect.initial-delay=20ms", "gobridge.mqtt.reconnect.max-delay=100ms",

@@ -7,10 +7,10 @@ import java.util.Objects;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -82,9 +81,8 @@ class RedisLeaderTests {
 	}
 
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class,
-					MqttJdbcAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class))
+		return TestApplication
+			.runner(MqttJdbcAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class)
 			.withBean(DataSource.class, () -> TestDatabase.h2())
 			.withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", this.port))
 			.withUserConfiguration(Locks.class)

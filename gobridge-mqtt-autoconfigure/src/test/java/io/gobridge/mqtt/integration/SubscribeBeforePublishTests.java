@@ -3,13 +3,13 @@ package io.gobridge.mqtt.integration;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttIntegrationAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -52,9 +51,7 @@ class SubscribeBeforePublishTests {
 	}
 
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttIntegrationAutoConfiguration.class))
+		return TestApplication.runner(MqttIntegrationAutoConfiguration.class)
 			.withUserConfiguration(Adapter.class)
 			.withPropertyValues("gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.client-id=ordered",
 					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.reconnect.initial-delay=10ms",

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
@@ -30,8 +30,6 @@ import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.messaging.converter.StringMessageConverter;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,7 +108,7 @@ class OutboxMemoryTests {
 	@Test
 	void theKeysReachTheOutbox(@TempDir Path directory) {
 		this.outbox.storing = new CompletableFuture<>();
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withBean(OutboxDecorator.class, () -> (session, embedded) -> this.outbox)
 			.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.auto-startup=false",
 					"gobridge.mqtt.url=mqtt://127.0.0.1:1", "gobridge.mqtt.store.path=" + directory,

@@ -10,8 +10,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.json.CborPayloadFormat;
@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.cbor.CBORMapper;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.ParameterizedTypeReference;
@@ -52,8 +51,7 @@ class ContentTypeTests {
 	private static final PayloadApplication APPLICATION = new PayloadApplication(List.of(Choosing.class, ByLabel.class),
 			"spring.jackson.property-naming-strategy=SNAKE_CASE");
 
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner runner = TestApplication.runner()
 		.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:1", "gobridge.mqtt.session.mode=ephemeral",
 				"gobridge.mqtt.auto-startup=false");
 

@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -21,6 +20,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.TestDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import org.junit.jupiter.api.Tag;
@@ -33,8 +33,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.aop.AfterReturningAdvice;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -77,9 +75,7 @@ class MissingPrivilegeTests {
 
 		};
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient device = TestClient.connect(broker.port())) {
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class))
+			TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(DataSource.class, () -> lossy)
 				.withBean(Handler.class)
 				.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.preset=resilient",

@@ -4,10 +4,10 @@ import java.util.UUID;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -32,8 +31,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class OtherSchemaTests {
 
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class))
+	private final ApplicationContextRunner runner = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 		.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(),
 				"gobridge.mqtt.jdbc.initialize-schema=never");
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,8 +18,6 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,7 +64,7 @@ class ReleasedDirectoryTests {
 
 	private void run(Runnable expectation) {
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withBean(Meters.class, () -> this.meters)
 				.withPropertyValues("spring.application.name=Zähler 1", "gobridge.mqtt.client-id=meters",
 						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.store.path=" + this.store,

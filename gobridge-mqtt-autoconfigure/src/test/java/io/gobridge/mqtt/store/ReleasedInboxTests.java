@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -22,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
@@ -44,7 +42,7 @@ class ReleasedInboxTests {
 		FileSystemUtils.copyRecursively(Path.of("src/test/resources/released-data", release, "inbox"),
 				store.resolve("inbox"));
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withBean(Routes.class)
 				.withPropertyValues("spring.application.name=billing", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.store.path=" + store, "gobridge.mqtt.inbox.enabled=true",

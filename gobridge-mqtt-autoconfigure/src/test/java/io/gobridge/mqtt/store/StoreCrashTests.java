@@ -6,6 +6,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,6 @@
 package io.gobridge.mqtt.testcontainers;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,6 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.hivemq.HiveMQContainer;
 import org.testcontainers.utility.DockerImageName;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.testcontainers.context.ImportTestcontainers;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
@@ -26,9 +25,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MqttContainerConnectionDetailsFactoryTests {
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(ServiceConnectionAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication
+		.runner(ServiceConnectionAutoConfiguration.class)
 		.withPropertyValues("spring.application.name=app", "gobridge.mqtt.auto-startup=false",
 				"gobridge.mqtt.url=mqtt://production.invalid");
 

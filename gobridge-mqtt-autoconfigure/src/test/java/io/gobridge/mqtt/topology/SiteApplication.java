@@ -6,9 +6,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -48,8 +48,7 @@ final class SiteApplication {
 	}
 
 	private ApplicationContextRunner runner(String deduplicateBy) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withBean(MqttTopologyProvider.class, () -> (topology) -> provide(topology, deduplicateBy))
 			.withPropertyValues("spring.application.name=sites", "gobridge.mqtt.route.retry.max-retries=0");
 	}

@@ -3,6 +3,16 @@ package io.gobridge.mqtt.transaction;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.PostgreSql;
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactory;
 import org.junit.jupiter.api.Tag;
@@ -12,25 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 import reactor.core.publisher.Mono;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.r2dbc.connection.R2dbcTransactionManager;
 import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
-import io.gobridge.mqtt.store.EnabledIfPostgreSql;
-import io.gobridge.mqtt.store.PostgreSql;
 
 import static org.awaitility.Awaitility.await;
 
@@ -52,7 +49,7 @@ class ReactiveReadOnlyTests {
 			new JdbcTemplate(database.dataSource()).execute("create table item (id int)");
 			ConnectionFactory connections = ConnectionFactories.get("r2dbc:postgresql://app@127.0.0.1:"
 					+ ((PGSimpleDataSource) database.dataSource()).getPortNumbers()[0] + "/postgres");
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withUserConfiguration(Transactions.class)
 				.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.store.path=" + folder, "gobridge.mqtt.inbox.enabled=true",

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
 import io.gobridge.mqtt.broker.TcpTap;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 
 /**
  * The scenarios of the burst tests: many messages at once, in some cases with a fault.

@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
 import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.awaitility.Awaitility;
 import org.postgresql.ds.PGSimpleDataSource;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;

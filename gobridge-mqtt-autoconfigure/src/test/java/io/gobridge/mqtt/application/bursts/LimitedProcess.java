@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 
 import io.gobridge.mqtt.broker.Ports;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 
 import org.springframework.util.FileSystemUtils;
 

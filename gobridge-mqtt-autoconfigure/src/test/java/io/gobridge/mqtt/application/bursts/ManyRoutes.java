@@ -14,7 +14,7 @@ import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestBroker;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;

@@ -13,7 +13,7 @@ import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 

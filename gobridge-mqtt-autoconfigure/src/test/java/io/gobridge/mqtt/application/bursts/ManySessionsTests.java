@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -9,9 +9,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedProxy;
 import io.gobridge.mqtt.broker.TestCertificates;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
@@ -112,8 +111,7 @@ class AlpnTests {
 	}
 
 	private static ApplicationContextRunner application(SSLServerSocket listener, String... settings) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner(SslAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=alpn", "gobridge.mqtt.ssl.bundle=mqtt",
 					"gobridge.mqtt.url=mqtts://127.0.0.1:" + listener.getLocalPort(),
 					"spring.ssl.bundle.pem.mqtt.truststore.certificate=file:" + certificates.authority())

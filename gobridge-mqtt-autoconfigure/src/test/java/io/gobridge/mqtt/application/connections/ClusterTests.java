@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -24,6 +23,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
@@ -279,8 +279,7 @@ class ClusterTests {
 	}
 
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withBean(Application.class, () -> this.application)
 			.withPropertyValues("gobridge.mqtt.client-id=" + this.id, "gobridge.mqtt.store.path=" + this.folder,
 					"topic=" + this.id + "/in");

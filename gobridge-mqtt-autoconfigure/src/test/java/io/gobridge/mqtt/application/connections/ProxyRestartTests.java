@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TestCertificates;
 import io.gobridge.mqtt.broker.Tinyproxy;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.SessionState;
@@ -22,9 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,9 +58,7 @@ class ProxyRestartTests {
 				Tinyproxy proxy = Tinyproxy.run("BasicAuth plant s3cret");
 				PlainClient peer = PlainClient.connect(broker.port())) {
 			peer.subscribe("echo", 1);
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(SslAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(SslAutoConfiguration.class)
 				.withBean(Echo.class)
 				.withPropertyValues("spring.application.name=proxied", "gobridge.mqtt.store.path=" + this.folder,
 						"gobridge.mqtt.url=" + scheme + "://127.0.0.1:" + broker.tlsPort(),

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocketFactory;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -24,6 +23,7 @@ import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.ScriptedProxy;
 import io.gobridge.mqtt.broker.TestCertificates;
 import io.gobridge.mqtt.broker.Tinyproxy;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.Retirements;
@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.AdditionalAnswers;
 import org.mockito.Mockito;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
@@ -322,8 +321,7 @@ class ProxyTests {
 
 	private static ApplicationContextRunner application(String scheme, String... settings) {
 		boolean tls = scheme.equals("mqtts") || scheme.equals("wss");
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner(SslAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=" + UUID.randomUUID(), "gobridge.mqtt.session.fail-fast=true",
 					"gobridge.mqtt.url=" + scheme + "://" + HOST + ":" + port(scheme),
 					"spring.ssl.bundle.pem.mqtt.truststore.certificate=file:" + certificates.authority())

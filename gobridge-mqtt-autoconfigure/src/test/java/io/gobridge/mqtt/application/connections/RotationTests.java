@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestCertificates;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
@@ -27,9 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -70,9 +68,7 @@ class RotationTests {
 							.applySimpleAuth())) {
 			AtomicInteger password = new AtomicInteger();
 			MqttCredentialsProvider credentials = () -> new MqttCredentials("meter", "password-" + password.get());
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(SslAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(SslAutoConfiguration.class)
 				.withBean(Readings.class)
 				.withBean(MqttCredentialsProvider.class, () -> credentials)
 				.withPropertyValues("spring.application.name=rotation", "gobridge.mqtt.store.path=" + this.folder,

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.application.Engines;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionProtocol;
-import io.gobridge.mqtt.store.ChildProcess;
 
 /**
  * A process that handles messages and writes down which, to be killed at any time. Every

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
@@ -124,9 +123,7 @@ class DrainTests {
 	}
 
 	private ApplicationContextRunner application(String... settings) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class,
-					MqttEndpointAutoConfiguration.class, EndpointAutoConfiguration.class))
+		return TestApplication.runner(MqttEndpointAutoConfiguration.class, EndpointAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=meters",
 					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.store.path=" + this.store,
 					"management.endpoints.web.exposure.include=mqtt")

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.store.ChildProcess;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

@@ -12,19 +12,19 @@ import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TopicVariable;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
-import io.gobridge.mqtt.store.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -39,7 +39,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -122,10 +121,9 @@ class BrokenMeterTests {
 	}
 
 	private static ApplicationContextRunner application(String url, String store) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class,
-					MqttMetricsAutoConfiguration.class, MqttEndpointAutoConfiguration.class,
-					EndpointAutoConfiguration.class, MetricsAutoConfiguration.class))
+		return TestApplication
+			.runner(MqttMetricsAutoConfiguration.class, MqttEndpointAutoConfiguration.class,
+					EndpointAutoConfiguration.class, MetricsAutoConfiguration.class)
 			.withBean(SimpleMeterRegistry.class)
 			.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=meters",
 					"gobridge.mqtt.url=" + url, "gobridge.mqtt.store.path=" + store,

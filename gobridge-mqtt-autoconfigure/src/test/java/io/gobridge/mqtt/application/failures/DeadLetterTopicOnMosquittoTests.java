@@ -8,12 +8,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
@@ -23,10 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -45,9 +43,7 @@ class DeadLetterTopicOnMosquittoTests {
 	Path folder;
 
 	private void run(MosquittoBroker broker, PacketTap tap, Body body) {
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner(JacksonAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.url=" + tap.url(), "gobridge.mqtt.client-id=me",
 					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.dead-letter.store=topic",
 					"gobridge.mqtt.dead-letter.topic=dead", "gobridge.mqtt.route.retry.max-retries=0")

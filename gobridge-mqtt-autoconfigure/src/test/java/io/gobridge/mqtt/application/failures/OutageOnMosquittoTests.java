@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttBatchException;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -66,8 +65,7 @@ class OutageOnMosquittoTests {
 	 * a dead letter at once.
 	 */
 	private ApplicationContextRunner application(String url) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("gobridge.mqtt.url=" + url, "gobridge.mqtt.client-id=outages",
 					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.route.retry.max-retries=0");
 	}

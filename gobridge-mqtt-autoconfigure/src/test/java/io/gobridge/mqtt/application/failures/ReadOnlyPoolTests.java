@@ -12,10 +12,10 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation;
@@ -37,8 +37,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -75,7 +73,7 @@ class ReadOnlyPoolTests {
 	void aHandlerGetsNewConnections(DatabaseKind kind, @TempDir Path directory) {
 		DataSource source = new LazyConnectionDataSourceProxy(pool(kind));
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient device = TestClient.connect(broker.port())) {
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withBean(DataSource.class, () -> source)
 				.withBean(Routes.class, () -> new Routes(new JdbcTemplate(source)))
 				.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=" + broker.url(),

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import org.junit.jupiter.api.AutoClose;
@@ -18,8 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -53,7 +51,7 @@ class StopInOutageTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "preset=resilient", "inbox.enabled=true", "route.on-outage=wait" })
 	void aStopDuringAnOutageIsNotLoggedAsARecovery(String setting, CapturedOutput log) {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withPropertyValues("gobridge.mqtt." + setting, "gobridge.mqtt.client-id=meters",
 					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.store.path=" + this.store)
 			.withBean(Readings.class)

@@ -12,8 +12,24 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.PacketType;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterRun;
+import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.retire.RetirementState;
+import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.EmbeddedStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,27 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
-
-import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.PacketType;
-import io.gobridge.mqtt.broker.TcpTap;
-import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.deadletter.DeadLetterFilter;
-import io.gobridge.mqtt.deadletter.DeadLetterRun;
-import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
-import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.retire.RetirementState;
-import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.store.ChildProcess;
-import io.gobridge.mqtt.store.DatabaseKind;
-import io.gobridge.mqtt.store.EmbeddedStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -203,9 +201,7 @@ class StoredWorkKillTests {
 	}
 
 	private ApplicationContextRunner nextProcess() {
-		ApplicationContextRunner runner = new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		ApplicationContextRunner runner = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withBean(Jobs.class, () -> this.jobs)
 			.withPropertyValues(this.settings.toArray(String[]::new));
 		return (this.database != null) ? runner.withBean(DataSource.class, () -> this.database) : runner;

@@ -3,12 +3,12 @@ package io.gobridge.mqtt.application.inbox;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionState;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -43,8 +42,7 @@ class DeletedDirectoryTests {
 			CapturedOutput output) {
 		Path store = root.resolve("store");
 		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient device = TestClient.connect(broker.port())) {
-			ApplicationContextRunner application = new ApplicationContextRunner()
-				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			ApplicationContextRunner application = TestApplication.runner()
 				.withBean(Routes.class)
 				.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=" + broker.url(),
 						"gobridge.mqtt.preset=" + preset, "gobridge.mqtt.store.path=" + store);

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.awaitility.Awaitility;

@@ -9,7 +9,6 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.actuate.FixedSessions;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttHealthAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
@@ -21,6 +20,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -38,7 +38,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -222,11 +221,8 @@ class InboxActuatorTests {
 	}
 
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttHealthAutoConfiguration.class,
-							MqttMetricsAutoConfiguration.class, MqttEndpointAutoConfiguration.class,
-							EndpointAutoConfiguration.class, MetricsAutoConfiguration.class))
+		return TestApplication.runner(MqttHealthAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
+				MqttEndpointAutoConfiguration.class, EndpointAutoConfiguration.class, MetricsAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.client-id=watched", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + this.store,
 					"management.endpoints.web.exposure.include=mqtt")

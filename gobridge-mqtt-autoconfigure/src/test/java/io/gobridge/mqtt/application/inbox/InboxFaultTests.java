@@ -8,12 +8,12 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
@@ -32,8 +32,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.mockito.MockedStatic;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.util.function.ThrowingConsumer;
@@ -169,7 +167,7 @@ class InboxFaultTests {
 		// only name a path of the default file system.
 		try (MockedStatic<Path> paths = mockStatic(Path.class, CALLS_REAL_METHODS)) {
 			paths.when(() -> Path.of(path)).thenReturn(faulty);
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withPropertyValues("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + path,
 						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.client-id=" + this.id)
 				.withPropertyValues(settings)

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
@@ -27,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.function.ThrowingConsumer;
 
@@ -166,7 +164,7 @@ class LostInboxTests {
 
 	private void run(String session, ThrowingConsumer<SessionEngine> test, String... settings) {
 		String prefix = "gobridge.mqtt.sessions." + session + ".";
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withPropertyValues("gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + this.store,
 					prefix + "url=" + broker.url(), prefix + "client-id=" + this.id)
 			.withPropertyValues(Stream.of(settings).map(prefix::concat).toArray(String[]::new))

@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.actuate.MqttMeters;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -79,8 +79,7 @@ class Qos0KeysTests {
 	}
 
 	private ApplicationContextRunner application(String... keys) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withBean(Readings.class, () -> this.readings)
 			.withPropertyValues("site=" + this.site, "gobridge.mqtt.url=" + broker.url(),
 					"gobridge.mqtt.client-id=" + this.site, "gobridge.mqtt.store.path=" + this.store)

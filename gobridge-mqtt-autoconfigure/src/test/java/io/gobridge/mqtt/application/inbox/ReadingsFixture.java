@@ -3,11 +3,11 @@ package io.gobridge.mqtt.application.inbox;
 import java.nio.file.Path;
 import java.util.UUID;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,7 +16,6 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -70,8 +69,7 @@ abstract class ReadingsFixture {
 	}
 
 	ApplicationContextRunner connectedTo(String url) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("site=" + this.site, "gobridge.mqtt.url=" + url, "gobridge.mqtt.client-id=" + this.site,
 					"gobridge.mqtt.store.path=" + this.store,
 					"gobridge.mqtt.session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1"));

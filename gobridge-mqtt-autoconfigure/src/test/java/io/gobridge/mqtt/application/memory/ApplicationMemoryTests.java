@@ -11,11 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishOutcome;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -23,7 +24,6 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.router.support.RouterStatistics;
-import io.gobridge.mqtt.store.ChildProcess;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -34,9 +34,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.messaging.handler.annotation.SendTo;
 
@@ -91,9 +89,7 @@ class ApplicationMemoryTests {
 			for (int i = 0; scenario.startsWith("sessions") && i < 10; i++) {
 				System.setProperty("gobridge.mqtt.sessions.s" + i + ".url", System.getProperty("gobridge.mqtt.url"));
 			}
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(JacksonAutoConfiguration.class)
 				.withUserConfiguration(Application.class)
 				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.route.retry.initial-interval=1h")
 				.run((context) -> context.getBean(Application.class).run(scenario));

@@ -14,23 +14,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
-import io.gobridge.mqtt.store.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.event.EventListener;
 
@@ -96,8 +95,7 @@ class DeadLetterMemoryTests {
 
 		public static void main(String[] args) throws IOException {
 			System.setOut(System.err);
-			ApplicationContextRunner runner = new ApplicationContextRunner()
-				.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			ApplicationContextRunner runner = TestApplication.runner()
 				.withUserConfiguration(Application.class)
 				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.inbox.enabled=true",
 						"gobridge.mqtt.session.max-payload-size=2560KB", "gobridge.mqtt.route.retry.max-retries=0");

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.application.memory;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

@@ -8,24 +8,22 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.Compressed;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.store.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -81,9 +79,7 @@ class InflationMemoryTests {
 
 		public static void main(String[] args) {
 			System.setOut(System.err);
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(JacksonAutoConfiguration.class)
 				.withUserConfiguration(Application.class)
 				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.preset=resilient")
 				.run((context) -> {

@@ -7,7 +7,7 @@ import java.util.List;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.ScriptedBroker;
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.Tag;

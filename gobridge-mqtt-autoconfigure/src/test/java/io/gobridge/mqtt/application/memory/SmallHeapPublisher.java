@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -36,8 +36,7 @@ final class SmallHeapPublisher {
 	}
 
 	public static void main(String[] args) {
-		ApplicationContextRunner runner = new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		ApplicationContextRunner runner = TestApplication.runner()
 			.withPropertyValues("spring.application.name=small-heap", "gobridge.mqtt.auto-startup=false")
 			.withPropertyValues(Arrays.copyOfRange(args, 1, args.length));
 		if (Arrays.asList(args).contains("gobridge.mqtt.publish.outbox.store=jdbc")) {

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Property;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -27,9 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -51,9 +49,7 @@ class ForgedLogLineTests {
 	@Test
 	void lineBreaksAreEscaped(CapturedOutput output) {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(forging())) {
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(JacksonAutoConfiguration.class)
 				.withUserConfiguration(Handlers.class, Choosing.class)
 				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.session.mode=ephemeral",
 						"gobridge.mqtt.route.on-failure=drop",

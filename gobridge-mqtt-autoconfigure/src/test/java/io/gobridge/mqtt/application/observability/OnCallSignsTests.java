@@ -8,11 +8,11 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.deadletter.RedriveException;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.route.MqttConversionException;
@@ -31,10 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -123,7 +121,7 @@ class OnCallSignsTests {
 	@ParameterizedTest
 	@CsvSource({ "route.max-lag=0", "route.max-lag=-1s", "routes.slow.max-lag=0s" })
 	void aLimitOfTheLagMustBePositive(String setting) {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withPropertyValues(connection())
 			.withPropertyValues("gobridge.mqtt." + setting)
 			.run((context) -> assertThat(context).getFailure()

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.actuate.MqttMeters;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.micrometer.core.instrument.Meter;
@@ -16,7 +16,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,9 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class RouteMetersTests {
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner(MqttMetricsAutoConfiguration.class)
 		.withBean(MeterRegistry.class, SimpleMeterRegistry::new)
 		// Nobody listens there, and no connection is needed to have meters.
 		.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:1");

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
@@ -14,6 +13,7 @@ import io.gobridge.mqtt.broker.Property;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -30,7 +30,6 @@ import io.micrometer.observation.transport.SenderContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,9 +47,8 @@ class TraceTests {
 
 	private static final String GOES_ON = "00-" + TRACE + "-000000000000000f-01";
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttObservationAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication
+		.runner(MqttObservationAutoConfiguration.class)
 		.withPropertyValues("gobridge.mqtt.client-id=traced", "gobridge.mqtt.session.mode=ephemeral");
 
 	private final SimpleMeterRegistry meters = new SimpleMeterRegistry();

@@ -11,7 +11,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.application.Spans;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.broker.PacketType;
@@ -24,6 +23,7 @@ import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -84,11 +84,10 @@ class TracedDeliveryTests {
 
 	private static final String CAME = "00-" + TRACE + "-" + PEER + "-01";
 
-	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(
-				AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttObservationAutoConfiguration.class,
-						ObservationAutoConfiguration.class, MicrometerTracingAutoConfiguration.class,
-						OpenTelemetrySdkAutoConfiguration.class, OpenTelemetryTracingAutoConfiguration.class))
+	private final ApplicationContextRunner runner = TestApplication
+		.runner(MqttObservationAutoConfiguration.class, ObservationAutoConfiguration.class,
+				MicrometerTracingAutoConfiguration.class, OpenTelemetrySdkAutoConfiguration.class,
+				OpenTelemetryTracingAutoConfiguration.class)
 		// As every SpringApplication has: tells the diagnostic context of spans.
 		.withInitializer(
 				(context) -> context.addApplicationListener(new OpenTelemetryEventPublisherBeansApplicationListener()))

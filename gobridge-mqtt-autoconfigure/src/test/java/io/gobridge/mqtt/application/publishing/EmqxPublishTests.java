@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedEmqx;
 import io.gobridge.mqtt.broker.ScriptedEmqx.Network;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -199,8 +199,7 @@ class EmqxPublishTests {
 	}
 
 	private void run(Consumer<MqttOperations> test) {
-		ApplicationContextRunner runner = new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		ApplicationContextRunner runner = TestApplication.runner()
 			.withPropertyValues("spring.application.name=emqx", "gobridge.mqtt.url=" + this.emqx.url(),
 					"gobridge.mqtt.client-id=emqx", "gobridge.mqtt.store.path=" + this.store,
 					"gobridge.mqtt.session.protocol=" + this.protocol, "gobridge.mqtt.session.receive-maximum=60000",

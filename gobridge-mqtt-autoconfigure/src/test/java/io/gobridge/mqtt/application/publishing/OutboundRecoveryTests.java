@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ReceivedPacket;
@@ -21,6 +20,7 @@ import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishResult;
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -199,8 +198,7 @@ class OutboundRecoveryTests {
 			return (code == DISCARD) ? Optional.empty() : Optional
 				.of(Packets.acknowledgement(PacketType.PUBACK, packet.publish().packetId(), code).build());
 		}));
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.publish.outbox.store=embedded");
 	}

@@ -11,13 +11,13 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
@@ -86,9 +85,7 @@ class RefusedTopicPresetTests {
 
 	private ApplicationContextRunner runner(String preset, String outbox) {
 		this.broker.respondWith(Responder.standard().or(this::answer).or(Responder.acknowledging()));
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.preset=" + preset, "gobridge.mqtt.store.path=" + this.store,
 					"gobridge.mqtt.publish.outbox.store=" + outbox);

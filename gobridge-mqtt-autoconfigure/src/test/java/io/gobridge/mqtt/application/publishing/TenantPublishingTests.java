@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -18,6 +17,7 @@ import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttAttempt;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -162,9 +161,7 @@ class TenantPublishingTests {
 						"gobridge.mqtt.jdbc.url=" + connection.getMetaData().getURL(),
 						"gobridge.mqtt.jdbc.username=" + connection.getMetaData().getUserName().split("@")[0] })
 				: new String[] { "gobridge.mqtt.dead-letter.store=jdbc" };
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withBean(DataSource.class, () -> router)
 			.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(router))
 			.withUserConfiguration(Readings.class, North.class)

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.gobridge.mqtt.store.ChildProcess;
+import io.gobridge.mqtt.harness.ChildProcess;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.Assertions.assertThat;

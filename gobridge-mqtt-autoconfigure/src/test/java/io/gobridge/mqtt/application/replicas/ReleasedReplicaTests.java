@@ -6,11 +6,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
@@ -50,9 +48,7 @@ class ReleasedReplicaTests {
 		DataSource database = kind.createAsOf(release);
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/replica")).execute(database);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(DataSource.class, () -> database)
 				.withBean(Routes.class, () -> this.routes)
 				.withPropertyValues("spring.application.name=Zähler 1", "gobridge.mqtt.client-id=meters",

@@ -7,11 +7,11 @@ import java.util.UUID;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -28,8 +28,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -133,9 +131,7 @@ class UnfitReplicaTests {
 		};
 		pool.setJdbcUrl(url);
 		pool.setUsername("app");
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withBean(DataSource.class, () -> pool)
 			.withPropertyValues("gobridge.mqtt.preset=replicated", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.client-id=fleet", "gobridge.mqtt.jdbc.initialize-schema=never")

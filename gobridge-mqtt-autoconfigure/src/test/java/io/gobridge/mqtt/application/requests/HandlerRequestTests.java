@@ -8,7 +8,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -16,6 +15,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -31,8 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -170,9 +168,7 @@ class HandlerRequestTests {
 
 	private void run(Consumer<ApplicationContext> test, String... properties) {
 		String url = this.broker.url();
-		new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttObservationAutoConfiguration.class))
+		TestApplication.runner(MqttObservationAutoConfiguration.class)
 			.withPropertyValues("spring.application.name=orders", "gobridge.mqtt.store.path=" + this.store,
 					"gobridge.mqtt.url=" + url, "gobridge.mqtt.sessions.asking.url=" + url,
 					"gobridge.mqtt.sessions.prices.url=" + url)

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.application.Installation;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttRequestException;
@@ -41,8 +41,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.ParameterizedTypeReference;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -219,7 +217,7 @@ class RequestsOnBrokersTests {
 				.topic("dollar/ask")
 				.handler(new Counting(asked), "next")
 				.build();
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withPropertyValues("spring.application.name=dollar", "gobridge.mqtt.url=" + url(),
 						"gobridge.mqtt.store.path=" + this.folder.resolve("dollar"))
 				.run((context) -> {
@@ -255,7 +253,7 @@ class RequestsOnBrokersTests {
 
 		@Test
 		void anApplicationAsksItsOwnHandlerAndReadsJson() {
-			new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner()
 				.withBean(Handlers.class)
 				.withPropertyValues("spring.application.name=json", "gobridge.mqtt.url=" + url(),
 						"gobridge.mqtt.store.path=" + this.folder.resolve("json"),

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Map;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.retire.FastClock;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -98,9 +97,7 @@ class PurgeTests {
 	}
 
 	private ApplicationContextRunner application() {
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttEndpointAutoConfiguration.class))
+		return TestApplication.runner(MqttEndpointAutoConfiguration.class)
 			.withBean(FastClock.class, () -> new FastClock(10))
 			.withBean(Handlers.class)
 			.withPropertyValues("gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.client-id=billing",

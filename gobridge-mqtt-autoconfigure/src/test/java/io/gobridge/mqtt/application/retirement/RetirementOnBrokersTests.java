@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import io.gobridge.mqtt.application.Installation;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.BrokerMatrix;
 import io.gobridge.mqtt.broker.Difference;
@@ -23,6 +22,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.Retirements;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.event.EventListener;
 
@@ -165,8 +164,7 @@ class RetirementOnBrokersTests {
 	}
 
 	private ApplicationContextRunner application(PacketTap tap) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withBean(Events.class)
 			.withBean(FastClock.class, () -> this.clock)
 			.withPropertyValues("gobridge.mqtt.client-id=new", "gobridge.mqtt.url=" + tap.url(),

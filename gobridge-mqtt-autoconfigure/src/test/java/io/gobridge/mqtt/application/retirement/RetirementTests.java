@@ -16,7 +16,6 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.application.Installation;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.broker.KeptSession;
@@ -29,6 +28,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
@@ -95,8 +95,7 @@ class RetirementTests {
 	}
 
 	private ApplicationContextRunner application(String... properties) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner(SslAutoConfiguration.class)
 			.withBean(FastClock.class, () -> this.clock)
 			.withPropertyValues("gobridge.mqtt.client-id=new", "gobridge.mqtt.url=" + this.other.url(),
 					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.router.unmatched-grace=300ms",

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TopicVariable;
@@ -17,9 +17,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -39,9 +37,7 @@ class BatchRouteTests {
 	void handlesABacklogInBatchesThatAreLargerThanTheWindowWithoutWaitingForThem() {
 		try (MosquittoBroker broker = MosquittoBroker.builder().start();
 				TestClient peer = TestClient.connect(broker.port())) {
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(JacksonAutoConfiguration.class)
 				.withPropertyValues("gobridge.mqtt.url=mqtt://127.0.0.1:" + broker.port(),
 						"gobridge.mqtt.client-id=batches", "gobridge.mqtt.dead-letter.store=none",
 						"gobridge.mqtt.session.receive-maximum=" + WINDOW, "size=200")

@@ -7,18 +7,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
@@ -42,8 +41,7 @@ abstract class PanelFixture {
 	Path store;
 
 	ApplicationContextRunner application(String preset, String... keys) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("spring.application.name=panels", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.client-id=panels", "gobridge.mqtt.session.mode=persistent",
 					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.preset=" + preset)

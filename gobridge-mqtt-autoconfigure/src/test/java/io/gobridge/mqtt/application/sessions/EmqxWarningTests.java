@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedEmqx;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.SessionState;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -94,8 +93,7 @@ class EmqxWarningTests {
 	}
 
 	private ApplicationContextRunner runner(String filter) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withBean(Handler.class)
 			.withPropertyValues("filter=" + filter, "gobridge.mqtt.url=" + this.emqx.url(),
 					"gobridge.mqtt.client-id=emqx", "gobridge.mqtt.store.path=" + this.store);

@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 import io.gobridge.mqtt.application.Analyses;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.TestCertificates;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationListener;
@@ -41,8 +40,7 @@ class FailFastTests {
 	private Path folder;
 
 	private ApplicationContextRunner at(String url) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withPropertyValues("gobridge.mqtt.client-id=fails-fast", "gobridge.mqtt.url=" + url,
 					"gobridge.mqtt.session.fail-fast=true", "gobridge.mqtt.session.connect-timeout=10m",
 					"gobridge.mqtt.store.path=" + this.folder.resolve("store"));

@@ -9,13 +9,13 @@ import javax.sql.DataSource;
 
 import com.alibaba.druid.pool.DruidDataSource;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.stores.MqttSchemaInitializer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
@@ -27,9 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -63,9 +61,7 @@ class DruidTests {
 		try (DruidDataSource pool = filtered(database);
 				MosquittoBroker broker = MosquittoBroker.run();
 				TestClient device = TestClient.connect(broker.port())) {
-			new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
+			TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(DataSource.class, () -> pool)
 				.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(pool))
 				.withBean(Readings.class, () -> new Readings(new JdbcTemplate(pool)))

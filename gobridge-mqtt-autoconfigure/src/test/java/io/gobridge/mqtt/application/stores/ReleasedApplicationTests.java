@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,9 +59,7 @@ class ReleasedApplicationTests {
 		try (ReleasedData data = new ReleasedData(release, kind, false);
 				MosquittoBroker broker = MosquittoBroker.run()) {
 			DataSource database = (kind != null) ? data.database() : null;
-			ApplicationContextRunner runner = new ApplicationContextRunner()
-				.withConfiguration(
-						AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class))
+			ApplicationContextRunner runner = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(Routes.class)
 				.withPropertyValues("spring.application.name=billing", "gobridge.mqtt.client-id=billing",
 						"gobridge.mqtt.url=mqtt://127.0.0.1:" + broker.port(), "gobridge.mqtt.ledger.store=" + store,

@@ -11,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -34,6 +33,7 @@ import io.gobridge.mqtt.engine.inventory.AbandonedSessionDetector;
 import io.gobridge.mqtt.engine.inventory.RecordGroup;
 import io.gobridge.mqtt.engine.inventory.RecordStore;
 import io.gobridge.mqtt.engine.inventory.StoreInventory;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LastSeen;
@@ -68,7 +68,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -436,9 +435,7 @@ class StoreImportTests {
 	}
 
 	private ApplicationContextRunner application(String name, String store, String session) {
-		return new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class, MqttJdbcAutoConfiguration.class))
+		return TestApplication.runner(MqttJdbcAutoConfiguration.class)
 			.withBean(DataSource.class, () -> new DelegatingDataSource(this.database))
 
 			.withBean(Handler.class, () -> this.handler)

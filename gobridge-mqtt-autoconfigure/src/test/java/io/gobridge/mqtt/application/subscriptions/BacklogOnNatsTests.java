@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.gobridge.mqtt.application.Installation;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -74,8 +73,7 @@ class BacklogOnNatsTests {
 	}
 
 	private ApplicationContextRunner application(TestBroker broker) {
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withBean(Kept.class)
 			.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.client-id=backlog",
 					"gobridge.mqtt.session.protocol=3.1.1", "gobridge.mqtt.inbox.enabled=true",

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.application.Installation;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttHealthAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -20,6 +19,7 @@ import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
@@ -47,7 +47,6 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.jackson.JacksonEndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.jackson.EndpointJsonMapper;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.autoconfigure.contributor.HealthContributorAutoConfiguration;
 import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
@@ -124,12 +123,11 @@ class MigrationOnBrokersTests {
 
 		private static final Duration GRACE = Duration.ofMillis(700);
 
-		private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-			.withConfiguration(
-					AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class,
-							MqttHealthAutoConfiguration.class, MqttEndpointAutoConfiguration.class,
-							EndpointAutoConfiguration.class, JacksonEndpointAutoConfiguration.class,
-							HealthContributorAutoConfiguration.class, HealthContributorRegistryAutoConfiguration.class))
+		private final ApplicationContextRunner contextRunner = TestApplication
+			.runner(JacksonAutoConfiguration.class, MqttHealthAutoConfiguration.class,
+					MqttEndpointAutoConfiguration.class, EndpointAutoConfiguration.class,
+					JacksonEndpointAutoConfiguration.class, HealthContributorAutoConfiguration.class,
+					HealthContributorRegistryAutoConfiguration.class)
 			.withPropertyValues("gobridge.mqtt.router.unmatched-grace=700ms",
 					"management.endpoints.web.exposure.include=mqtt", "management.endpoints.jmx.exposure.include=mqtt",
 					"spring.jmx.enabled=true");

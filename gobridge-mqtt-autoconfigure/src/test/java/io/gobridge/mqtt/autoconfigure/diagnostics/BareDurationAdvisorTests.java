@@ -2,16 +2,15 @@ package io.gobridge.mqtt.autoconfigure.diagnostics;
 
 import java.util.Map;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.SessionInheritance;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -30,7 +29,7 @@ class BareDurationAdvisorTests {
 
 	@Test
 	void applicationWarnsAndKeepsSeconds(CapturedOutput output) {
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withPropertyValues("gobridge.mqtt.client-id=bare", "gobridge.mqtt.auto-startup=false",
 					"gobridge.mqtt.session.keep-alive=30000")
 			.run((context) -> assertThat(context.getBean(MqttProperties.class).getSession().getKeepAlive())

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
@@ -100,8 +99,7 @@ class GarbledFileTests {
 
 	private ApplicationContextRunner application(String... lines) throws IOException {
 		Path file = Files.writeString(this.directory.resolve(".env"), String.join("\r\n", lines));
-		return new ApplicationContextRunner()
-			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		return TestApplication.runner()
 			.withInitializer(new ConfigDataApplicationContextInitializer())
 			.withPropertyValues("spring.config.import=" + file.toUri() + "[.properties]",
 					"spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:1",

@@ -3,19 +3,17 @@ package io.gobridge.mqtt.autoconfigure.diagnostics;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.properties.KnownKeys;
 import io.gobridge.mqtt.autoconfigure.properties.RouteOverride;
 import io.gobridge.mqtt.autoconfigure.properties.RouteProperties;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +22,7 @@ class UnknownKeyFailureAnalyzerTests {
 
 	private static FailureAnalysis analysis(String property) {
 		List<Throwable> failures = new ArrayList<>();
-		new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+		TestApplication.runner()
 			.withPropertyValues(property)
 			.run((context) -> failures.add(context.getStartupFailure()));
 		// As Spring Boot asks them: the first that knows an answer.

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.docker.compose;
 import java.util.List;
 import java.util.Map;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.BeanUtils;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.docker.compose.core.ConnectionPorts;
 import org.springframework.boot.docker.compose.core.ImageReference;
 import org.springframework.boot.docker.compose.core.RunningService;
@@ -31,8 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MqttDockerComposeConnectionDetailsFactoryTests {
 
-	private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
+	private final ApplicationContextRunner contextRunner = TestApplication.runner()
 		.withPropertyValues("gobridge.mqtt.client-id=app", "gobridge.mqtt.auto-startup=false",
 				"gobridge.mqtt.url=mqtt://production.invalid");
 

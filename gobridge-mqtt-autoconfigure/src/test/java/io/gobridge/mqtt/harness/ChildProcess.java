@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.store;
+package io.gobridge.mqtt.harness;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -7,11 +7,19 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.condition.OS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * A process of its own that runs a main class of the tests and tells on its standard
@@ -19,11 +27,16 @@ import org.junit.jupiter.api.condition.OS;
  */
 public final class ChildProcess implements AutoCloseable {
 
+	private static final Duration PATIENCE = Duration.ofMinutes(3);
+
 	private final Process process;
 
 	private final BufferedReader output;
 
-	private ChildProcess(Process process) {
+	private final Path log;
+
+	ChildProcess(Process process, Path log) {
+		this.log = log;
 		this.process = process;
 		this.output = new BufferedReader(process.inputReader(StandardCharsets.UTF_8));
 	}
@@ -56,7 +69,7 @@ public final class ChildProcess implements AutoCloseable {
 		command.addAll(command(options, main.getName()));
 		command.addAll(List.of(arguments));
 		try {
-			return new ChildProcess(new ProcessBuilder(command).redirectError(errors).start());
+			return new ChildProcess(new ProcessBuilder(command).redirectError(errors).start(), null);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
@@ -143,6 +156,72 @@ public final class ChildProcess implements AutoCloseable {
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	/**
+	 * Sends a line and returns the next. Fails if the process ends or does not answer.
+	 */
+	public synchronized String ask(String question) {
+		say(question);
+		FutureTask<String> reading = new FutureTask<>(this::line);
+		new Thread(reading, "child-answer").start();
+		try {
+			String answer = reading.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+			assertThat(answer).as("the answer of %s to '%s'", this, question).isNotNull();
+			return answer;
+		}
+		catch (TimeoutException | ExecutionException ex) {
+			throw new IllegalStateException(
+					"No answer of %s to '%s'%n%s".formatted(this, question, isAlive() ? threads() : ""), ex);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new IllegalStateException(ex);
+		}
+	}
+
+	/** Repeats a question until the answer contains the text. */
+	public ChildProcess awaitAnswer(String question, String text) {
+		await(question + " of " + this).atMost(PATIENCE).until(() -> ask(question), (answer) -> answer.contains(text));
+		return this;
+	}
+
+	/** Returns the lines of the file that {@link ChildJvm#log} has named. */
+	public List<String> log() {
+		try {
+			return Files.readAllLines(this.log, StandardCharsets.ISO_8859_1);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
+	}
+
+	public String threads() {
+		return Commands.run(ChildJvm.tool("jcmd"), Long.toString(pid()), "Thread.print");
+	}
+
+	public void freeze() {
+		Commands.signal("STOP", pid());
+	}
+
+	public void wake() {
+		Commands.signal("CONT", pid());
+	}
+
+	/** Begins an orderly stop. */
+	public void terminate() {
+		this.process.toHandle().destroy();
+	}
+
+	/** Returns the exit code. */
+	public int awaitExit() {
+		await("the exit of " + this).atMost(PATIENCE).until(() -> !isAlive());
+		return this.process.exitValue();
+	}
+
+	@Override
+	public String toString() {
+		return (this.log != null) ? this.log.toString() : "process " + pid();
 	}
 
 	/** SIGKILL. */
