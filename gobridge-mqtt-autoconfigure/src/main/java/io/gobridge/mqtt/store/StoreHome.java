@@ -41,7 +41,7 @@ public final class StoreHome {
 
 	private volatile @Nullable Login login;
 
-	private @Nullable CompletableFuture<Boolean> bypass;
+	private @Nullable CompletableFuture<Void> bypass;
 
 	StoreHome(JdbcStore store, DataSource pool) {
 		this.store = store;
@@ -89,7 +89,7 @@ public final class StoreHome {
 		}
 		CompletableFuture<TablePlace> answer = ask();
 		if (!succeeds(answer, POOL_WAIT) && onServerOf(caller) == null) {
-			CompletableFuture<Boolean> unpooled = askWithoutPool();
+			CompletableFuture<Void> unpooled = askWithoutPool(caller);
 			succeeds(answer.isCompletedExceptionally() ? unpooled : CompletableFuture.anyOf(unpooled, answer), TIMEOUT);
 		}
 		TablePlace found = onServerOf(caller);
@@ -134,27 +134,26 @@ public final class StoreHome {
 	}
 
 	/** Opens one connection outside the pool for all callers that wait. */
-	private synchronized CompletableFuture<Boolean> askWithoutPool() {
-		if (this.bypass == null || this.bypass.isDone()) {
-			this.bypass = CompletableFuture.supplyAsync(this::logIn,
+	private synchronized CompletableFuture<Void> askWithoutPool(TablePlace caller) {
+		// The last login may have answered since the caller looked.
+		if (this.bypass == null || (this.bypass.isDone() && onServerOf(caller) == null)) {
+			this.bypass = CompletableFuture.runAsync(this::logIn,
 					(task) -> Threads.start(Threads.detached("gobridge-mqtt-jdbc-call", null, task)));
 		}
 		return this.bypass;
 	}
 
-	private boolean logIn() {
+	private void logIn() {
 		TablePlace last = this.known;
 		DataSource unpooled = PoolBypass.of(this.pool);
 		if (unpooled == null) {
-			return false;
+			return;
 		}
 		try (Connection connection = unpooled.getConnection()) {
 			this.login = new Login(TablePlace.of(connection), last);
-			return true;
 		}
 		catch (SQLException ex) {
 			// The store's thread reports the cause.
-			return false;
 		}
 	}
 
