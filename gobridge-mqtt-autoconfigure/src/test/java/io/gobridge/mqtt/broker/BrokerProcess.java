@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.ChildJvm;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,12 +55,10 @@ final class BrokerProcess implements TestBroker {
 	 * @return the process to start
 	 */
 	static ProcessBuilder java(List<String> options, String main, Object... arguments) {
-		List<String> all = new ArrayList<>(
-				List.of("-Xmx512m", "-Dio.netty.noUnsafe=false", "-cp", System.getProperty("java.class.path")));
-		all.addAll(options);
-		List<String> command = ChildProcess.command(all, main);
-		List.of(arguments).forEach((argument) -> command.add(argument.toString()));
-		return new ProcessBuilder(command);
+		return new ChildJvm().heap("512m")
+			.options("-Dio.netty.noUnsafe=false")
+			.options(options.toArray(String[]::new))
+			.builder(main, Stream.of(arguments).map(Object::toString).toArray(String[]::new));
 	}
 
 	@Override

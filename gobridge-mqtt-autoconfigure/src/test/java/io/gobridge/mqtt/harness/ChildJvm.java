@@ -21,18 +21,19 @@ import org.junit.jupiter.api.condition.OS;
 public final class ChildJvm {
 
 	private final List<String> options = new ArrayList<>(
-			List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
+			List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-XX:MetaspaceSize=128m",
 					// Standard output is reserved for the child's answers.
 					"-Xlog:disable", "-Xlog:all=warning:stderr"));
-
-	private final List<String> classPath = new ArrayList<>(
-			List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
 
 	private final Map<String, String> environment = new HashMap<>();
 
 	private List<String> prefix = List.of();
 
 	private String collector = "Serial";
+
+	private List<String> changedClassPath;
+
+	private boolean wholeClassPath = true;
 
 	private Path directory;
 
@@ -54,9 +55,19 @@ public final class ChildJvm {
 		return this;
 	}
 
-	/** Lets the caller add or remove entries of the class path. */
+	/** Lets the caller change the class path, at the price of a slower start. */
 	public ChildJvm classPath(Consumer<List<String>> change) {
-		change.accept(this.classPath);
+		if (this.changedClassPath == null) {
+			this.changedClassPath = new ArrayList<>(
+					List.of(System.getProperty("java.class.path").split(File.pathSeparator)));
+		}
+		change.accept(this.changedClassPath);
+		return this;
+	}
+
+	/** Leaves out brokers and other libraries that only the test's own JVM needs. */
+	ChildJvm shortClassPath() {
+		this.wholeClassPath = false;
 		return this;
 	}
 
@@ -95,7 +106,14 @@ public final class ChildJvm {
 	public ProcessBuilder builder(String main, String... arguments) {
 		List<String> options = new ArrayList<>(this.options);
 		options.add("-XX:+Use" + this.collector + "GC");
-		options.addAll(List.of("-cp", String.join(File.pathSeparator, this.classPath)));
+		List<String> classPath = this.changedClassPath;
+		if (classPath == null) {
+			classPath = ClassDataArchive.classPath(this.wholeClassPath);
+			// Verification finds missing classes, so only a changed class path needs it.
+			options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
+			options.addAll(ClassDataArchive.options());
+		}
+		options.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
 		List<String> command = new ArrayList<>(this.prefix);
 		command.add(tool("java"));
 		command.addAll(OS.WINDOWS.isCurrentOs() ? List.of("@" + argumentFile(options)) : options);

@@ -126,8 +126,9 @@ public final class TestApplication {
 					"Objects cannot be passed to a child process: add their classes as sources");
 		}
 		String classes = this.sources.stream().map(Class::getName).collect(Collectors.joining(","));
-		return jvm.start(ChildApplication.class,
-				Stream.concat(Stream.of(classes), this.properties.values().stream()).toArray(String[]::new));
+		return jvm.shortClassPath()
+			.start(ChildApplication.class,
+					Stream.concat(Stream.of(classes), this.properties.values().stream()).toArray(String[]::new));
 	}
 
 	/** The starter alone, which starts much faster than all auto-configurations. */

@@ -6,6 +6,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ class StoreCrashTests {
 		int expected = 0;
 		for (int round = 0; round < 4; round++) {
 			int acknowledged = expected;
-			try (ChildProcess writer = ChildProcess.start(Writer.class, this.directory.toString())) {
+			try (ChildProcess writer = new ChildJvm().start(Writer.class, this.directory.toString())) {
 				int lines = random.nextInt(1, 30);
 				for (int i = 0; i < lines; i++) {
 					acknowledged = number(writer.line());
@@ -60,7 +61,7 @@ class StoreCrashTests {
 
 	@Test
 	void aSecondProcessIsToldWhichOneHasTheStoreAndGetsItWhenThatIsDead() {
-		try (ChildProcess writer = ChildProcess.start(Writer.class, this.directory.toString());
+		try (ChildProcess writer = new ChildJvm().start(Writer.class, this.directory.toString());
 				EmbeddedStore store = new EmbeddedStore(this.directory)) {
 			assertThat(writer.line()).isNotNull();
 			assertThatExceptionOfType(StoreException.class).isThrownBy(() -> store.call(Writer::count))

@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,8 +37,7 @@ class StoreFaultTests {
 		assumeThat(Path.of("/usr/bin/prlimit")).exists();
 		// A limit on the size of files, which can be raised from outside.
 		List<String> limited = List.of("/usr/bin/prlimit", "--fsize=40000:unlimited");
-		try (ChildProcess child = ChildProcess.start(limited, System.getProperty("java.class.path"), Client.class,
-				this.directory.toString())) {
+		try (ChildProcess child = new ChildJvm().prefix(limited).start(Client.class, this.directory.toString())) {
 			assertThat(ask(child, "put small 100")).isEqualTo("ok");
 			assertThat(ask(child, "put large 100000")).startsWith("FULL The store " + this.directory)
 				.contains("is full")
@@ -77,8 +78,8 @@ class StoreFaultTests {
 		assumeThat(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo")).as("libc-l10n is installed").exists();
 		Path disk = Files.createDirectory(this.directory.resolve("disk"));
 		assumeThat(canMount(disk)).as("a file system of its own can be mounted").isTrue();
-		try (ChildProcess child = ChildProcess.start(List.of("/usr/bin/env", "LC_ALL=C.UTF-8", "LANGUAGE=de"),
-				System.getProperty("java.class.path"), Client.class, disk.toString())) {
+		try (ChildProcess child = new ChildJvm().environment(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"))
+			.start(Client.class, disk.toString())) {
 			assertThat(ask(child, "put large 300000")).startsWith("FULL The store " + disk);
 		}
 		finally {
@@ -97,8 +98,11 @@ class StoreFaultTests {
 		// Permissions do not keep root out, so the store is used by somebody else.
 		assumeThat(Path.of("/usr/sbin/runuser")).exists();
 		Files.setPosixFilePermissions(this.directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-		try (ChildProcess child = ChildProcess.start(List.of("/usr/sbin/runuser", "-u", "nobody", "--"),
-				readableClassPath(), Client.class, this.directory.resolve("below/store").toString())) {
+		String readable = readableClassPath();
+		ChildJvm jvm = new ChildJvm().prefix(List.of("/usr/sbin/runuser", "-u", "nobody", "--"))
+			.classPath(List::clear)
+			.classPath((entries) -> entries.add(readable));
+		try (ChildProcess child = jvm.start(Client.class, this.directory.resolve("below/store").toString())) {
 			deniedAndAllowed((question) -> ask(child, question));
 		}
 	}
