@@ -262,7 +262,7 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-surefire-plugin</artifactId>
-					<version>3.5.4</version>
+					<version>3.5.6</version>
 					<configuration>
 						<jvm>${test.jvm}</jvm>
 						<forkCount>${test.forks}</forkCount>
@@ -276,7 +276,7 @@
 						<!-- On Java 24 and later Netty frees the buffers of Artemis's journal only if it may use Unsafe. -->
 						<!-- What runs for seconds is not worth the second compiler, or a concurrent collector. -->
 						<!-- Fixtures format ports and expected texts with the default locale. -->
-						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false -Duser.language=en -Duser.country=US ${test.verification} ${test.jvm.args}</argLine>
+						<argLine>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+EnableDynamicAgentLoading -Dio.netty.noUnsafe=false -Duser.language=en -Duser.country=US ${test.verification} ${test.jvm.args}</argLine>
 						<includes>
 							<include>**/*Tests.java</include>
 						</includes>

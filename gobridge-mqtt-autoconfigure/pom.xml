@@ -511,9 +511,10 @@
 
 	<profiles>
 		<profile>
-			<id>promises</id>
+			<!-- For the Maven that tests the other modules while a second one tests the engine. -->
+			<id>without-engine-tests</id>
 			<properties>
-				<test.forks>4</test.forks>
+				<skipTests>true</skipTests>
 			</properties>
 		</profile>
 		<profile>
