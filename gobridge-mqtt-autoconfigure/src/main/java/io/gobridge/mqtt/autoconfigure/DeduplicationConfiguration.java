@@ -43,7 +43,7 @@ final class DeduplicationConfiguration {
 	@Lazy
 	@DependsOnDatabaseInitialization
 	JdbcDeduplication mqttDeduplication(ConfigurableListableBeanFactory beanFactory, Environment environment,
-			MqttProperties properties, MqttSessionNames mqttSessionNames) {
+			MqttProperties properties, MqttSessionNames mqttSessionNames, SessionClock clock) {
 		// The sessions share the table: it is created if any of them wants that.
 		List<DatabaseInitializationMode> modes = mqttSessionNames.withCommonKeys()
 			.stream()
@@ -55,7 +55,7 @@ final class DeduplicationConfiguration {
 				(session) -> properties.connectionOrCommon(session).getRoute().getDeduplicationRetention(),
 				(session) -> properties.connectionOrCommon(session).getRoute().getDeduplicationKeys(),
 				(session) -> ReplicaKeys.of(properties.connectionOrCommon(session)).transactionIdleTimeout(), creates,
-				SessionClock.SYSTEM, oldestWaiting(beanFactory));
+				clock, oldestWaiting(beanFactory, clock));
 	}
 
 	/**
@@ -63,8 +63,9 @@ final class DeduplicationConfiguration {
 	 * keys must not be deleted yet. The supplier does not trigger the creation of the
 	 * session engines, since routes are registered before the engines exist.
 	 */
-	private static Supplier<@Nullable ExpiryHold> oldestWaiting(ConfigurableListableBeanFactory beanFactory) {
-		OldestArrival oldest = new OldestArrival(SessionClock.SYSTEM);
+	private static Supplier<@Nullable ExpiryHold> oldestWaiting(ConfigurableListableBeanFactory beanFactory,
+			SessionClock clock) {
+		OldestArrival oldest = new OldestArrival(clock);
 		return () -> beanFactory.containsSingleton(SessionBeans.ENGINES)
 				&& beanFactory.containsSingleton(StoreInventoryConfiguration.PROVIDED_DATA)
 						? oldest.find(beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class),

@@ -137,6 +137,12 @@ public final class GoBridgeMqttAutoConfiguration {
 	}
 
 	@Bean
+	@ConditionalOnMissingBean
+	SessionClock mqttSessionClock() {
+		return SessionClock.SYSTEM;
+	}
+
+	@Bean
 	MqttRouteConfiguration mqttRouteConfiguration(MqttProperties properties, MqttSessionNames mqttSessionNames,
 			ConfigurableBeanFactory beanFactory, ObjectProvider<MqttFailureHandler> failureHandler) {
 		return new MqttRouteConfiguration(properties, mqttSessionNames, beanFactory, failureHandler);
@@ -209,7 +215,7 @@ public final class GoBridgeMqttAutoConfiguration {
 			SessionStores mqttSessionStores, ObjectProvider<BrokerConnector> connector,
 			ObjectProvider<SessionElections> elections, ObjectProvider<OutboxDecorator> outboxDecorator,
 			LocalChangeWarning mqttLocalChangeWarning, ProviderPoll mqttProviderPoll,
-			ApplicationThreads mqttApplicationThreads) {
+			ApplicationThreads mqttApplicationThreads, SessionClock clock) {
 		List<MqttConnectionOptionsCustomizer> options = optionsCustomizers.orderedStream().toList();
 		List<EngineSettings> configured = settings.configured();
 		PayloadReader replies = new PayloadReader(mqttPayloadConverters.text(), mqttPayloadConverters.ofApplication(),
@@ -217,7 +223,7 @@ public final class GoBridgeMqttAutoConfiguration {
 		EnginePorts ports = new EnginePorts(mqttRouteRegistry, mqttPayloadConverters.outbound(), replies::read, options,
 				receiveObservations.getIfAvailable(() -> ReceiveObservations.NONE),
 				publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
-				connector.getIfAvailable(), SessionClock.SYSTEM, new ApplicationPools(() -> dataSources(beanFactory)),
+				connector.getIfAvailable(), clock, new ApplicationPools(() -> dataSources(beanFactory)),
 				mqttApplicationThreads);
 		EngineFactory factory = new EngineFactory(mqttSessionStores, ports, elections.getIfAvailable(),
 				outboxDecorator.getIfAvailable(), sslBundles);
@@ -244,18 +250,18 @@ public final class GoBridgeMqttAutoConfiguration {
 	@ConditionalOnMissingBean(BrokerConnector.class)
 	Retirements mqttRetirements(MqttProperties properties, MqttSessionNames mqttSessionNames,
 			SessionEngines mqttSessionEngines, SessionStores mqttSessionStores, ObjectProvider<SslBundles> sslBundles,
-			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers, ObjectProvider<SessionClock> clock,
+			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers, SessionClock clock,
 			ApplicationEventPublisher events, ApplicationThreads mqttApplicationThreads) {
 		RetirementFactory factory = new RetirementFactory(mqttSessionStores,
-				optionsCustomizers.orderedStream().toList(), sslBundles,
-				clock.getIfAvailable(() -> SessionClock.SYSTEM), events::publishEvent, mqttApplicationThreads);
+				optionsCustomizers.orderedStream().toList(), sslBundles, clock, events::publishEvent,
+				mqttApplicationThreads);
 		return factory.create(mqttSessionEngines, mqttSessionNames, properties.getRetired());
 	}
 
 	@Bean
 	@ConditionalOnMissingBean(MqttDeadLetters.class)
 	StoredDeadLetters mqttDeadLetters(SessionEngines mqttSessionEngines, SessionStores mqttSessionStores,
-			MqttRouteRegistry mqttRouteRegistry) {
+			MqttRouteRegistry mqttRouteRegistry, SessionClock clock) {
 		SessionSet<RedriveTarget> redrives = mqttSessionEngines.set()
 			.map((engine) -> new RedriveTarget(engine.session().name(), engine.settings().provided(),
 					engine.redrive().limitedTo(engine.settings().session().maxPayloadSize())));
@@ -264,15 +270,14 @@ public final class GoBridgeMqttAutoConfiguration {
 			.filter((route) -> route.filters().stream().anyMatch((filter) -> TopicFilter.of(filter).matches(topic)))
 			.collect(Collectors.toMap(MqttRouteSnapshot::id, MqttRouteSnapshot::session));
 		return new StoredDeadLetters(mqttSessionStores.deadLetters(), redrives, routes,
-				(filter) -> TopicFilter.of(filter)::matches, mqttSessionStores.threads(), SessionClock.SYSTEM::now,
-				SessionClock.SYSTEM::nanoTime);
+				(filter) -> TopicFilter.of(filter)::matches, mqttSessionStores.threads(), clock::now, clock::nanoTime);
 	}
 
 	@Bean
 	DeadLetterRetention mqttDeadLetterRetention(SessionEngines mqttSessionEngines, SessionStores mqttSessionStores,
-			ObjectProvider<StoredDeadLetters> deadLetters, ObjectProvider<SessionClock> clock) {
+			ObjectProvider<StoredDeadLetters> deadLetters, SessionClock clock) {
 		return DeadLetterRetentionFactory.create(mqttSessionEngines, mqttSessionStores, deadLetters.getIfUnique(),
-				clock.getIfAvailable(() -> SessionClock.SYSTEM));
+				clock);
 	}
 
 	/**

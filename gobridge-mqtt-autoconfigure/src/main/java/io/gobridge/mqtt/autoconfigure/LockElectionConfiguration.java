@@ -41,7 +41,7 @@ class LockElectionConfiguration {
 
 	@Bean
 	SessionElections mqttSessionElections(ListableBeanFactory beanFactory, ObjectProvider<LockRegistry<?>> registries,
-			ApplicationEventPublisher events, MqttProperties properties) {
+			ApplicationEventPublisher events, MqttProperties properties, SessionClock clock) {
 		Map<String, String> sessions = new ConcurrentHashMap<>();
 		return (session, settings, provided) -> {
 			String lockKey = settings.lockKey();
@@ -54,8 +54,7 @@ class LockElectionConfiguration {
 			}
 			LockRegistry<?> registry = registry(session, beanFactory, registries);
 			stopRedisLast(registry, beanFactory, properties.getLifecycle().getPublisherPhase());
-			return new LockElection(session, registry, lockKey, settings.role(), settings.timeToLive(),
-					SessionClock.SYSTEM, events);
+			return new LockElection(session, registry, lockKey, settings.role(), settings.timeToLive(), clock, events);
 		};
 	}
 

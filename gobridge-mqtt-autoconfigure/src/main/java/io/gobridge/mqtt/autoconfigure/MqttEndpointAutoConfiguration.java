@@ -81,10 +81,10 @@ public final class MqttEndpointAutoConfiguration {
 	@ConditionalOnMissingBean
 	MqttEndpoint mqttEndpoint(SessionEngines mqttSessionEngines, ApplicationParts mqttApplicationParts,
 			ReconcileJournal mqttReconcileJournal, ObjectProvider<Retirements> retirements,
-			MqttEndpointProperties properties, ObjectProvider<SanitizingFunction> sanitizers) {
+			MqttEndpointProperties properties, ObjectProvider<SanitizingFunction> sanitizers, SessionClock clock) {
 		return new MqttEndpoint(mqttSessionEngines.set().map(SessionEngine::parts), mqttApplicationParts,
-				mqttReconcileJournal, SessionClock.SYSTEM, retirements.getIfAvailable(),
-				sanitizers.orderedStream().toList(), properties.getShowValues(), properties.getRoles());
+				mqttReconcileJournal, clock, retirements.getIfAvailable(), sanitizers.orderedStream().toList(),
+				properties.getShowValues(), properties.getRoles());
 	}
 
 }

@@ -48,8 +48,8 @@ public final class MqttHealthAutoConfiguration {
 	@Bean
 	@ConditionalOnMissingBean(name = { CONTRIBUTOR, INDICATOR })
 	CompositeHealthContributor mqttHealthContributor(SessionEngines mqttSessionEngines,
-			ApplicationParts mqttApplicationParts) {
-		return contributor(mqttSessionEngines, mqttApplicationParts);
+			ApplicationParts mqttApplicationParts, SessionClock clock) {
+		return contributor(mqttSessionEngines, mqttApplicationParts, clock);
 	}
 
 	/**
@@ -60,14 +60,14 @@ public final class MqttHealthAutoConfiguration {
 	@ConditionalOnBean(name = INDICATOR)
 	@ConditionalOnMissingBean(name = CONTRIBUTOR)
 	CompositeHealthContributor gobridgeMqttHealthContributor(SessionEngines mqttSessionEngines,
-			ApplicationParts mqttApplicationParts) {
-		return contributor(mqttSessionEngines, mqttApplicationParts);
+			ApplicationParts mqttApplicationParts, SessionClock clock) {
+		return contributor(mqttSessionEngines, mqttApplicationParts, clock);
 	}
 
 	private static CompositeHealthContributor contributor(SessionEngines mqttSessionEngines,
-			ApplicationParts mqttApplicationParts) {
+			ApplicationParts mqttApplicationParts, SessionClock clock) {
 		return new MqttHealthContributor(mqttSessionEngines.set().map(SessionEngine::parts), mqttApplicationParts,
-				SessionClock.SYSTEM);
+				clock);
 	}
 
 	/**

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.autoconfigure.stores.OnDatabaseStoreCondition;
 import io.gobridge.mqtt.autoconfigure.stores.OnSeparateDatabaseCondition;
 import io.gobridge.mqtt.autoconfigure.stores.StoreDatabase;
 import io.gobridge.mqtt.engine.OutboxStorage;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -71,7 +72,7 @@ public final class MqttJdbcAutoConfiguration {
 	JdbcStores mqttJdbcStores(StoreDatabase mqttStoreDatabase, ObjectProvider<DataSource> dataSource,
 			Environment environment, ConfigurableListableBeanFactory beanFactory,
 			@Qualifier("mqttSchemaInitializer") ObjectProvider<Runnable> schema,
-			@Qualifier("mqttOutboxSchemaInitializer") ObjectProvider<Runnable> outboxSchema) {
+			@Qualifier("mqttOutboxSchemaInitializer") ObjectProvider<Runnable> outboxSchema, SessionClock clock) {
 		// A provider does not make the context close this bean before the DataSource.
 		for (String name : beanFactory.getBeanNamesForType(DataSource.class)) {
 			beanFactory.registerDependentBean(name, "mqttJdbcStores");
@@ -80,7 +81,7 @@ public final class MqttJdbcAutoConfiguration {
 		};
 		return new JdbcStores(mqttStoreDatabase.dataSource(), schema.getIfAvailable(() -> nothing),
 				dataSource.getIfUnique(), outboxSchema.getIfAvailable(() -> nothing),
-				StoreInventoryConfiguration.applicationName(environment));
+				StoreInventoryConfiguration.applicationName(environment), clock);
 	}
 
 	private static Map<String, ConnectionProperties> sessions(MqttProperties properties,

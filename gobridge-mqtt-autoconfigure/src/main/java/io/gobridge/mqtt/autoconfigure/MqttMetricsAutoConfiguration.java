@@ -32,9 +32,8 @@ public final class MqttMetricsAutoConfiguration {
 
 	@Bean
 	@ConditionalOnMissingBean
-	MqttMeters mqttMeters(SessionEngines mqttSessionEngines, LateTimerFilter mqttLateTimerFilter) {
-		return new MqttMeters(mqttSessionEngines.set().map(SessionEngine::parts), mqttLateTimerFilter,
-				SessionClock.SYSTEM);
+	MqttMeters mqttMeters(SessionEngines mqttSessionEngines, LateTimerFilter mqttLateTimerFilter, SessionClock clock) {
+		return new MqttMeters(mqttSessionEngines.set().map(SessionEngine::parts), mqttLateTimerFilter, clock);
 	}
 
 	@Bean

@@ -215,8 +215,8 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 						EmptyingSettings.engine(used,
 								connection.addresses(address).protocol(SessionProtocol.of(protocol)), filters),
 						protocol, store, connector, this.clock, this::announce, own ? null : engine.template()),
-				new PahoBrokerConnector(session.name(), SessionClock.SYSTEM, network,
-						used.origin().trusted(this.customizers), this.threads::start),
+				new PahoBrokerConnector(session.name(), this.clock, network, used.origin().trusted(this.customizers),
+						this.threads::start),
 				this.clock, this::announce, own ? engine::countStoredWork : () -> null);
 	}
 

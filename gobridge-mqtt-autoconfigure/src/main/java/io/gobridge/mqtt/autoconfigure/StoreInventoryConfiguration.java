@@ -52,7 +52,7 @@ final class StoreInventoryConfiguration {
 
 	@Bean
 	StoreInventory mqttStoreInventory(SessionStores mqttSessionStores, ObjectProvider<Retirements> retirements,
-			Environment environment, ConfigurableBeanFactory beanFactory) {
+			Environment environment, ConfigurableBeanFactory beanFactory, SessionClock clock) {
 		// Create the beans of the current and the retired (former) sessions first. That
 		// assigns their stores, which the inventory needs to know.
 		SessionEngines engines = beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class);
@@ -71,28 +71,29 @@ final class StoreInventoryConfiguration {
 		StoreDatabase database = jdbc ? beanFactory.getBeanProvider(StoreDatabase.class).getIfAvailable() : null;
 		if (database == null || !database.isSeparate()) {
 			return new StoreInventory(applicationName(environment), mqttSessionStores::assignments,
-					mqttSessionStores.expected(), records(dataSource, shared, "database"), null);
+					mqttSessionStores.expected(), records(dataSource, shared, "database", clock), null);
 		}
 		return new StoreInventory(applicationName(environment), mqttSessionStores::assignments,
-				mqttSessionStores.expected(), records(database.dataSource(), shared, "database of jdbc.url"),
-				records(dataSource, null, "application's database"));
+				mqttSessionStores.expected(), records(database.dataSource(), shared, "database of jdbc.url", clock),
+				records(dataSource, null, "application's database", clock));
 	}
 
 	private static @Nullable JdbcRecordStore records(@Nullable DataSource dataSource, @Nullable DataSource shared,
-			String name) {
+			String name, SessionClock clock) {
 		if (dataSource == null) {
 			return null;
 		}
 		DataSource unpooled = UnpooledDataSource.of(dataSource, () -> {
 		});
 		return new JdbcRecordStore(dataSource, Objects.requireNonNullElse(shared, dataSource),
-				Objects.requireNonNullElse(unpooled, dataSource), name);
+				Objects.requireNonNullElse(unpooled, dataSource), name, clock);
 	}
 
 	@Bean
 	ReplicaImports mqttReplicaImports(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
-			MqttProperties properties) {
-		return new ReplicaImports(mqttStoreInventory, mqttSessionEngines.configured().toList(), importFrom(properties));
+			MqttProperties properties, SessionClock clock) {
+		return new ReplicaImports(mqttStoreInventory, mqttSessionEngines.configured().toList(), importFrom(properties),
+				clock);
 	}
 
 	private static Function<String, List<String>> importFrom(MqttProperties properties) {
@@ -102,23 +103,23 @@ final class StoreInventoryConfiguration {
 	@Bean
 	UnclaimedRecordsReporter mqttUnclaimedRecordsReporter(StoreInventory mqttStoreInventory,
 			ObjectProvider<DatabaseStores> database, SessionEngines mqttSessionEngines,
-			ReplicaImports mqttReplicaImports, LeftInboxWatch mqttLeftInboxWatch, ProvidedData mqttProvidedData) {
+			ReplicaImports mqttReplicaImports, LeftInboxWatch mqttLeftInboxWatch, ProvidedData mqttProvidedData,
+			SessionClock clock) {
 		return new UnclaimedRecordsReporter(mqttStoreInventory, database.getIfAvailable() != null, mqttSessionEngines,
-				mqttLeftInboxWatch, mqttProvidedData, mqttReplicaImports::areRunning);
+				mqttLeftInboxWatch, mqttProvidedData, mqttReplicaImports::areRunning, clock);
 	}
 
 	@Bean
 	LeftInboxWatch mqttLeftInboxWatch(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
-			ApplicationParts mqttApplicationParts) {
-		return new LeftInboxWatch(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.problems(),
-				SessionClock.SYSTEM);
+			ApplicationParts mqttApplicationParts, SessionClock clock) {
+		return new LeftInboxWatch(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.problems(), clock);
 	}
 
 	@Bean(PROVIDED_DATA)
 	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
-			LeftInboxWatch mqttLeftInboxWatch, MqttProperties properties) {
+			LeftInboxWatch mqttLeftInboxWatch, MqttProperties properties, SessionClock clock) {
 		return new ProvidedData(mqttStoreInventory, mqttSessionEngines, mqttLeftInboxWatch,
-				properties.getTopology().getRefreshInterval(), SessionClock.SYSTEM);
+				properties.getTopology().getRefreshInterval(), clock);
 	}
 
 	@Bean

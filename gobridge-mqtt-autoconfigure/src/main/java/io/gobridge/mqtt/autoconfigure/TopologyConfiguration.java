@@ -34,10 +34,9 @@ class TopologyConfiguration {
 	 */
 	@Bean
 	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,
-			ListableBeanFactory beanFactory, ObjectProvider<SessionClock> clock) {
+			ListableBeanFactory beanFactory, SessionClock clock) {
 		properties.getTopology().validate();
-		ProviderPoll poll = new ProviderPoll(mqttRouteRegistry, properties.getTopology().getRefreshInterval(),
-				clock.getIfAvailable(() -> SessionClock.SYSTEM));
+		ProviderPoll poll = new ProviderPoll(mqttRouteRegistry, properties.getTopology().getRefreshInterval(), clock);
 		if (beanFactory.getBeanNamesForType(MqttTopologyProvider.class, true, false).length > 0) {
 			poll.enable();
 		}
@@ -47,9 +46,9 @@ class TopologyConfiguration {
 	@Bean
 	ConnectionTrials mqttConnectionTrials(SettingsFactory mqttSettingsFactory,
 			ObjectProvider<MqttConnectionOptionsCustomizer> optionsCustomizers,
-			ObjectProvider<BrokerConnector> connector, ApplicationThreads mqttApplicationThreads) {
+			ObjectProvider<BrokerConnector> connector, ApplicationThreads mqttApplicationThreads, SessionClock clock) {
 		return new ConnectionTrials(mqttSettingsFactory::provided, optionsCustomizers.orderedStream().toList(),
-				connector.getIfAvailable(), mqttApplicationThreads::start);
+				connector.getIfAvailable(), mqttApplicationThreads::start, clock);
 	}
 
 	@Bean
@@ -62,9 +61,9 @@ class TopologyConfiguration {
 	}
 
 	@Bean
-	ApplicationParts mqttApplicationParts(SessionEngines mqttSessionEngines) {
+	ApplicationParts mqttApplicationParts(SessionEngines mqttSessionEngines, SessionClock clock) {
 		return new ApplicationParts(mqttSessionEngines.set().map(SessionEngine::parts), mqttSessionEngines::standsBy,
-				mqttSessionEngines::hasFailedTakeover, SessionClock.SYSTEM);
+				mqttSessionEngines::hasFailedTakeover, clock);
 	}
 
 	@Bean

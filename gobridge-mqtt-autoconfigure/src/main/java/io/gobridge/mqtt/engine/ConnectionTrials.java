@@ -43,6 +43,8 @@ public final class ConnectionTrials implements AutoCloseable {
 
 	private static final int MAX_PENDING = 256;
 
+	private final SessionClock clock;
+
 	private final BiFunction<String, Map<String, String>, EngineSettings> settings;
 
 	private final List<MqttConnectionOptionsCustomizer> customizers;
@@ -69,7 +71,9 @@ public final class ConnectionTrials implements AutoCloseable {
 	 * @param readers starts the threads that call the application's beans
 	 */
 	public ConnectionTrials(BiFunction<String, Map<String, String>, EngineSettings> settings,
-			List<MqttConnectionOptionsCustomizer> customizers, @Nullable BrokerConnector connector, Executor readers) {
+			List<MqttConnectionOptionsCustomizer> customizers, @Nullable BrokerConnector connector, Executor readers,
+			SessionClock clock) {
+		this.clock = clock;
 		this.readers = readers;
 		this.settings = settings;
 		this.customizers = customizers;
@@ -124,7 +128,7 @@ public final class ConnectionTrials implements AutoCloseable {
 	}
 
 	private void run(Map<String, String> keys, EngineSettings checked) {
-		try (PahoBrokerConnector network = new PahoBrokerConnector(NAME, SessionClock.SYSTEM, checked.network(),
+		try (PahoBrokerConnector network = new PahoBrokerConnector(NAME, this.clock, checked.network(),
 				checked.origin().trusted(this.customizers), this.readers)) {
 			assertOpen();
 			new ConnectionTrial(Objects.requireNonNullElse(this.connector, network), checked.session(),

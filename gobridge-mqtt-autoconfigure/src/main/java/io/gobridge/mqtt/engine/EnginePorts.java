@@ -29,8 +29,7 @@ import org.springframework.messaging.converter.StringMessageConverter;
  * @param publishObservations observes publishes
  * @param events receives the session's events
  * @param connector replaces the network connector, or {@code null}
- * @param clock times the windows of the router and the reconciler. The session and its
- * connections keep the system clock
+ * @param clock the time for all parts of the session
  * @param pools the connection pools that handlers may use
  * @param threads run the application's code
  */

@@ -75,7 +75,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionAssembly {
 
-	private static final SessionClock CLOCK = SessionClock.SYSTEM;
+	final SessionClock clock;
 
 	final EngineSettings settings;
 
@@ -172,11 +172,12 @@ final class SessionAssembly {
 			@Nullable Losses shared) {
 		String name = settings.session().name();
 		this.settings = settings;
-		this.connector = new PahoBrokerConnector(name, CLOCK, settings.network(),
+		this.clock = ports.clock();
+		this.connector = new PahoBrokerConnector(name, this.clock, settings.network(),
 				settings.origin().trusted(ports.customizers()), ports.threads()::start);
 		BrokerConnector dialler = Objects.requireNonNullElse(ports.connector(), this.connector);
 		this.coordinator = new ElectionCoordinator(settings.session(), settings.ownConnection() ? dialler : null,
-				new CoordinatorAdapter(this), CLOCK);
+				new CoordinatorAdapter(this), this.clock);
 		SecondConnection second = this.coordinator.secondConnection();
 		Leadership leadership = (store.lease() != null) ? new Leadership(this, name, store.lease()) : null;
 		this.leadership = leadership;
@@ -189,25 +190,27 @@ final class SessionAssembly {
 		this.callers = ports.threads().callers(name);
 		this.inboxWork = new SerialQueue("gobridge-mqtt-" + name + "-inbox",
 				StorePool.of((store.lease() != null) ? store.lease().dataSource() : settings.stores().path()));
-		this.handle = new SessionHandle(name, CLOCK, election, leadership);
+		this.handle = new SessionHandle(name, this.clock, election, leadership);
 		KeyPrefix keys = settings.origin().keys();
 		this.handle.degradations().useKeys(keys);
 		this.workProblems = this.handle.degradations().newOwner();
-		this.recovery = new RecoveryReconnect(this.loop, CLOCK, this.handle::reconnect);
+		this.recovery = new RecoveryReconnect(this.loop, this.clock, this.handle::reconnect);
 		Losses losses = (shared != null) ? shared
-				: new Losses(name, election != null, CLOCK, this.loop::scheduleAtLatestOnClose);
+				: new Losses(name, election != null, this.clock, this.loop::scheduleAtLatestOnClose);
 		LeaseCandidate lease = store.lease();
 		this.pauses = new OperatorPauses(name,
 				(lease != null) ? store.pauses().fencedBy(lease::isConfirmed) : store.pauses(),
-				settings.router().inbox().enabled() && leadership == null, this.registry, losses, this.loop, CLOCK);
+				settings.router().inbox().enabled() && leadership == null, this.registry, losses, this.loop,
+				this.clock);
 		this.registry.holdWith(name, this.pauses);
 
-		this.messages = new OutboundMessages(name, settings.publish(), identifiers, this.loop, CLOCK, this.callers);
+		this.messages = new OutboundMessages(name, settings.publish(), identifiers, this.loop, this.clock,
+				this.callers);
 		this.messages.recoverWith(this.workProblems, this.handle::reconnectPromptly, () -> router().pollReaderPaused());
 		this.outbox = createOutbox(name);
 		OutboundFlow flow = (this.outbox != null) ? this.outbox : this.messages;
 		this.replies = new RequestReplies((subscription) -> new RequestFlow(this.messages, flow, settings.publish(),
-				settings.replyTopic(), subscription, ports.replyConverter(), this.loop, CLOCK, this.callers),
+				settings.replyTopic(), subscription, ports.replyConverter(), this.loop, this.clock, this.callers),
 				this.loop);
 		this.replies.requests().detectBlockedRequests(this::hasInboundBacklog);
 		DurablePublishing durable = (this.outbox != null) ? this.outbox : DurablePublishing.none(keys, losses);
@@ -226,13 +229,13 @@ final class SessionAssembly {
 		this.history = createHistory(election != null || leadership != null);
 		ReconcilerAdapter adapter = new ReconcilerAdapter(this.handle, this.router, this.replies,
 				this.deadLetters != null);
-		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, ports.clock(),
+		this.reconciler = new FilterReconciler(new ReconcilePorts(settings.reconcile(), this.loop, this.clock,
 				this.router::coverage, this.history, adapter, adapter));
 
 		this.session = new ManagedSession(this.handle, settings.session(),
 				(second != null) ? second.sequencer()::dialSession : dialler, identifiers, this.router,
 				this.replies.requests(), (this.history != null) ? this.history : SessionHistory.NONE,
-				this.messages.sendingAfter(this.reconciler), CLOCK, this.loop, (event) -> announce(event, ports),
+				this.messages.sendingAfter(this.reconciler), this.clock, this.loop, (event) -> announce(event, ports),
 				ports.threads().serial("gobridge-mqtt-" + name + "-events"), this.callers, Math::random);
 		if (leadership != null) {
 			Stream.concat(Stream.of(this), Stream.ofNullable(this.publishing))
@@ -249,9 +252,9 @@ final class SessionAssembly {
 				this.template.requestStatistics(), this.registry, this.history, this.outbox,
 				(this.deadLetters != null) ? new DeadLetterLevel(this.deadLetters,
 						() -> this.session.isRunning() && (leadership != null || this.turn.refusal() == null),
-						this.callers, CLOCK) : null,
+						this.callers, this.clock) : null,
 				() -> this.turn.refusal(), losses, this.pauses, leadership, this::publishingProblems,
-				new TopologyReport(this.handle.degradations().ofProcess(), CLOCK), settings.provided());
+				new TopologyReport(this.handle.degradations().ofProcess(), this.clock), settings.provided());
 	}
 
 	private void announce(MqttSessionEvent event, EnginePorts ports) {
@@ -290,7 +293,7 @@ final class SessionAssembly {
 		// A publish that the outbox gives up becomes a dead letter. The store is passed
 		// lazily: it may publish to a topic, and so is created after the outbox.
 		UnsentMessages unsent = new UnsentDeadLetters(name, () -> this.deadLetters, this.store.reserve(),
-				this::deadLettered, CLOCK, (outcome) -> this.router.statistics().deadLetter(null, outcome));
+				this::deadLettered, this.clock, (outcome) -> this.router.statistics().deadLetter(null, outcome));
 		PublishSettings publish = this.settings.publish();
 		MemoryBudget callerMemory = this.settings.router()
 			.memory()
@@ -298,8 +301,8 @@ final class SessionAssembly {
 		OutboxSettings outboxSettings = new OutboxSettings(this.settings.outbox().byDefault(), publish.timeout(),
 				publish.bufferMemory(), publish.onOverflow(), callerMemory,
 				this.settings.session().hasRenewableCredentials());
-		return new DurableOutbox(name, stored, outboxSettings, this.messages, unsent, this.loop, CLOCK, this.handle,
-				this.callers);
+		return new DurableOutbox(name, stored, outboxSettings, this.messages, unsent, this.loop, this.clock,
+				this.handle, this.callers);
 	}
 
 	private Router createRouter(EnginePorts application, Losses losses) {
@@ -310,7 +313,7 @@ final class SessionAssembly {
 				application.receiveObservations(), this.deadLetters, this.store.reserve(), this::deadLettered,
 				this.workProblems, this.callers, this.replies, errorReplies, this.store.retries(),
 				() -> this.handle.isOurs() && this.pauses.areRestored(), application.pools());
-		return new Router(this.settings.router(), this.settings.lanes(), this.loop, application.clock(), ports, losses,
+		return new Router(this.settings.router(), this.settings.lanes(), this.loop, this.clock, ports, losses,
 				this.settings.reconcile().brokerType() == BrokerType.MOSQUITTO);
 	}
 

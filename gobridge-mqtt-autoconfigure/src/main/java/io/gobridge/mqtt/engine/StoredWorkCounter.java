@@ -10,7 +10,6 @@ import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.router.support.RetryLater;
-import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +40,7 @@ record StoredWorkCounter(SessionAssembly session) {
 			return CompletableFuture.completedFuture(0L);
 		}
 		// With a limit of 0, take() only counts the retries.
-		Instant now = SessionClock.SYSTEM.now();
+		Instant now = this.session.clock.now();
 		return retries.store().take(now, now, now, 0).thenApply(RetryStore.Taken::records);
 	}
 

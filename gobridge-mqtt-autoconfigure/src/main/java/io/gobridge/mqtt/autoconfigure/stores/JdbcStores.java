@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
+	private final SessionClock clock;
+
 	private final StoreThreads threads;
 
 	private final StoreThreads outboxThreads = new StoreThreads("gobridge-mqtt-jdbc-outbox-");
@@ -86,7 +88,8 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 	 * @param application the name that dead letters are stored under
 	 */
 	public JdbcStores(DataSource dataSource, Runnable first, @Nullable DataSource ofApplication, Runnable firstThere,
-			String application) {
+			String application, SessionClock clock) {
+		this.clock = clock;
 		this.threads = new StoreThreads("gobridge-mqtt-jdbc-");
 		this.dataSource = dataSource;
 		this.first = first;
@@ -96,11 +99,11 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		this.applicationStore = (ofApplication == null) ? null : (ofApplication == dataSource) ? this.store
 				: new JdbcStore(ofApplication, after(firstThere, this.outboxThreads));
 		this.ledger = new JdbcSubscriptionLedger(this.store);
-		this.deadLetters = new JdbcDeadLetterStore(this.store, SessionClock.SYSTEM::nanoTime, application, true);
+		this.deadLetters = new JdbcDeadLetterStore(this.store, this.clock::nanoTime, application, true);
 		JdbcStore ofOutboxes = Objects.requireNonNullElse(this.applicationStore, this.store);
-		this.retryWatch = new RetryWatch(() -> forPolls(this.store), SessionClock.SYSTEM::nanoTime);
-		this.outboxWatch = new OutboxWatch(() -> forPolls(ofOutboxes), SessionClock.SYSTEM);
-		this.outboxTable = new OutboxTable(ofOutboxes.home(), SessionClock.SYSTEM);
+		this.retryWatch = new RetryWatch(() -> forPolls(this.store), this.clock::nanoTime);
+		this.outboxWatch = new OutboxWatch(() -> forPolls(ofOutboxes), this.clock);
+		this.outboxTable = new OutboxTable(ofOutboxes.home(), this.clock);
 	}
 
 	private static Executor after(Runnable first, Executor threads) {
@@ -135,7 +138,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		Replica shared = this.replica;
 		if (shared == null) {
 			SharedConnections connections = new SharedConnections(unpooled(keys));
-			shared = new Replica(connections, new LeaseGroup(connections, SessionClock.SYSTEM),
+			shared = new Replica(connections, new LeaseGroup(connections, this.clock),
 					new JdbcStore(connections, this.replicaThreads, connections::isReadCommitted));
 			this.replica = shared;
 		}
@@ -177,7 +180,7 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 					"Configure spring.datasource.url; if there are several DataSources, mark one as @Primary.");
 		}
 		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, this.outboxTable, choice.name(),
-				choice.maxRecords(), keys, SessionClock.SYSTEM);
+				choice.maxRecords(), keys, this.clock);
 		if (broker != null) {
 			BrokerSchema schema = (this.applicationStore == this.store) ? replica(keys).leases().brokerSchema()
 					: this.applicationSchema;
@@ -189,8 +192,8 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 	@Override
 	public Supplier<Claim> claims(String name) {
 		// One for all attempts: it has to see that an instance does not renew its own.
-		JdbcLease lease = new JdbcLease(name, SessionClock.SYSTEM::nanoTime);
-		return () -> new JdbcClaim(this.store, lease, SessionClock.SYSTEM);
+		JdbcLease lease = new JdbcLease(name, this.clock::nanoTime);
+		return () -> new JdbcClaim(this.store, lease, this.clock);
 	}
 
 	/**

@@ -53,6 +53,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 public final class JdbcRecordStore implements RecordStore {
 
+	private final SessionClock clock;
+
 	private final DataSource dataSource;
 
 	private final JdbcStore store;
@@ -66,7 +68,7 @@ public final class JdbcRecordStore implements RecordStore {
 	private volatile boolean hasLeases;
 
 	public JdbcRecordStore(DataSource dataSource) {
-		this(dataSource, dataSource, dataSource, "database");
+		this(dataSource, dataSource, dataSource, "database", SessionClock.SYSTEM);
 	}
 
 	/**
@@ -75,9 +77,11 @@ public final class JdbcRecordStore implements RecordStore {
 	 * @param unpooled the same database, bypassing its pool
 	 * @param name the name of the database in log and error messages
 	 */
-	public JdbcRecordStore(DataSource dataSource, DataSource polled, DataSource unpooled, String name) {
+	public JdbcRecordStore(DataSource dataSource, DataSource polled, DataSource unpooled, String name,
+			SessionClock clock) {
+		this.clock = clock;
 		this.dataSource = dataSource;
-		this.inboxes = new InboxCatalog(polled, unpooled);
+		this.inboxes = new InboxCatalog(polled, unpooled, clock);
 		this.arrivals = new ArrivalTable(polled);
 		this.name = name;
 		this.store = new JdbcStore(dataSource, Runnable::run);
@@ -304,7 +308,7 @@ public final class JdbcRecordStore implements RecordStore {
 
 	@Override
 	public DeadLetterStore deadLetters(@Nullable String application) {
-		return new JdbcDeadLetterStore(this.store, SessionClock.SYSTEM::nanoTime, application, application == null);
+		return new JdbcDeadLetterStore(this.store, this.clock::nanoTime, application, application == null);
 	}
 
 	@Override
@@ -314,7 +318,7 @@ public final class JdbcRecordStore implements RecordStore {
 
 	@Override
 	public Outbox outbox(String name) {
-		return new JdbcOutbox(this.store, name, Integer.MAX_VALUE, "", SessionClock.SYSTEM);
+		return new JdbcOutbox(this.store, name, Integer.MAX_VALUE, "", this.clock);
 	}
 
 	@Override

@@ -46,6 +46,8 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
 	private static final String LETTERS = "dead letters and retries";
 
+	private final SessionClock clock;
+
 	private final StoreInventory inventory;
 
 	private final String session;
@@ -70,9 +72,11 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
 	private boolean announced;
 
-	private long nextAttempt = SessionClock.SYSTEM.nanoTime();
+	private long nextAttempt;
 
-	ReplicaImport(StoreInventory inventory, SessionEngine engine, List<String> names) {
+	ReplicaImport(StoreInventory inventory, SessionEngine engine, List<String> names, SessionClock clock) {
+		this.clock = clock;
+		this.nextAttempt = clock.nanoTime();
 		this.inventory = inventory;
 		this.session = engine.session().name();
 		this.names = new ImportNames(names);
@@ -97,7 +101,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	@Override
 	public boolean allows(LeaseRow lease) {
 		this.pending = !isRecorded(lease);
-		if (this.closed || SessionClock.SYSTEM.nanoTime() - this.nextAttempt < 0) {
+		if (this.closed || this.clock.nanoTime() - this.nextAttempt < 0) {
 			return false;
 		}
 		try {
@@ -298,7 +302,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
 	private void failed(RuntimeException cause) {
 		WriteFailure failure = WriteFailure.of(cause);
-		this.nextAttempt = SessionClock.SYSTEM.nanoTime() + RETRY_NANOS;
+		this.nextAttempt = this.clock.nanoTime() + RETRY_NANOS;
 		report("the last attempt failed: " + failure.problem(), failure.remedy() + " It is repeated.");
 	}
 

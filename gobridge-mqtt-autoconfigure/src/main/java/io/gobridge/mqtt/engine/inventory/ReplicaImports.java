@@ -7,6 +7,7 @@ import java.util.function.Function;
 
 import io.gobridge.mqtt.engine.Leadership;
 import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.runtime.SessionClock;
 
 /** The imports of the replicated sessions of one application context. */
 public final class ReplicaImports implements AutoCloseable {
@@ -18,12 +19,12 @@ public final class ReplicaImports implements AutoCloseable {
 	 * @param importFrom the value of {@code store.import-from}, by session
 	 */
 	public ReplicaImports(StoreInventory inventory, Collection<SessionEngine> engines,
-			Function<String, List<String>> importFrom) {
+			Function<String, List<String>> importFrom, SessionClock clock) {
 		for (SessionEngine engine : engines) {
 			Leadership leadership = engine.leadership();
 			List<String> names = importFrom.apply(engine.session().name());
 			if (leadership != null && !names.isEmpty()) {
-				ReplicaImport required = new ReplicaImport(inventory, engine, names);
+				ReplicaImport required = new ReplicaImport(inventory, engine, names, clock);
 				leadership.require(required);
 				this.imports.add(required);
 			}

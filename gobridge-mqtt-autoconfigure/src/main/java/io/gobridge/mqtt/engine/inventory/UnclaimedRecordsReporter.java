@@ -43,6 +43,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	private static final int CLOSE_MILLIS = 1000;
 
+	private final SessionClock clock;
+
 	private final StoreInventory inventory;
 
 	private final boolean usesDatabase;
@@ -70,7 +72,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	 * @param importing whether a replica has yet to finish an import
 	 */
 	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, SessionEngines engines,
-			LeftInboxWatch inboxes, ProvidedData provided, BooleanSupplier importing) {
+			LeftInboxWatch inboxes, ProvidedData provided, BooleanSupplier importing, SessionClock clock) {
+		this.clock = clock;
 		this.inventory = inventory;
 		this.usesDatabase = usesDatabase;
 		this.engines = engines;
@@ -136,7 +139,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			checks.add(() -> this.engines.isAnswered() && histories.getAsBoolean());
 			if (this.inventory.isShared(store)) {
 				AbandonedSessionDetector detector = new AbandonedSessionDetector(this.inventory, store);
-				checks.add(() -> this.engines.isAnswered() && detector.check(SessionClock.SYSTEM.now()));
+				checks.add(() -> this.engines.isAnswered() && detector.check(this.clock.now()));
 			}
 		}
 		repeat(() -> runOnce(checks, this::isOutage), RETRY);
@@ -166,7 +169,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		try {
 			boolean done = false;
 			while (!done) {
-				done = finishes.getAsBoolean() || SessionClock.SYSTEM.await(this.closed, interval);
+				done = finishes.getAsBoolean() || this.clock.await(this.closed, interval);
 			}
 		}
 		catch (InterruptedException ex) {
@@ -217,7 +220,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		List<TopicFilter> abandoned = new ArrayList<>();
 		for (StoreInventory.History history : this.inventory.unclaimedHistories(store)) {
 			LastSeen seen = history.content().lastSeen();
-			if (seen != null && seen.isExpired(SessionClock.SYSTEM.now())) {
+			if (seen != null && seen.isExpired(this.clock.now())) {
 				continue;
 			}
 			if (history.owner() != null && history.owner().settings().provided()) {

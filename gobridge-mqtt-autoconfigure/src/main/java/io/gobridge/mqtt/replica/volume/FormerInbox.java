@@ -38,8 +38,8 @@ public final class FormerInbox implements AutoCloseable {
 
 	private boolean renewed;
 
-	FormerInbox(DataSource source, ReplicaIdentity identity) {
-		this.candidate = new LeaseCandidate(source, identity, SessionClock.SYSTEM);
+	FormerInbox(DataSource source, ReplicaIdentity identity, SessionClock clock) {
+		this.candidate = new LeaseCandidate(source, identity, clock);
 	}
 
 	public String clientId() {

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
 import io.gobridge.mqtt.runtime.CallerThreads;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcText;
 
 /**
@@ -32,6 +33,8 @@ public final class InboxCatalog {
 	 */
 	private static final long READ_SECONDS = 30;
 
+	private final SessionClock clock;
+
 	private final DataSource dataSource;
 
 	private final DataSource unpooled;
@@ -40,7 +43,8 @@ public final class InboxCatalog {
 	 * Opens no connection.
 	 * @param unpooled the same database, for connections that may be aborted
 	 */
-	public InboxCatalog(DataSource dataSource, DataSource unpooled) {
+	public InboxCatalog(DataSource dataSource, DataSource unpooled, SessionClock clock) {
+		this.clock = clock;
 		this.dataSource = dataSource;
 		this.unpooled = unpooled;
 	}
@@ -71,7 +75,7 @@ public final class InboxCatalog {
 
 	/** Returns a handle for importing an inbox once its replicas have abandoned it. */
 	public FormerInbox former(ReplicaIdentity identity) {
-		return new FormerInbox(this.unpooled, identity);
+		return new FormerInbox(this.unpooled, identity, this.clock);
 	}
 
 	/** An inbox and its lease. */
