@@ -234,7 +234,7 @@ class NarrowEncodingTests {
 			Lease lease = await().until(() -> take(candidate), (taken) -> taken != null);
 			try {
 				InboxVolume.open(lease).recordImport(TEXT);
-				assertThat(new InboxCatalog(this.database, this.database).list())
+				assertThat(new InboxCatalog(this.database, this.database, SessionClock.SYSTEM).list())
 					.extracting(InboxCatalog.Entry::identity, (entry) -> entry.lease().imported())
 					.containsExactly(tuple(identity, TEXT));
 			}

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.OutboxStorage;
 import io.gobridge.mqtt.publish.MqttPublishException;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
@@ -474,7 +475,7 @@ class TenantOutboxTests {
 		};
 		this.source = source;
 		this.sql = new JdbcTemplate(source);
-		this.stores = closing(new JdbcStores(source, nothing, source, nothing, "app"));
+		this.stores = closing(new JdbcStores(source, nothing, source, nothing, "app", SessionClock.SYSTEM));
 		this.outbox = this.stores.outbox(new OutboxChoice(OutboxStorage.JDBC, "app", 100, false), "gobridge.mqtt.",
 				null);
 		manageWith(new JdbcTransactionManager(source));

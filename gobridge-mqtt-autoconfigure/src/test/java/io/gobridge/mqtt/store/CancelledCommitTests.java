@@ -136,7 +136,8 @@ class CancelledCommitTests {
 	@ValueSource(booleans = { false, true })
 	void aDurablePublishFailsAndAnImportThatFindsItsRowWaitsForTheStandby(boolean inTransaction) throws Exception {
 		TransactionTracker.track(this.manager);
-		JdbcRecordStore records = new JdbcRecordStore(this.database, this.database, this.database, "jdbc");
+		JdbcRecordStore records = new JdbcRecordStore(this.database, this.database, this.database, "jdbc",
+				SessionClock.SYSTEM);
 		String name = "outbox-" + inTransaction;
 		Outbox outbox = records.outbox(name);
 		OutboxRecord message = new OutboxRecord(name, Instant.now(), new OutboundPublish("valves/1", new byte[0], 1,

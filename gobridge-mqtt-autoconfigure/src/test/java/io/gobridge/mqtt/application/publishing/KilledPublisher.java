@@ -20,6 +20,7 @@ import io.gobridge.mqtt.engine.OutboxStorage;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -142,7 +143,7 @@ final class KilledPublisher implements AutoCloseable {
 			dataSource.setUser("app");
 			Runnable nothing = () -> {
 			};
-			version.database(new JdbcStores(dataSource, nothing, dataSource, nothing, ""));
+			version.database(new JdbcStores(dataSource, nothing, dataSource, nothing, "", SessionClock.SYSTEM));
 		}
 		Installation installation = version.build().started();
 		MqttTemplate template = installation.engine().template();

@@ -34,6 +34,7 @@ import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.RetirementStatus;
 import io.gobridge.mqtt.retire.Retirements;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
@@ -268,8 +269,8 @@ class RetirementTests {
 		DataSource database = TestDatabase.h2();
 		Runnable nothing = () -> {
 		};
-		try (JdbcStores one = new JdbcStores(database, nothing, database, nothing, "");
-				JdbcStores another = new JdbcStores(database, nothing, database, nothing, "")) {
+		try (JdbcStores one = new JdbcStores(database, nothing, database, nothing, "", SessionClock.SYSTEM);
+				JdbcStores another = new JdbcStores(database, nothing, database, nothing, "", SessionClock.SYSTEM)) {
 			Supplier<Claim> other = another.claims("retired/old");
 			try (Claim first = one.claims("retired/old").get(); Claim second = other.get()) {
 				assertThat(first.isHeld()).isTrue();

@@ -55,8 +55,8 @@ class UnreadLeasesTests {
 				return super.getConnection();
 			}
 		};
-		UnreadLeases leases = new UnreadLeases(this.sites.bean(StoreInventory.class),
-				new JdbcRecordStore(source, source, source, "database"), (session) -> false, SessionClock.SYSTEM);
+		UnreadLeases leases = new UnreadLeases(this.sites.bean(StoreInventory.class), new JdbcRecordStore(source),
+				(session) -> false, SessionClock.SYSTEM);
 		leases.find();
 		leases.find();
 		down.set(true);
