@@ -175,7 +175,7 @@ public final class JdbcOutbox implements Outbox {
 		this.maxRecords = maxRecords;
 		this.keys = keys;
 		this.clock = clock;
-		this.lease = new JdbcLease(name, clock::nanoTime, LEAVES_RECEIPTS);
+		this.lease = new JdbcLease(name, clock::nanoTime, lease(), LEAVES_RECEIPTS);
 	}
 
 	/** Has each tenure begin by recording its broker. Called before the first use. */
@@ -211,7 +211,7 @@ public final class JdbcOutbox implements Outbox {
 
 	@Override
 	public Duration lease() {
-		return JdbcLease.DURATION;
+		return this.clock.leaseTime(JdbcLease.DURATION);
 	}
 
 	@Override

@@ -162,7 +162,7 @@ public final class OutboxWatch {
 			}
 			renewal = new Renewal(new ArrayList<>(List.of(lease)), new CompletableFuture<>());
 			this.next = renewal;
-			wait = this.renewedAt + BETWEEN_RENEWALS.toNanos() - this.clock.nanoTime();
+			wait = this.renewedAt + this.clock.leaseTime(BETWEEN_RENEWALS).toNanos() - this.clock.nanoTime();
 		}
 		CompletableFuture
 			.delayedExecutor(this.clock.realTime(Duration.ofNanos(wait)).toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
@@ -175,7 +175,8 @@ public final class OutboxWatch {
 			this.next = null;
 			this.renewedAt = this.clock.nanoTime();
 		}
-		renewal.result().completeOnTimeout(false, RENEWAL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+		renewal.result()
+			.completeOnTimeout(false, this.clock.leaseTime(RENEWAL_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS);
 		this.store.get()
 			.submitStatements((template) -> JdbcLease.renew(template, renewal.leases()))
 			.whenComplete((all, failure) -> renewal.result().complete(failure == null && all));

@@ -46,6 +46,15 @@ public interface SessionClock {
 	}
 
 	/**
+	 * How long the lease of a replica or an outbox lasts, or a part of that time. All
+	 * processes on a database must agree, since a lease's row stores no length.
+	 * @return the usual time, unless a test shortens it, to no less than a third
+	 */
+	default Duration leaseTime(Duration usual) {
+		return usual;
+	}
+
+	/**
 	 * Blocks until a latch is open or a time has passed.
 	 * @return whether the latch is open
 	 */

@@ -38,6 +38,8 @@ public final class JdbcLease {
 
 	private final JdbcText name;
 
+	private final Duration duration;
+
 	private final LongSupplier nanoTime;
 
 	private final String holder;
@@ -50,11 +52,15 @@ public final class JdbcLease {
 	 * @param nanoTime the time for intervals
 	 */
 	public JdbcLease(String name, LongSupplier nanoTime) {
-		this(name, nanoTime, "");
+		this(name, nanoTime, DURATION, "");
 	}
 
-	/** The same with a suffix of up to 28 characters to this holder's random name. */
-	public JdbcLease(String name, LongSupplier nanoTime, String suffix) {
+	/**
+	 * The same with a duration, and a suffix of up to 28 characters to this holder's
+	 * random name.
+	 */
+	public JdbcLease(String name, LongSupplier nanoTime, Duration duration, String suffix) {
+		this.duration = duration;
 		this.holder = UUID.randomUUID() + suffix;
 		this.name = JdbcText.of("GOBRIDGE_OUTBOX_LEASE", "OUTBOX", name);
 		this.nanoTime = nanoTime;
@@ -129,7 +135,7 @@ public final class JdbcLease {
 			this.seen = new Seen(row, now);
 			return false;
 		}
-		return now - before.since() >= DURATION.toNanos();
+		return now - before.since() >= this.duration.toNanos();
 	}
 
 	/**

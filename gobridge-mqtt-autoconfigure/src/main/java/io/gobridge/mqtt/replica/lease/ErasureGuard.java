@@ -79,7 +79,7 @@ public final class ErasureGuard {
 				() -> this.question.get().whenComplete((provided, failure) -> this.answeredAt = this.clock.nanoTime()));
 		boolean provided = asked.getNow(false);
 		this.beforeCreation = provided ? null : asked;
-		return provided && this.clock.nanoTime() - this.answeredAt < Lease.DURATION.toNanos();
+		return provided && this.clock.nanoTime() - this.answeredAt < this.clock.leaseTime(Lease.DURATION).toNanos();
 	}
 
 }

@@ -24,7 +24,7 @@ public final class ErasureLease {
 
 	private final String holder = HOLDER_PREFIX + UUID.randomUUID();
 
-	private final LeaseWatch watch = new LeaseWatch();
+	private final LeaseWatch watch;
 
 	private final ReplicaIdentity identity;
 
@@ -33,6 +33,7 @@ public final class ErasureLease {
 	public ErasureLease(ReplicaIdentity identity, SessionClock clock) {
 		this.identity = identity;
 		this.clock = clock;
+		this.watch = new LeaseWatch(clock);
 	}
 
 	/** Renews the lease, or takes it if it is free or has run out. */

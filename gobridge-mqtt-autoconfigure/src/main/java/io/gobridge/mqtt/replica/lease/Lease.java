@@ -46,7 +46,7 @@ public final class Lease {
 	private static final Logger logger = LoggerFactory.getLogger(Lease.class);
 
 	/** How long a renewal is relied on: less than the duration, since clocks drift. */
-	private static final long TRUSTED_NANOS = DURATION.toNanos() * 3 / 4;
+	private static final Duration TRUSTED = DURATION.multipliedBy(3).dividedBy(4);
 
 	/**
 	 * How often a freed lease is polled for a successor. A running standby takes the
@@ -255,7 +255,7 @@ public final class Lease {
 	 * Whether the lease was renewed so recently that no other replica can have taken it.
 	 */
 	public boolean isConfirmed() {
-		return !isOver() && this.clock.nanoTime() - this.askedAt < TRUSTED_NANOS;
+		return !isOver() && this.clock.nanoTime() - this.askedAt < this.clock.leaseTime(TRUSTED).toNanos();
 	}
 
 	/**

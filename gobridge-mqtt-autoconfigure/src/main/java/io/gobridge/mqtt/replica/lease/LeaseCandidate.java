@@ -55,7 +55,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final Executor polls;
 
-	private final LeaseWatch watch = new LeaseWatch();
+	private final LeaseWatch watch;
 
 	private final ErasureGuard guard;
 
@@ -101,6 +101,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.polls = new SerialQueue("gobridge-mqtt-election", group.threads());
 		this.connections = group.connections();
 		this.clock = group.clock();
+		this.watch = new LeaseWatch(this.clock);
 		this.identity = identity;
 		this.guard = new ErasureGuard(this.clock);
 		this.table = new LeaseTable(this.connections, identity);

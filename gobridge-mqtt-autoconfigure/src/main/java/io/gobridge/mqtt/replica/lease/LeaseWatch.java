@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.replica.lease;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,13 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseWatch {
 
-	/**
-	 * The most time that counts between two polls, since a longer gap may hide an outage
-	 * of the database.
-	 */
-	private static final long LONGEST_STEP = Lease.DURATION.dividedBy(6).toNanos();
-
-	private static final long OVERDUE = Lease.DURATION.dividedBy(3).toNanos();
+	private final long duration;
 
 	private @Nullable LeaseRow last;
 
@@ -25,18 +20,25 @@ final class LeaseWatch {
 
 	private long unchangedFor;
 
+	LeaseWatch(SessionClock clock) {
+		this.duration = clock.leaseTime(Lease.DURATION).toNanos();
+	}
+
 	/**
 	 * Records a successful poll of the lease.
 	 * @param now the monotonic time after the answer
 	 * @return whether the lease is free or has run out
 	 */
 	boolean saw(LeaseRow row, long now) {
+		// A longer gap between two polls may hide an outage of the database.
+		long step = Math.min(now - this.lookedAt, this.duration / 6);
 		long before = this.unchangedFor;
-		this.unchangedFor = row.equals(this.last) ? this.unchangedFor + Math.min(now - this.lookedAt, LONGEST_STEP) : 0;
-		this.newlyOverdue = row.holder() != null && before < OVERDUE && this.unchangedFor >= OVERDUE;
+		this.unchangedFor = row.equals(this.last) ? this.unchangedFor + step : 0;
+		this.newlyOverdue = row.holder() != null && before < this.duration / 3
+				&& this.unchangedFor >= this.duration / 3;
 		this.last = row;
 		this.lookedAt = now;
-		return row.holder() == null || this.unchangedFor >= Lease.DURATION.toNanos();
+		return row.holder() == null || this.unchangedFor >= this.duration;
 	}
 
 	/**

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.replica.lease;
 
 import java.util.concurrent.TimeUnit;
 
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +11,7 @@ class LeaseWatchTests {
 
 	private static final LeaseRow HELD = new LeaseRow(1, 7, "leader", null);
 
-	private final LeaseWatch watch = new LeaseWatch();
+	private final LeaseWatch watch = new LeaseWatch(SessionClock.SYSTEM);
 
 	private long millis;
 
