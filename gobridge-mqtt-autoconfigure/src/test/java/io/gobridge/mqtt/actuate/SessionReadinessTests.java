@@ -10,6 +10,7 @@ import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Test;
@@ -17,13 +18,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -45,10 +44,11 @@ class SessionReadinessTests {
 	private Path folder;
 
 	private ConfigurableApplicationContext run(String url, SessionState awaited) {
-		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+		return TestApplication.of(Application.class)
 			.properties("gobridge.mqtt.client-id=readiness", "gobridge.mqtt.url=" + url, "awaited=" + awaited,
 					"gobridge.mqtt.store.path=" + this.folder.resolve("store"))
-			.run();
+			.start()
+			.context();
 	}
 
 	private static ReadinessState readiness(ConfigurableApplicationContext context) {

@@ -55,7 +55,7 @@ class BackupRecipeTests {
 	void aRestoreHandlesTheBacklogAndTheBrokersQueueButNotWhatCameBetween() throws Exception {
 		PostgreSql production = database();
 		PostgreSql restored;
-		try (RecipeService service = start(production)) {
+		try (RunningRecipe service = start(production)) {
 			holdInInbox(service, 1);
 			restored = copy(production);
 			service.bean(MqttRouteRegistry.class).resume("readings");
@@ -64,7 +64,7 @@ class BackupRecipeTests {
 		}
 		publish(3);
 
-		try (RecipeService service = start(restored)) {
+		try (RunningRecipe service = start(restored)) {
 			awaitRows(service, 1, 3);
 			assertThat(session(service).get("losses")).isEmpty();
 		}
@@ -76,7 +76,7 @@ class BackupRecipeTests {
 		PostgreSql inbox = database();
 		PostgreSql restoredInbox;
 		PostgreSql restored;
-		try (RecipeService service = start(production, inboxIn(inbox))) {
+		try (RunningRecipe service = start(production, inboxIn(inbox))) {
 			holdInInbox(service, 1);
 			restoredInbox = copy(inbox);
 			service.bean(MqttRouteRegistry.class).resume("readings");
@@ -85,7 +85,7 @@ class BackupRecipeTests {
 		}
 		publish(2);
 
-		try (RecipeService service = start(restored, inboxIn(restoredInbox))) {
+		try (RunningRecipe service = start(restored, inboxIn(restoredInbox))) {
 			awaitRows(service, 1, 2);
 		}
 	}
@@ -95,7 +95,7 @@ class BackupRecipeTests {
 	void aFullCopySendsProductionsOutboxButTheStagingCopyDoesNot(String preset) throws Exception {
 		String key = "gobridge.mqtt.preset=" + preset;
 		PostgreSql production = database();
-		try (RecipeService service = start(production, key)) {
+		try (RunningRecipe service = start(production, key)) {
 			service.awaitState(SessionState.ACTIVE);
 			publish(1);
 			awaitRows(service, 1);
@@ -111,14 +111,14 @@ class BackupRecipeTests {
 
 		try (TestClient machine = TestClient.connect(this.broker.port())) {
 			machine.subscribe("commands", 1);
-			try (RecipeService service = start(staging, key, "gobridge.mqtt.client-id=staging",
+			try (RunningRecipe service = start(staging, key, "gobridge.mqtt.client-id=staging",
 					"gobridge.mqtt.jdbc.initialize-schema=never")) {
 				awaitRows(service, 1);
 				service.bean(MqttTemplate.class).publishDurably("commands", "staging");
 				await().until(() -> machine.count() > 0);
 				assertThat(machine.messages()).extracting(TestClient.Received::payload).containsOnly("staging");
 			}
-			try (RecipeService service = start(copy(production), key, "gobridge.mqtt.client-id=full-copy")) {
+			try (RunningRecipe service = start(copy(production), key, "gobridge.mqtt.client-id=full-copy")) {
 				service.awaitState(SessionState.ACTIVE);
 				await().untilAsserted(() -> assertThat(machine.messages()).extracting(TestClient.Received::payload)
 					.contains("production"));
@@ -129,7 +129,7 @@ class BackupRecipeTests {
 	@Test
 	void theStoreFileBringsLedgerAndDeadLettersToANewDisk() throws Exception {
 		PostgreSql database = database();
-		try (RecipeService service = start(database, "gobridge.mqtt.preset=resilient")) {
+		try (RunningRecipe service = start(database, "gobridge.mqtt.preset=resilient")) {
 			service.awaitState(SessionState.ACTIVE);
 			this.device.publish("readings", 1, "unreadable");
 			await().until(() -> service.bean(MqttDeadLetters.class).count() == 1);
@@ -139,7 +139,7 @@ class BackupRecipeTests {
 		RecipeShell.run(this.folder, command("mkdir -p .gobridge"));
 		publish(1);
 
-		try (RecipeService service = start(database, "gobridge.mqtt.preset=resilient")) {
+		try (RunningRecipe service = start(database, "gobridge.mqtt.preset=resilient")) {
 			awaitRows(service, 1);
 			assertThat(service.bean(MqttDeadLetters.class).count()).isOne();
 		}
@@ -160,13 +160,13 @@ class BackupRecipeTests {
 		return target;
 	}
 
-	private RecipeService start(PostgreSql database, String... keys) {
-		return RecipeService.start(RecipeService.replicated(database, Readings.class)
+	private RunningRecipe start(PostgreSql database, String... keys) {
+		return RunningRecipe.start(RunningRecipe.replicated(database, Readings.class)
 			.properties("gobridge.mqtt.publish.outbox.store=jdbc")
 			.properties(keys), this.broker, this.folder);
 	}
 
-	private void holdInInbox(RecipeService service, int number) {
+	private void holdInInbox(RunningRecipe service, int number) {
 		service.awaitState(SessionState.ACTIVE);
 		service.bean(MqttRouteRegistry.class).pause("readings").join();
 		publish(number);
@@ -177,12 +177,12 @@ class BackupRecipeTests {
 		this.device.publish("readings", 1, "{\"number\": " + number + "}");
 	}
 
-	private static void awaitRows(RecipeService service, Integer... numbers) {
+	private static void awaitRows(RunningRecipe service, Integer... numbers) {
 		await().untilAsserted(() -> assertThat(service.bean(JdbcTemplate.class)
 			.queryForList("SELECT number FROM reading ORDER BY number", Integer.class)).containsExactly(numbers));
 	}
 
-	private static JsonNode session(RecipeService service) throws Exception {
+	private static JsonNode session(RunningRecipe service) throws Exception {
 		return new Actuator(URI.create("http://" + service.address()).getPort(), null).get("mqtt/default");
 	}
 
@@ -191,11 +191,11 @@ class BackupRecipeTests {
 	}
 
 	private static String uri(PostgreSql database) {
-		return RecipeService.url(database).replace("jdbc:postgresql://", "postgresql://app@");
+		return RunningRecipe.url(database).replace("jdbc:postgresql://", "postgresql://app@");
 	}
 
 	private static String[] inboxIn(PostgreSql database) {
-		return new String[] { "gobridge.mqtt.jdbc.url=" + RecipeService.url(database),
+		return new String[] { "gobridge.mqtt.jdbc.url=" + RunningRecipe.url(database),
 				"gobridge.mqtt.jdbc.username=app" };
 	}
 

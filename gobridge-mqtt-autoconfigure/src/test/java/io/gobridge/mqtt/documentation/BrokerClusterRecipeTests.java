@@ -55,9 +55,9 @@ class BrokerClusterRecipeTests {
 
 	private static final int READINGS_PER_PHASE = 300;
 
-	private static final String QUORUM_QUEUES = Recipe.block(ClusterService.PAGE, "text", "durable_queue_type");
+	private static final String QUORUM_QUEUES = Recipe.block(ClusterRecipe.PAGE, "text", "durable_queue_type");
 
-	private final List<ClusterService> services = new ArrayList<>();
+	private final List<ClusterRecipe> services = new ArrayList<>();
 
 	private final ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
 
@@ -67,7 +67,7 @@ class BrokerClusterRecipeTests {
 	@AfterEach
 	void stopServices() {
 		this.publisher.shutdownNow();
-		this.services.forEach(ClusterService::close);
+		this.services.forEach(ClusterRecipe::close);
 	}
 
 	/** Starts a service for each preset, and returns the nodes. */
@@ -76,7 +76,7 @@ class BrokerClusterRecipeTests {
 		// A test that failed may have left a node down.
 		nodes.forEach(TestBroker::start);
 		for (String preset : presets) {
-			ClusterService service = new ClusterService(preset);
+			ClusterRecipe service = new ClusterRecipe(preset);
 			this.services.add(service);
 			service.start(nodes, this.folder);
 		}
@@ -121,7 +121,7 @@ class BrokerClusterRecipeTests {
 	}
 
 	private void awaitUp() {
-		patiently("health UP").untilAsserted(() -> this.services.forEach(ClusterService::assertUp));
+		patiently("health UP").untilAsserted(() -> this.services.forEach(ClusterRecipe::assertUp));
 	}
 
 	private void assertNoDeadLetters() {

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -22,9 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -61,11 +59,11 @@ class ChangeRecipeTests extends PresetFixture {
 	@Test
 	void aPausedBacklogIsExportedSkippedDiscardedAndResumedAfterARestart() throws Exception {
 		List<String> pauseAndResume = backlogs("post pause").lines().toList();
-		try (RecipeService service = active(version(Telemetry.class))) {
+		try (RunningRecipe service = active(version(Telemetry.class))) {
 			operate(service, pauseAndResume.get(0));
 		}
 		publish("sensors/1/a", "sensors/7/a", "sensors/70/a");
-		try (RecipeService service = start(version(Telemetry.class))) {
+		try (RunningRecipe service = start(version(Telemetry.class))) {
 			awaitBacklog(service, 3);
 			assertThat(operate(service, backlogs("backlog.jsonl"))).hasLineCount(3);
 			assertThat(Files.readAllLines(this.folder.resolve("backlog.jsonl"))).hasSize(3);
@@ -82,7 +80,7 @@ class ChangeRecipeTests extends PresetFixture {
 	void aStrandedBacklogIsMovedAndItsRestBecomesDeadLetters() throws Exception {
 		leaveBacklog(version(Telemetry.class), "sensors/1/temperature", "sensors/1/pressure");
 		List<String> commands = backlogs("post move").lines().toList();
-		try (RecipeService service = start(version(Archive.class))) {
+		try (RunningRecipe service = start(version(Archive.class))) {
 			await().untilAsserted(() -> assertThat(
 					shell(service, Recipe.block("operations/runbooks.md", "shell", "select(.missing)")))
 				.contains("telemetry", "archive"));
@@ -98,7 +96,7 @@ class ChangeRecipeTests extends PresetFixture {
 	@Test
 	void aRenamedRouteInheritsTheBacklog() {
 		leaveBacklog(version(Store.class), "sensors/1/temperature");
-		try (RecipeService service = start(
+		try (RunningRecipe service = start(
 				version(Archive.class).properties(Recipe.properties(PAGE, "archive.formerly")))) {
 			awaitHandled("archive sensors/1/temperature");
 			awaitBacklog(service, 0);
@@ -109,7 +107,7 @@ class ChangeRecipeTests extends PresetFixture {
 	void splitAndMergedRoutesInheritTheBacklogs() {
 		leaveBacklog(version(Store.class, Alarms.class), "sensors/1/temperature", "sensors/1/pressure", "alarms/1",
 				"warnings/1");
-		try (RecipeService service = start(
+		try (RunningRecipe service = start(
 				version(Regrouped.class).properties(Recipe.properties(PAGE, "alerts.formerly")))) {
 			awaitHandled("temperatures sensors/1/temperature", "pressures sensors/1/pressure", "alerts alarms/1",
 					"alerts warnings/1");
@@ -121,12 +119,11 @@ class ChangeRecipeTests extends PresetFixture {
 	void aRenamedApplicationKeepsItsBacklogAndItsSession() {
 		leaveBacklog(version(Store.class).properties("spring.application.name=old-name"), "sensors/backlog");
 		publish("sensors/queued");
-		SpringApplicationBuilder renamed = version(Store.class)
-			.properties(Recipe.properties(PAGE, "store.import-from"));
+		TestApplication renamed = version(Store.class).properties(Recipe.properties(PAGE, "store.import-from"));
 		if (isReplicated()) {
 			renamed.properties("gobridge.mqtt.store.import-from=jdbc:old-name/default");
 		}
-		try (RecipeService service = active(renamed)) {
+		try (RunningRecipe service = active(renamed)) {
 			awaitHandled("store sensors/backlog", "store sensors/queued");
 			awaitBacklog(service, 0);
 		}
@@ -138,7 +135,7 @@ class ChangeRecipeTests extends PresetFixture {
 			tool.subscribe("sensors/#", 1);
 		}
 		publish("sensors/queued");
-		try (RecipeService service = active(
+		try (RunningRecipe service = active(
 				version(Store.class).properties("gobridge.mqtt.ledger.unknown-history=clean"))) {
 			publish("sensors/live");
 			awaitHandled("store sensors/live");
@@ -152,7 +149,7 @@ class ChangeRecipeTests extends PresetFixture {
 		try (TestClient tool = joinSession()) {
 			tool.subscribe("debug/#", 1);
 		}
-		try (RecipeService service = active(version(Store.class).properties("gobridge.mqtt.ledger.baseline=debug/#"))) {
+		try (RunningRecipe service = active(version(Store.class).properties("gobridge.mqtt.ledger.baseline=debug/#"))) {
 			await().untilAsserted(() -> assertThat(shell(service, Recipe.block(PAGE, "shell", ".reconcile.removing")))
 				.contains("sensors/#")
 				.doesNotContain("debug/#"));
@@ -168,13 +165,13 @@ class ChangeRecipeTests extends PresetFixture {
 		String[] noStore = { "gobridge.mqtt.dead-letter.store=none", "gobridge.mqtt.route.on-failure=drop" };
 		active(version(Store.class, Alarms.class).properties(noStore)).close();
 		publish("alarms/1");
-		try (RecipeService service = start(version(Store.class).properties(noStore))) {
+		try (RunningRecipe service = start(version(Store.class).properties(noStore))) {
 			await().untilAsserted(
 					() -> assertThat(shell(service, Recipe.block("operations/runbooks.md", "shell", ".inbox.unrouted")))
 						.isEqualTo("1"));
 			service.awaitState(SessionState.DEGRADED);
 		}
-		try (RecipeService service = active(version(Store.class)
+		try (RunningRecipe service = active(version(Store.class)
 			.properties("gobridge.mqtt.dead-letter.store=" + (isReplicated() ? "jdbc" : "embedded")))) {
 			awaitDeadLetters(service, DeadLetterCode.SUBSCRIPTION_REMOVED);
 		}
@@ -185,14 +182,14 @@ class ChangeRecipeTests extends PresetFixture {
 		leaveBacklog(version(Store.class).properties("gobridge.mqtt.client-id=billing-old"), "sensors/backlog");
 		publish("sensors/queued");
 		// The example's further keys are for another broker, and for a lost ledger.
-		SpringApplicationBuilder next = version(Store.class)
+		TestApplication next = version(Store.class)
 			.properties(Arrays.stream(Recipe.properties(PAGE, "retired[0].client-id"))
 				.filter((line) -> line.contains("client-id="))
 				.toArray(String[]::new));
 		if (isReplicated()) {
 			next.properties("gobridge.mqtt.store.import-from=billing-old");
 		}
-		try (RecipeService service = start(next)) {
+		try (RunningRecipe service = start(next)) {
 			awaitEnded(service);
 			redrive(service, "{\"action\": \"redrive\", \"session\": \"default/billing-old\"}");
 			awaitHandled("store sensors/backlog", "store sensors/queued");
@@ -205,7 +202,7 @@ class ChangeRecipeTests extends PresetFixture {
 		active(version(Store.class).properties("gobridge.mqtt.cluster-id=production")).close();
 		publish("sensors/queued");
 		try (TcpTap address = TcpTap.to(this.broker.port());
-				RecipeService service = run(version(Store.class).properties("gobridge.mqtt.cluster-id=production",
+				RunningRecipe service = run(version(Store.class).properties("gobridge.mqtt.cluster-id=production",
 						"gobridge.mqtt.url=" + address.url()))) {
 			service.awaitState(SessionState.ACTIVE);
 			awaitHandled("store sensors/queued");
@@ -218,7 +215,7 @@ class ChangeRecipeTests extends PresetFixture {
 			tool.subscribe("invoices/#", 1);
 		}
 		publish("invoices/1");
-		try (RecipeService service = start(retiring().properties("gobridge.mqtt.retired[0].filters=invoices/#"))) {
+		try (RunningRecipe service = start(retiring().properties("gobridge.mqtt.retired[0].filters=invoices/#"))) {
 			awaitEnded(service);
 			awaitDeadLetters(service, DeadLetterCode.SUBSCRIPTION_REMOVED);
 		}
@@ -230,10 +227,10 @@ class ChangeRecipeTests extends PresetFixture {
 			tool.subscribe("invoices/#", 1);
 		}
 		publish("invoices/1");
-		try (RecipeService service = start(retiring())) {
+		try (RunningRecipe service = start(retiring())) {
 			await().untilAsserted(() -> assertThat(retirement(service)).contains("UNDECIDED"));
 		}
-		try (RecipeService service = start(retiring().properties("gobridge.mqtt.retired[0].discard-messages=true"))) {
+		try (RunningRecipe service = start(retiring().properties("gobridge.mqtt.retired[0].discard-messages=true"))) {
 			awaitEnded(service);
 			assertThat(service.bean(MqttDeadLetters.class).count()).isZero();
 		}
@@ -244,10 +241,10 @@ class ChangeRecipeTests extends PresetFixture {
 
 	@Test
 	void theMqttVersionChangesWithoutALoss() throws Exception {
-		SpringApplicationBuilder old = version(Store.class).properties("gobridge.mqtt.client-id=billing",
+		TestApplication old = version(Store.class).properties("gobridge.mqtt.client-id=billing",
 				"gobridge.mqtt.session.protocol=3.1.1");
-		SpringApplicationBuilder next = version(Store.class).properties("gobridge.mqtt.client-id=billing");
-		try (RecipeService service = active(old)) {
+		TestApplication next = version(Store.class).properties("gobridge.mqtt.client-id=billing");
+		try (RunningRecipe service = active(old)) {
 			hold(service, "sensors/backlog");
 			if (isReplicated()) {
 				next.properties("gobridge.mqtt.client-id=billing-5", "gobridge.mqtt.retired[0].client-id=billing",
@@ -258,7 +255,7 @@ class ChangeRecipeTests extends PresetFixture {
 				awaitEnded(service);
 			}
 		}
-		try (RecipeService service = active(next)) {
+		try (RunningRecipe service = active(next)) {
 			if (isReplicated()) {
 				awaitEnded(service);
 			}
@@ -271,7 +268,7 @@ class ChangeRecipeTests extends PresetFixture {
 	void aServiceMovesToAnotherBroker() throws Exception {
 		try (MosquittoBroker target = MosquittoBroker.run(); TestClient moved = TestClient.connect(target.port())) {
 			String url = "gobridge.mqtt.sessions.next.url=" + target.url();
-			try (RecipeService service = active(version(Store.class, Moved.class).properties(url))) {
+			try (RunningRecipe service = active(version(Store.class, Moved.class).properties(url))) {
 				service.awaitActive("next");
 				publish("sensors/1");
 				moved.publish("sensors/2", 1, "1");
@@ -279,7 +276,7 @@ class ChangeRecipeTests extends PresetFixture {
 			}
 			publish("sensors/forgotten");
 			moved.publish("sensors/3", 1, "1");
-			try (RecipeService service = run(
+			try (RunningRecipe service = run(
 					version(Moved.class).properties(url, "gobridge.mqtt.retired[0].client-id=telemetry",
 							"gobridge.mqtt.retired[0].url=" + this.broker.url()))) {
 				awaitEnded(service);
@@ -290,30 +287,27 @@ class ChangeRecipeTests extends PresetFixture {
 	}
 
 	/** Returns a version with a short grace, which removals and retirements wait for. */
-	private SpringApplicationBuilder version(Class<?>... routes) {
-		return service(routes)
-			.initializers((GenericApplicationContext context) -> context.registerBean(Calls.class,
-					() -> (route, delivery) -> this.handled.add(route + " " + delivery.topic())))
+	private TestApplication version(Class<?>... routes) {
+		return service(routes).bean(Calls.class, (route, delivery) -> this.handled.add(route + " " + delivery.topic()))
 			.properties(Recipe.properties("dead-letters.md", "exposure"))
-			.properties("spring.application.name=telemetry", "server.port=0", "server.address=127.0.0.1",
-					"management.endpoint.mqtt.show-values=always", "gobridge.mqtt.router.unmatched-grace=500ms");
+			.properties("management.endpoint.mqtt.show-values=always", "gobridge.mqtt.router.unmatched-grace=500ms");
 	}
 
-	private SpringApplicationBuilder retiring() {
+	private TestApplication retiring() {
 		return version(Store.class).properties("gobridge.mqtt.client-id=billing",
 				"gobridge.mqtt.retired[0].client-id=telemetry");
 	}
 
-	private RecipeService run(SpringApplicationBuilder version) {
-		return new RecipeService(version.run("--gobridge.mqtt.store.path=" + this.folder.resolve(".gobridge")));
+	private RunningRecipe run(TestApplication version) {
+		return new RunningRecipe(version.mqtt("store.path=" + this.folder.resolve(".gobridge")));
 	}
 
-	private RecipeService start(SpringApplicationBuilder version) {
+	private RunningRecipe start(TestApplication version) {
 		return run(version.properties("gobridge.mqtt.url=" + this.broker.url()));
 	}
 
-	private RecipeService active(SpringApplicationBuilder version) {
-		RecipeService service = start(version);
+	private RunningRecipe active(TestApplication version) {
+		RunningRecipe service = start(version);
 		try {
 			service.awaitState(SessionState.ACTIVE);
 			return service;
@@ -324,14 +318,14 @@ class ChangeRecipeTests extends PresetFixture {
 		}
 	}
 
-	private void leaveBacklog(SpringApplicationBuilder version, String... topics) {
-		try (RecipeService service = active(version)) {
+	private void leaveBacklog(TestApplication version, String... topics) {
+		try (RunningRecipe service = active(version)) {
 			hold(service, topics);
 		}
 		assertThat(this.handled).isEmpty();
 	}
 
-	private void hold(RecipeService service, String... topics) {
+	private void hold(RunningRecipe service, String... topics) {
 		MqttRouteRegistry registry = service.bean(MqttRouteRegistry.class);
 		registry.routes().forEach((route) -> registry.pause(route.id()).join());
 		publish(topics);
@@ -348,7 +342,7 @@ class ChangeRecipeTests extends PresetFixture {
 		List.of(topics).forEach((topic) -> this.device.publish(topic, 1, "1"));
 	}
 
-	private void redrive(RecipeService service, String request) throws Exception {
+	private void redrive(RunningRecipe service, String request) throws Exception {
 		shell(service, "curl -fsS -H 'Content-Type: application/json' -d '" + request
 				+ "' localhost:8080/actuator/mqttdeadletters");
 	}
@@ -357,38 +351,38 @@ class ChangeRecipeTests extends PresetFixture {
 		await().untilAsserted(() -> assertThat(this.handled).containsExactlyInAnyOrder(calls));
 	}
 
-	private void awaitBacklog(RecipeService service, int messages) {
+	private void awaitBacklog(RunningRecipe service, int messages) {
 		await().untilAsserted(() -> assertThat(shell(service,
 				"curl -fsS localhost:8080/actuator/mqtt/default | jq '[0, .inbox.routes[]?.backlog] | add'"))
 			.isEqualTo(Integer.toString(messages)));
 	}
 
-	private void awaitOperations(RecipeService service, int completed) {
+	private void awaitOperations(RunningRecipe service, int completed) {
 		String progress = backlogs(".inbox.operations");
 		await().untilAsserted(
 				() -> assertThat(shell(service, progress).lines()).filteredOn((line) -> line.contains("COMPLETED"))
 					.hasSize(completed));
 	}
 
-	private void awaitEnded(RecipeService service) {
+	private void awaitEnded(RunningRecipe service) {
 		await().untilAsserted(() -> assertThat(retirement(service)).contains("ENDED"));
 	}
 
-	private String retirement(RecipeService service) throws Exception {
+	private String retirement(RunningRecipe service) throws Exception {
 		return shell(service, this.retirementCommand);
 	}
 
-	private static void awaitDeadLetters(RecipeService service, DeadLetterCode code) {
+	private static void awaitDeadLetters(RunningRecipe service, DeadLetterCode code) {
 		await().untilAsserted(() -> assertThat(service.bean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 10))
 			.singleElement()
 			.matches((letter) -> letter.code() == code));
 	}
 
-	private String operate(RecipeService service, String command) throws Exception {
+	private String operate(RunningRecipe service, String command) throws Exception {
 		return shell(service, backlogs("post()") + command);
 	}
 
-	private String shell(RecipeService service, String command) throws Exception {
+	private String shell(RunningRecipe service, String command) throws Exception {
 		return RecipeShell.run(this.folder, command.replace("localhost:8080", service.address()));
 	}
 

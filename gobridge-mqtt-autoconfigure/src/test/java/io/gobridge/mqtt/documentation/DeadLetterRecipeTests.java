@@ -33,12 +33,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -248,12 +245,15 @@ class DeadLetterRecipeTests extends PresetFixture {
 	 * Starts the application without retries, which would only delay the dead letters.
 	 */
 	private void start(String... properties) {
-		this.context = new SpringApplicationBuilder(Application.class).properties(Recipe.properties(PAGE, "exposure"))
-			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=meters",
-					"gobridge.mqtt.route.retry.max-retries=0", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
+		this.context = RunningRecipe.application(Readings.class, Sanitizer.class)
+			.properties(Recipe.properties(PAGE, "exposure"))
+			.properties("spring.application.name=meters", "gobridge.mqtt.route.retry.max-retries=0",
+					"spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
 			.properties(presetKeys())
 			.properties(properties)
-			.run("--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.store.path=" + this.store);
+			.mqtt("url=" + this.broker.url(), "store.path=" + this.store)
+			.start()
+			.context();
 		await().until(() -> this.context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 		this.actuator = new Actuator(
 				this.context.getEnvironment().getRequiredProperty("local.server.port", Integer.class), null);
@@ -309,12 +309,6 @@ class DeadLetterRecipeTests extends PresetFixture {
 
 	private static JsonNode json(String text) {
 		return JsonMapper.shared().readTree(text);
-	}
-
-	@EnableAutoConfiguration
-	@Import({ Readings.class, Sanitizer.class })
-	static class Application {
-
 	}
 
 	record Reading(String meter, Double kwh) {

@@ -41,12 +41,12 @@ class DeviceAnswerRecipeTests extends PresetFixture {
 	void eachCallerGetsTheAnswerToItsOwnCommand() throws Exception {
 		this.device.subscribe("devices/7/command", 1);
 		try (URLClassLoader recipe = Recipe.compile(this.folder,
-				Recipe.block("request-reply.md", "java", "class Commands")); RecipeService leader = start(recipe)) {
+				Recipe.block("request-reply.md", "java", "class Commands")); RunningRecipe leader = start(recipe)) {
 			leader.awaitState(SessionState.ACTIVE);
-			try (RecipeService standby = start(recipe)) {
+			try (RunningRecipe standby = start(recipe)) {
 				standby.awaitState(SessionState.STANDBY);
 				// A standby of "resilient" connects none of its sessions.
-				RecipeService second = isReplicated() ? standby : leader;
+				RunningRecipe second = isReplicated() ? standby : leader;
 				Duration patience = Duration.ofMinutes(1);
 				CompletableFuture<?> open = send(leader, "open", patience);
 				CompletableFuture<?> close = send(second, "close", patience);
@@ -73,7 +73,7 @@ class DeviceAnswerRecipeTests extends PresetFixture {
 			.replace("@Qualifier(\"liveMqttTemplate\") ", "")
 			.replace("session = \"live\", ", "");
 		try (URLClassLoader recipe = Recipe.compile(this.folder, source);
-				RecipeService service = RecipeService.start(service(recipe.loadClass(Recipe.PACKAGE + ".Commands")),
+				RunningRecipe service = RunningRecipe.start(service(recipe.loadClass(Recipe.PACKAGE + ".Commands")),
 						this.broker, this.folder)) {
 			service.awaitState(SessionState.ACTIVE);
 			CompletableFuture<?> open = ReflectionTestUtils.invokeMethod(service.context().getBean("commands"), "send",
@@ -87,9 +87,9 @@ class DeviceAnswerRecipeTests extends PresetFixture {
 		}
 	}
 
-	private RecipeService start(ClassLoader recipe) throws Exception {
-		return RecipeService.start(
-				RecipeService.replicated(postgreSql(), recipe.loadClass(Recipe.PACKAGE + ".Commands"))
+	private RunningRecipe start(ClassLoader recipe) throws Exception {
+		return RunningRecipe.start(
+				RunningRecipe.replicated(postgreSql(), recipe.loadClass(Recipe.PACKAGE + ".Commands"))
 					.properties(presetKeys())
 					.properties(Recipe.properties("request-reply.md", "sessions.live"))
 					// The example's session "live" inherits these properties, and must
@@ -99,7 +99,7 @@ class DeviceAnswerRecipeTests extends PresetFixture {
 				this.broker, this.folder);
 	}
 
-	private static CompletableFuture<?> send(RecipeService replica, String action, Duration timeout) {
+	private static CompletableFuture<?> send(RunningRecipe replica, String action, Duration timeout) {
 		replica.awaitActive("live");
 		return ReflectionTestUtils.invokeMethod(replica.context().getBean("commands"), "send", "7", action, timeout);
 	}

@@ -19,10 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,13 +69,14 @@ class ErasingRecipeTests extends PresetFixture {
 	}
 
 	private ConfigurableApplicationContext start() {
-		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
+		ConfigurableApplicationContext context = RunningRecipe.application(Meters.class)
 			.properties(Recipe.properties("dead-letters.md", "exposure"))
-			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=meters",
-					"gobridge.mqtt.dead-letter.store=jdbc", "gobridge.mqtt.route.retry.max-retries=0",
-					"spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
+			.properties("spring.application.name=meters", "gobridge.mqtt.dead-letter.store=jdbc",
+					"gobridge.mqtt.route.retry.max-retries=0", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
 			.properties(presetKeys())
-			.run("--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.store.path=" + this.store);
+			.mqtt("url=" + this.broker.url(), "store.path=" + this.store)
+			.start()
+			.context();
 		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 		this.actuator = new Actuator(context.getEnvironment().getRequiredProperty("local.server.port", Integer.class),
 				null);
@@ -102,12 +100,6 @@ class ErasingRecipeTests extends PresetFixture {
 		shell.environment().put("no_proxy", "127.0.0.1");
 		Process process = shell.redirectErrorStream(true).start();
 		return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-	}
-
-	@EnableAutoConfiguration
-	@Import(Meters.class)
-	static class Application {
-
 	}
 
 	static class Meters {

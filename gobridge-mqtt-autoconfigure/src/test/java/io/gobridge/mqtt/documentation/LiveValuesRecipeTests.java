@@ -48,9 +48,9 @@ class LiveValuesRecipeTests {
 		try (URLClassLoader recipe = Recipe.compile(this.folder,
 				Recipe.block("replicas.md", "java", "class LiveValues"));
 				PostgreSql database = PostgreSql.shared();
-				RecipeService leader = start(database, recipe)) {
+				RunningRecipe leader = start(database, recipe)) {
 			leader.awaitState(SessionState.ACTIVE);
-			try (RecipeService standby = start(database, recipe)) {
+			try (RunningRecipe standby = start(database, recipe)) {
 				standby.awaitState(SessionState.STANDBY);
 				List<List<String>> browsers = List.of(watch(leader), watch(standby));
 
@@ -74,9 +74,9 @@ class LiveValuesRecipeTests {
 		assertThat(this.folder.resolve(".gobridge")).doesNotExist();
 	}
 
-	private RecipeService start(PostgreSql database, ClassLoader recipe) throws Exception {
-		return RecipeService
-			.start(RecipeService.replicated(database, Readings.class, recipe.loadClass(Recipe.PACKAGE + ".LiveValues"))
+	private RunningRecipe start(PostgreSql database, ClassLoader recipe) throws Exception {
+		return RunningRecipe
+			.start(RunningRecipe.replicated(database, Readings.class, recipe.loadClass(Recipe.PACKAGE + ".LiveValues"))
 				.properties(Recipe.properties("replicas.md", "sessions.live")), this.broker, this.folder);
 	}
 
@@ -84,7 +84,7 @@ class LiveValuesRecipeTests {
 	 * Opens the replica's server-sent event stream and waits for a first value. Returns a
 	 * list to which further lines are added as they arrive.
 	 */
-	private List<String> watch(RecipeService replica) {
+	private List<String> watch(RunningRecipe replica) {
 		replica.awaitActive("live");
 		List<String> lines = new CopyOnWriteArrayList<>();
 		HttpClient.newHttpClient()

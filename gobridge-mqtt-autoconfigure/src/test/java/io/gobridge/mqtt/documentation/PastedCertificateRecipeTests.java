@@ -18,6 +18,7 @@ import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestCertificates;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -29,12 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -119,18 +117,18 @@ class PastedCertificateRecipeTests {
 
 	private void start(String preset, String protocol) {
 		for (int i = preset.equals("replicated") ? 2 : 1; i > 0; i--) {
-			this.instances.add(new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-				.registerShutdownHook(false)
-				.initializers((GenericApplicationContext context) -> {
-					context.registerBean(this.authorities);
-					context.registerBean(this.button);
-					context.registerBean(DataSource.class, () -> this.database);
-					context.registerBean(MqttTopologyProvider.class, () -> (topology) -> this.rows
-						.forEach((name, pem) -> topology.session(name, keys(context, pem))));
-				})
-				.run("--spring.application.name=sites", "--gobridge.mqtt.preset=" + preset,
-						"--gobridge.mqtt.session.protocol=" + protocol,
-						"--gobridge.mqtt.store.path=" + this.folder.resolve("store")));
+			this.instances.add(TestApplication.of(Application.class).beans((context) -> {
+				context.registerBean(this.authorities);
+				context.registerBean(this.button);
+				context.registerBean(DataSource.class, () -> this.database);
+				context.registerBean(MqttTopologyProvider.class, () -> (topology) -> this.rows
+					.forEach((name, pem) -> topology.session(name, keys(context, pem))));
+			})
+				.properties("spring.application.name=sites", "gobridge.mqtt.preset=" + preset,
+						"gobridge.mqtt.session.protocol=" + protocol,
+						"gobridge.mqtt.store.path=" + this.folder.resolve("store"))
+				.start()
+				.context());
 		}
 	}
 

@@ -53,7 +53,7 @@ class PayloadFieldRecipeTests extends PresetFixture {
 
 	private void sendEvents(String code, CapturedOutput output, int deadLetters) throws Exception {
 		try (URLClassLoader recipe = Recipe.compile(this.folder, code);
-				RecipeService service = RecipeService
+				RunningRecipe service = RunningRecipe
 					.start(service(recipe.loadClass(Recipe.PACKAGE + ".MachineEvents")), this.broker, this.folder)) {
 			service.awaitState(SessionState.ACTIVE);
 			for (String event : List.of("{\"event\": \"oiled\"}", "{\"job\": 6}",

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.documentation;
 
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -9,7 +10,6 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -44,22 +44,22 @@ abstract class PresetFixture {
 
 	/** Returns the preset's key, and for replicas the keys of their database. */
 	String[] presetKeys() {
-		return isReplicated() ? RecipeService.replicaKeys(postgreSql())
+		return isReplicated() ? RunningRecipe.replicaKeys(postgreSql())
 				: new String[] { "gobridge.mqtt.preset=" + this.preset };
 	}
 
 	/** Returns the keys that give replicas their database by {@code jdbc.url}. */
 	String[] jdbcUrlKeys() {
 		return isReplicated()
-				? new String[] { "gobridge.mqtt.jdbc.url=" + RecipeService.url(postgreSql()),
+				? new String[] { "gobridge.mqtt.jdbc.url=" + RunningRecipe.url(postgreSql()),
 						"gobridge.mqtt.jdbc.username=app", "gobridge.mqtt.jdbc.initialize-schema=always" }
 				: new String[0];
 	}
 
 	/** Returns an application that has a database only if its preset needs one. */
-	SpringApplicationBuilder service(Class<?>... beans) {
-		return isReplicated() ? RecipeService.replicated(postgreSql(), beans)
-				: RecipeService.resilient(beans).properties(presetKeys());
+	TestApplication service(Class<?>... beans) {
+		return isReplicated() ? RunningRecipe.replicated(postgreSql(), beans)
+				: RunningRecipe.resilient(beans).properties(presetKeys());
 	}
 
 	/**

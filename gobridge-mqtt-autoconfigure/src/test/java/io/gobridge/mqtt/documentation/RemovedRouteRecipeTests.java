@@ -9,6 +9,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.SessionState;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -51,7 +51,7 @@ class RemovedRouteRecipeTests extends PresetFixture {
 
 	@Test
 	void logAndEndpointShowARemovalAsThePagePrintsIt(CapturedOutput output) throws Exception {
-		try (RecipeService old = start(service(Sensors.class, Alarms.class))) {
+		try (RunningRecipe old = start(service(Sensors.class, Alarms.class))) {
 			old.awaitState(SessionState.ACTIVE);
 		}
 		List.of("fire", "flood", "frost").forEach((alarm) -> this.device.publish("alarms/" + alarm, 1, "on"));
@@ -59,13 +59,13 @@ class RemovedRouteRecipeTests extends PresetFixture {
 
 		// Removing a subscription takes at least router.unmatched-grace. One hour keeps
 		// the removal in progress while the test inspects it.
-		try (RecipeService service = start(
+		try (RunningRecipe service = start(
 				service(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1h"))) {
 			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(0)));
 			await().untilAsserted(() -> assertThat(output).contains("reconnects, so that"));
 			assertThat(ask(service, ".router")).isEqualTo(printed("\"pending\""));
 		}
-		try (RecipeService service = start(
+		try (RunningRecipe service = start(
 				service(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1s"))) {
 			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(1)));
 			this.device.publish("alarms/fire", 1, "off");
@@ -86,7 +86,7 @@ class RemovedRouteRecipeTests extends PresetFixture {
 				(options) -> options.cleanStart(false).sessionExpiryInterval(3600))) {
 			tool.subscribe("debug/#", 1);
 		}
-		try (RecipeService service = start(service(Sensors.class).properties("gobridge.mqtt.ledger.baseline=sensors/#",
+		try (RunningRecipe service = start(service(Sensors.class).properties("gobridge.mqtt.ledger.baseline=sensors/#",
 				"gobridge.mqtt.subscriptions[0].filter=alarms/#", "gobridge.mqtt.router.unmatched-grace=1s"))) {
 			service.awaitState(SessionState.ACTIVE);
 			this.device.publish("alarms/fire", 1, "on");
@@ -100,11 +100,11 @@ class RemovedRouteRecipeTests extends PresetFixture {
 		}
 	}
 
-	private RecipeService start(SpringApplicationBuilder application) {
-		return RecipeService.start(application, this.broker, this.folder);
+	private RunningRecipe start(TestApplication application) {
+		return RunningRecipe.start(application, this.broker, this.folder);
 	}
 
-	private String ask(RecipeService service, String marker) throws Exception {
+	private String ask(RunningRecipe service, String marker) throws Exception {
 		return RecipeShell.run(this.folder,
 				Recipe.block("changes.md", "shell", marker).replace("localhost:8080", service.address()));
 	}

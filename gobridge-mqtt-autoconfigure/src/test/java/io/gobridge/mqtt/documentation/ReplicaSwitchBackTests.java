@@ -24,8 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.test.util.TestPropertyValues;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -52,22 +50,22 @@ class ReplicaSwitchBackTests {
 	@AutoClose
 	private final TestClient device = TestClient.connect(this.broker.port());
 
-	private final List<RecipeService> replicas = new ArrayList<>();
+	private final List<RunningRecipe> replicas = new ArrayList<>();
 
 	@TempDir
 	private Path folder;
 
 	@AfterEach
 	void stopReplicas() {
-		this.replicas.forEach(RecipeService::close);
+		this.replicas.forEach(RunningRecipe::close);
 	}
 
 	@Test
 	void theLastReplicaEmptiesTheSharedInboxAndOutbox() throws Exception {
 		RecipeShell.assumeInstalled(this.folder, "curl");
 		this.device.subscribe("results", 1);
-		RecipeService first = start(SessionState.ACTIVE);
-		RecipeService last = start(SessionState.STANDBY);
+		RunningRecipe first = start(SessionState.ACTIVE);
+		RunningRecipe last = start(SessionState.STANDBY);
 		assertThat(post(first, ROUTE + "/pause", "{'persist': true}").status()).isEqualTo(200);
 		publish("unreadable");
 		publish("1");
@@ -97,7 +95,7 @@ class ReplicaSwitchBackTests {
 
 	@Test
 	void aReplicaRefusesADrainUnlessItHasBothConfirmations() {
-		RecipeService leader = start(SessionState.ACTIVE);
+		RunningRecipe leader = start(SessionState.ACTIVE);
 
 		for (String body : List.of("{}", "{'confirm': 'telemetry'}", CONFIRMED.replace("true", "false"))) {
 			HttpAnswer refusal = post(leader, DRAIN, body);
@@ -113,8 +111,8 @@ class ReplicaSwitchBackTests {
 
 	@Test
 	void aTakeoverOrARestartEndsTheDrain() {
-		RecipeService leader = start(SessionState.ACTIVE);
-		RecipeService standby = start(SessionState.STANDBY);
+		RunningRecipe leader = start(SessionState.ACTIVE);
+		RunningRecipe standby = start(SessionState.STANDBY);
 		drain(leader);
 
 		leader.close();
@@ -129,7 +127,7 @@ class ReplicaSwitchBackTests {
 	@Test
 	void aDrainWaitsForADurablePublishThatWasOnlyJustStored() {
 		try (TcpTap tap = TcpTap.to(this.broker.port());
-				RecipeService leader = start(SessionState.ACTIVE, "gobridge.mqtt.url=" + tap.url())) {
+				RunningRecipe leader = start(SessionState.ACTIVE, "gobridge.mqtt.url=" + tap.url())) {
 			drain(leader);
 			tap.stall();
 
@@ -142,11 +140,11 @@ class ReplicaSwitchBackTests {
 		}
 	}
 
-	private static void drain(RecipeService replica) {
+	private static void drain(RunningRecipe replica) {
 		eventually().untilAsserted(() -> assertThat(post(replica, DRAIN, CONFIRMED).body()).contains("DRAINED"));
 	}
 
-	private void assertIsReceiving(RecipeService replica) {
+	private void assertIsReceiving(RunningRecipe replica) {
 		assertThat(get(replica, DRAIN).body()).contains("RECEIVING");
 		publish("7");
 		eventually().until(() -> replica.bean(Readings.class).handled.contains(7));
@@ -157,18 +155,17 @@ class ReplicaSwitchBackTests {
 				() -> assertThat(client.messages()).extracting(TestClient.Received::payload).containsExactly(payloads));
 	}
 
-	private RecipeService start(SessionState expected, String... keys) {
-		RecipeService replica = RecipeService.start(RecipeService.replicated(this.database, Readings.class)
-			.initializers(TestPropertyValues
-				.of("gobridge.mqtt.publish.outbox.store=jdbc",
-						"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
-				.and(keys)::applyTo), this.broker, this.folder);
+	private RunningRecipe start(SessionState expected, String... keys) {
+		RunningRecipe replica = RunningRecipe.start(RunningRecipe.replicated(this.database, Readings.class)
+			.properties("gobridge.mqtt.publish.outbox.store=jdbc",
+					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
+			.properties(keys), this.broker, this.folder);
 		this.replicas.add(replica);
 		awaitState(replica, expected);
 		return replica;
 	}
 
-	private static void awaitState(RecipeService replica, SessionState state) {
+	private static void awaitState(RunningRecipe replica, SessionState state) {
 		eventually().untilAsserted(() -> assertThat(replica.bean(MqttSession.class).state()).isEqualTo(state));
 	}
 
@@ -176,15 +173,15 @@ class ReplicaSwitchBackTests {
 		this.device.publish("sensors/roof/temperature", 1, payload);
 	}
 
-	private static HttpAnswer get(RecipeService replica, String path) {
+	private static HttpAnswer get(RunningRecipe replica, String path) {
 		return HttpAnswer.to(port(replica), "GET", path, null, null);
 	}
 
-	private static HttpAnswer post(RecipeService replica, String path, String json) {
+	private static HttpAnswer post(RunningRecipe replica, String path, String json) {
 		return HttpAnswer.to(port(replica), "POST", path, "application/json", json.replace('\'', '"'));
 	}
 
-	private static int port(RecipeService replica) {
+	private static int port(RunningRecipe replica) {
 		return replica.context().getEnvironment().getRequiredProperty("local.server.port", Integer.class);
 	}
 

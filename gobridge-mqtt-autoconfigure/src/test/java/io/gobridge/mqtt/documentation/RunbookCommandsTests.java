@@ -31,10 +31,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -326,19 +323,19 @@ class RunbookCommandsTests extends PresetFixture {
 	}
 
 	private void start(SessionState expected) {
-		ConfigurableApplicationContext replica = new SpringApplicationBuilder(Application.class)
+		ConfigurableApplicationContext replica = RunningRecipe.application(Routes.class)
 			.properties(Recipe.properties("observability.md", "exposure"))
-			.run("--spring.application.name=telemetry", "--server.address=127.0.0.1", "--server.port=0",
-					"--spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl(),
-					"--spring.datasource.username=app", "--management.endpoint.health.show-details=always",
-					"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.client-id=telemetry",
-					"--gobridge.mqtt.preset=" + this.preset,
-					"--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
-					"--gobridge.mqtt.jdbc.initialize-schema=always",
+			.properties("spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl(),
+					"spring.datasource.username=app", "management.endpoint.health.show-details=always",
+					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.client-id=telemetry",
+					"gobridge.mqtt.preset=" + this.preset, "gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+					"gobridge.mqtt.jdbc.initialize-schema=always",
 					// Makes failures show at once, and last for the rest of the test.
-					"--gobridge.mqtt.route.stuck-after=500ms", "--gobridge.mqtt.routes.telemetry.retry.max-retries=0",
-					"--gobridge.mqtt.routes.meters.retry.initial-interval=1h",
-					"--gobridge.mqtt.routes.meters.retry.max-interval=1h");
+					"gobridge.mqtt.route.stuck-after=500ms", "gobridge.mqtt.routes.telemetry.retry.max-retries=0",
+					"gobridge.mqtt.routes.meters.retry.initial-interval=1h",
+					"gobridge.mqtt.routes.meters.retry.max-interval=1h")
+			.start()
+			.context();
 		this.replicas.add(replica);
 		await().until(() -> replica.getBean(MqttSession.class).state() == expected);
 	}
@@ -358,12 +355,6 @@ class RunbookCommandsTests extends PresetFixture {
 	private interface Action {
 
 		String run(String address) throws Exception;
-
-	}
-
-	@EnableAutoConfiguration
-	@Import(Routes.class)
-	static class Application {
 
 	}
 

@@ -38,7 +38,7 @@ class SchemaByHandRecipeTests extends PresetFixture {
 			.run(System.out, System.err, "cf", folder.resolve("starter.jar").toString(), "-C", "src/main/resources",
 					"io"))
 			.isZero();
-		String uri = RecipeService.url(postgreSql()).replace("jdbc:postgresql://", "postgresql://app@");
+		String uri = RunningRecipe.url(postgreSql()).replace("jdbc:postgresql://", "postgresql://app@");
 
 		RecipeShell.run(folder,
 				Recipe.block("upgrading.md", "bash", "unzip")
@@ -49,7 +49,7 @@ class SchemaByHandRecipeTests extends PresetFixture {
 				Integer.class))
 			.isGreaterThanOrEqualTo(7);
 		try (MosquittoBroker broker = MosquittoBroker.run();
-				RecipeService service = RecipeService.start(RecipeService.replicated(postgreSql())
+				RunningRecipe service = RunningRecipe.start(RunningRecipe.replicated(postgreSql())
 					.properties(presetKeys())
 					.properties(Recipe.properties("databases.md", "ledger.store"))
 					.properties("gobridge.mqtt.jdbc.initialize-schema=never"), broker, folder)) {

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.RouteState;
@@ -28,7 +29,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -152,9 +152,11 @@ class SecurityRecipeTests extends PresetFixture {
 	void aTokenFromOneInstanceIsAcceptedByAnother(@TempDir Path otherStore) throws Exception {
 		assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "curl is not installed");
 		withDeadLetter(withRecipe(), (context, first, letter) -> {
-			try (ConfigurableApplicationContext other = withRecipe().run("--gobridge.mqtt.client-id=other",
-					"--gobridge.mqtt.url=" + context.getEnvironment().getProperty("gobridge.mqtt.url"),
-					"--gobridge.mqtt.store.path=" + otherStore)) {
+			try (ConfigurableApplicationContext other = withRecipe()
+				.mqtt("client-id=other", "url=" + context.getEnvironment().getProperty("gobridge.mqtt.url"),
+						"store.path=" + otherStore)
+				.start()
+				.context()) {
 				Actuator second = operator(other);
 				String curl = "curl -s -b cookies -c cookies -u operator:secret localhost:8080/actuator/";
 				JsonNode csrf = JsonMapper.shared().readTree(shell(curl + "mqttconsole/context", first)).path("csrf");
@@ -224,29 +226,31 @@ class SecurityRecipeTests extends PresetFixture {
 				});
 	}
 
-	private SpringApplicationBuilder withRecipe() throws ClassNotFoundException {
-		return application().resourceLoader(new DefaultResourceLoader(recipe))
+	private TestApplication withRecipe() throws ClassNotFoundException {
+		return application().customize((builder) -> builder.resourceLoader(new DefaultResourceLoader(recipe)))
 			.sources(recipe.loadClass(Recipe.PACKAGE + ".Security"))
 			.properties(Recipe.properties("security.md", "show-values"))
 			.properties("OPERATOR_PASSWORD=secret");
 	}
 
 	/** Returns an application without retries, which would only delay the dead letter. */
-	private SpringApplicationBuilder application() {
+	private TestApplication application() {
 		return service(Application.class).properties(Recipe.properties("observability.md", "exposure"))
-			.properties("recipe.modules=security", "server.port=0", "server.address=127.0.0.1",
-					"spring.application.name=doors", "gobridge.mqtt.route.retry.max-retries=0");
+			.properties("recipe.modules=security", "spring.application.name=doors",
+					"gobridge.mqtt.route.retry.max-retries=0");
 	}
 
 	/**
 	 * Runs a check on an application with one dead letter, whose handler has called a
 	 * secured method without authentication.
 	 */
-	private void withDeadLetter(SpringApplicationBuilder application, Check check) throws Exception {
+	private void withDeadLetter(TestApplication application, Check check) throws Exception {
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient peer = TestClient.connect(broker.port());
-				ConfigurableApplicationContext context = application.run("--gobridge.mqtt.url=" + broker.url(),
-						"--gobridge.mqtt.store.path=" + this.store)) {
+				ConfigurableApplicationContext context = application
+					.mqtt("url=" + broker.url(), "store.path=" + this.store)
+					.start()
+					.context()) {
 			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 			peer.publish("doors/1", 1, "sesame");
 			MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);

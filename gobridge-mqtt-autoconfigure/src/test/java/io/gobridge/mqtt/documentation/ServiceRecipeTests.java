@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.documentation;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -14,7 +13,9 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.AfterAll;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -49,10 +51,6 @@ class ServiceRecipeTests extends PresetFixture {
 	private static final String APPLICATION = """
 			@org.springframework.boot.autoconfigure.SpringBootApplication
 			class Application {
-				public static void main(String[] arguments) {
-					System.setOut(System.err);
-					SpringApplication.run(Application.class, arguments);
-				}
 			}
 			""";
 
@@ -205,14 +203,12 @@ class ServiceRecipeTests extends PresetFixture {
 		return properties;
 	}
 
-	private ChildProcess start() throws IOException, ClassNotFoundException {
-		Path properties = Files.write(this.folder.resolve("service.properties"), properties());
-		return ChildProcess.start(List.of(),
-				List.of("-Xmx256m", "-XX:+UseSerialGC", "-cp",
-						classes + File.pathSeparator + System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(this.folder.resolve("service.log").toFile()),
-				service.loadClass(Recipe.PACKAGE + ".Application"),
-				"--spring.config.additional-location=" + properties.toUri());
+	private ChildProcess start() throws ClassNotFoundException {
+		return TestApplication.of(service.loadClass(Recipe.PACKAGE + ".Application"))
+			.web(WebApplicationType.SERVLET)
+			.properties(properties())
+			.fork(new ChildJvm().classPath((entries) -> entries.add(classes.toString()))
+				.log(this.folder.resolve("service.log")));
 	}
 
 	private void publish(int from, int to) {

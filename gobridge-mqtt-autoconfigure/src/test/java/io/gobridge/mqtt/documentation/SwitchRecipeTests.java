@@ -94,7 +94,7 @@ class SwitchRecipeTests extends PresetFixture {
 	@Test
 	void overlappingServicesMissNoMessageInASwitchAndBack() throws Exception {
 		RecipeShell.assumeInstalled(this.folder, "curl");
-		try (RecipeService service = RecipeService.start(service(Readings.class), this.broker, this.folder)) {
+		try (RunningRecipe service = RunningRecipe.start(service(Readings.class), this.broker, this.folder)) {
 			try (TestClient old = oldService()) {
 				service.awaitState(SessionState.ACTIVE);
 				publish("first overlap");
@@ -130,7 +130,7 @@ class SwitchRecipeTests extends PresetFixture {
 
 	private void assertQueueIsHandled(String... keys) {
 		publish("queued");
-		try (RecipeService service = RecipeService
+		try (RunningRecipe service = RunningRecipe
 			.start(service(Readings.class).properties(Recipe.properties("migrating.md", "ledger.baseline"))
 				.properties(keys), this.broker, this.folder)) {
 			publish("live");

@@ -45,9 +45,10 @@ class TrafficRecipeTests extends PresetFixture {
 				TestClient device = TestClient.connect(broker.port());
 				ConfigurableApplicationContext context = service(Application.class)
 					.properties(Recipe.properties(PAGE, "max-size"))
-					.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=sites",
-							"management.endpoints.web.exposure.include=mqtt")
-					.run("--gobridge.mqtt.url=" + broker.url(), "--gobridge.mqtt.store.path=" + this.folder)) {
+					.properties("spring.application.name=sites", "management.endpoints.web.exposure.include=mqtt")
+					.mqtt("url=" + broker.url(), "store.path=" + this.folder)
+					.start()
+					.context()) {
 			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 			device.publish("readings/north/roof", 1, "1");
 			device.publish("readings/north/cellar", 1, "2");

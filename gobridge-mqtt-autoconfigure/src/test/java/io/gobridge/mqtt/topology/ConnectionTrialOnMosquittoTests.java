@@ -47,7 +47,7 @@ class ConnectionTrialOnMosquittoTests extends SiteFixture {
 							.applySimpleAuth())) {
 			Map<String, Object> row = Map.of("url", mosquitto.url(), "username", "north", "password", "secret",
 					"session.protocol", protocol);
-			Instance instance = subscribed(start(with(preset)));
+			RunningTopology instance = subscribed(start(with(preset)));
 			BiFunction<String, String, CompletableFuture<Void>> trial = (key, value) -> manager(instance)
 				.testConnection((keys) -> {
 					keys.putAll(row);
@@ -84,7 +84,7 @@ class ConnectionTrialOnMosquittoTests extends SiteFixture {
 			// A message can reach its handler before the snapshot shows its connection.
 			await().until(() -> live.snapshot().epoch() > epoch);
 			assertThat(live.snapshot().sessionsLost()).isZero();
-			instance.context().close();
+			instance.close();
 		}
 	}
 

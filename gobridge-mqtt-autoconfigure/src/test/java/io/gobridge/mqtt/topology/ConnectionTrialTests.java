@@ -32,7 +32,7 @@ import static org.awaitility.Awaitility.await;
 /** Tests what {@link MqttTopologyManager#testConnection} sends, and how it fails. */
 class ConnectionTrialTests extends SiteFixture {
 
-	private CompletableFuture<Void> test(Instance instance, Map<String, ?> keys) {
+	private CompletableFuture<Void> test(RunningTopology instance, Map<String, ?> keys) {
 		return manager(instance).testConnection((all) -> {
 			all.put("url", this.broker.url());
 			all.putAll(keys);
@@ -54,7 +54,7 @@ class ConnectionTrialTests extends SiteFixture {
 		kept.arrive(1, 1);
 		kept.arrive(2, 2);
 		this.broker.respondWith(kept);
-		Instance instance = start();
+		RunningTopology instance = start();
 		Optional<String> expiry = protocol.equals("5") ? Optional.of("1s") : Optional.empty();
 		for (String mode : List.of("ephemeral", "persistent")) {
 			test(instance,
@@ -78,7 +78,7 @@ class ConnectionTrialTests extends SiteFixture {
 
 	@Test
 	void invalidKeysFailTheFutureWithoutAConnection() {
-		Instance instance = start();
+		RunningTopology instance = start();
 		assertThat(failure(test(instance, Map.of("store.path", "other")))).isInstanceOf(IllegalArgumentException.class)
 			.hasMessageContaining("refused: store.path is not a key that a provided session may set");
 		assertThat(failure(test(instance, Map.of("session.keep-alive", "hunter2"))))
@@ -95,11 +95,9 @@ class ConnectionTrialTests extends SiteFixture {
 
 	@Test
 	void aTrialGetsNoSecretOfTheApplication() {
-		Instance instance = start(
-				withoutProvider().initializers(
-						bean(MqttCredentialsProvider.class, () -> new MqttCredentials("bean", "secret")),
-						bean(MqttConnectionOptionsCustomizer.class,
-								(session, options) -> options.setUserName("options"))),
+		RunningTopology instance = start(
+				withoutProvider().bean(MqttCredentialsProvider.class, () -> new MqttCredentials("bean", "secret"))
+					.bean(MqttConnectionOptionsCustomizer.class, (session, options) -> options.setUserName("options")),
 				"url=" + this.broker.url(), "auto-startup=false");
 		test(instance, Map.of()).join();
 		assertThat(lastConnect().username()).isNull();
@@ -109,7 +107,7 @@ class ConnectionTrialTests extends SiteFixture {
 
 	@Test
 	void onlyARefusalThatMayConcernTheTrialIdentifierNamesIt() {
-		Instance instance = start();
+		RunningTopology instance = start();
 		for (int code : List.of(ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, ReasonCodes.NOT_AUTHORIZED)) {
 			this.broker.respondWith(Responder.connack(Packets.connack().reasonCode(code).build()));
 			assertThat(failure(test(instance, Map.of()))).isInstanceOf(SessionConnectException.class)
@@ -129,7 +127,7 @@ class ConnectionTrialTests extends SiteFixture {
 		this.broker.respondWith((packet) -> (packet.type() == PacketType.CONNECT && packet.connect().version() == 5)
 				? Optional.of(Packets.connack().reasonCode(ReasonCodes.UNSUPPORTED_PROTOCOL_VERSION).build())
 				: Responder.standard().answer(packet));
-		Instance instance = start();
+		RunningTopology instance = start();
 		List<String> addresses = List.of("mqtt://127.0.0.1:" + Ports.free(), this.broker.url());
 		test(instance, Map.of("url", addresses, "cluster-id", "c", "session.protocol", "auto")).join();
 		assertThat(lastConnect().version()).isEqualTo(4);
@@ -140,7 +138,7 @@ class ConnectionTrialTests extends SiteFixture {
 	@Test
 	void aDoubleClickSharesOneTrial() {
 		this.broker.respondWith(Responder.none());
-		Instance instance = start();
+		RunningTopology instance = start();
 		test(instance, Map.of()).cancel(true);
 		CompletableFuture<Void> second = test(instance, Map.of());
 		this.broker.accept().handshake();
@@ -152,13 +150,13 @@ class ConnectionTrialTests extends SiteFixture {
 	@Tag("slow")
 	void trialsAreBoundedAndNoneBeginsAfterTheContextHasClosed() {
 		this.broker.respondWith(Responder.none());
-		Instance instance = start("session.connect-timeout=1m");
+		RunningTopology instance = start("session.connect-timeout=1m");
 		List<CompletableFuture<Void>> trials = IntStream.range(0, 257)
 			.mapToObj((i) -> test(instance, Map.of("client-id", "c" + i)))
 			.toList();
 		assertThat(failure(trials.get(256))).isInstanceOf(RejectedExecutionException.class);
 		await().until(() -> this.broker.connections().size() == 16);
-		instance.context().close();
+		instance.close();
 		this.broker.connections().forEach(ScriptedConnection::handshake);
 		trials.subList(0, 16).forEach(CompletableFuture::join);
 		assertThat(trials.subList(16, 256))

@@ -18,6 +18,7 @@ import javax.net.SocketFactory;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
@@ -26,8 +27,6 @@ import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
-import org.springframework.boot.builder.SpringApplicationBuilder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -79,18 +78,18 @@ class HangingSessionTests extends SiteFixture {
 			}
 
 		};
-		assertAnotherSessionWorks(application().initializers(bean(MqttCredentialsProvider.class, provider)));
+		assertAnotherSessionWorks(application().bean(MqttCredentialsProvider.class, provider));
 	}
 
 	@Test
 	void hangingEventListenersDelayNoOtherSession() {
 		Set<String> heard = ConcurrentHashMap.newKeySet();
-		assertAnotherSessionWorks(application().listeners((event) -> {
+		assertAnotherSessionWorks(application().customize((builder) -> builder.listeners((event) -> {
 			if (event instanceof MqttSessionEvent ours) {
 				heard.add(ours.session());
 				hang(ours.session());
 			}
-		}));
+		})));
 		await().atMost(PATIENCE).until(() -> heard.contains(HEALTHY));
 	}
 
@@ -162,13 +161,13 @@ class HangingSessionTests extends SiteFixture {
 		this.gate.join();
 	}
 
-	private SpringApplicationBuilder withSockets(Function<String, Socket> sockets) {
+	private TestApplication withSockets(Function<String, Socket> sockets) {
 		return inAttempts((session, options) -> options
 			.setSocketFactory(mock(SocketFactory.class, (call) -> sockets.apply(session))));
 	}
 
 	/** Skips the first call, which tries the customizer at the session's start. */
-	private SpringApplicationBuilder inAttempts(MqttConnectionOptionsCustomizer customizer) {
+	private TestApplication inAttempts(MqttConnectionOptionsCustomizer customizer) {
 		Set<String> tried = ConcurrentHashMap.newKeySet();
 		return customized((session, options) -> {
 			if (!tried.add(session)) {
@@ -177,7 +176,7 @@ class HangingSessionTests extends SiteFixture {
 		});
 	}
 
-	private SpringApplicationBuilder customized(MqttConnectionOptionsCustomizer customizer) {
+	private TestApplication customized(MqttConnectionOptionsCustomizer customizer) {
 		MqttConnectionOptionsCustomizer optedIn = new MqttConnectionOptionsCustomizer() {
 
 			@Override
@@ -191,15 +190,15 @@ class HangingSessionTests extends SiteFixture {
 			}
 
 		};
-		return application().initializers(bean(MqttConnectionOptionsCustomizer.class, optedIn));
+		return application().bean(MqttConnectionOptionsCustomizer.class, optedIn);
 	}
 
-	private void assertAnotherSessionWorks(SpringApplicationBuilder application) {
+	private void assertAnotherSessionWorks(TestApplication application) {
 		this.broker.respondWith(Responder.standard().or(Responder.acknowledging()));
 		for (int i = 0; i < HANGING; i++) {
 			site("hanging-" + i, this.otherBroker.url(), "session.keep-alive", "2s");
 		}
-		Instance instance = start(application);
+		RunningTopology instance = start(application);
 		await().atMost(PATIENCE).untilAsserted(() -> assertThat(this.hanging).hasSize(HANGING));
 		site(HEALTHY, this.broker.url(), "session.keep-alive", "2s");
 		// Not awaited, since it completes only when all sessions have started.

@@ -34,17 +34,17 @@ class InheritedValuesTests extends SiteFixture {
 		this.answer = (topology) -> topology.route("r",
 				(route) -> route.topic("t/#").handler(String.class, (text, context) -> see("handler")));
 		this.tenant.set(preset);
-		Instance instance = start(with(preset).properties("spring.threads.virtual.enabled=" + virtual)
-			.initializers(bean(MqttConnectionOptionsCustomizer.class, (session, options) -> see("customizer")),
-					bean(MqttCredentialsProvider.class, () -> {
-						see("credentials");
-						return MqttCredentials.NONE;
-					}))
-			.listeners((event) -> {
+		RunningTopology instance = start(with(preset).properties("spring.threads.virtual.enabled=" + virtual)
+			.bean(MqttConnectionOptionsCustomizer.class, (session, options) -> see("customizer"))
+			.bean(MqttCredentialsProvider.class, () -> {
+				see("credentials");
+				return MqttCredentials.NONE;
+			})
+			.customize((builder) -> builder.listeners((event) -> {
 				if (event instanceof MqttSessionEvent) {
 					see("listener");
 				}
-			}), "url=" + this.broker.url(), "client-id=inheriting", "publish.own-connection=false");
+			})), "url=" + this.broker.url(), "client-id=inheriting", "publish.own-connection=false");
 		subscribed(instance, "default");
 		deliver("t/1", "in");
 		List<String> expected = List.of("customizer:" + preset, "credentials:" + preset, "listener:" + preset,

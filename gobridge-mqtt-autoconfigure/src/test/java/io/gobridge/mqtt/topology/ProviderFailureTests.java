@@ -18,7 +18,6 @@ import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.ReflectionUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,7 +37,7 @@ class ProviderFailureTests extends ProviderFixture {
 	@ParameterizedTest
 	@MethodSource("failures")
 	void aProviderThatThrowsHalfwayLeavesTheLastAnswerInForce(Throwable failure) {
-		Instance instance = start().settled();
+		RunningTopology instance = start().settled();
 		JsonNode answered = instance.endpoint(Show.NEVER).path("topology");
 		this.answer = (topology) -> {
 			routes("b").provide(topology);
@@ -47,7 +46,7 @@ class ProviderFailureTests extends ProviderFixture {
 		assertThatThrownBy(instance.refresh()::join).cause().isSameAs(failure);
 		assertThat(instance.reach(SessionState.DEGRADED).routes()).containsExactly("a");
 		assertHandles("a/1");
-		assertThat(instance.health()).contains(failure.getClass().getName()).doesNotContain("s3cret");
+		assertThat(instance.health().toString()).contains(failure.getClass().getName()).doesNotContain("s3cret");
 		assertThat(instance.endpoint(Show.NEVER).toString()).doesNotContain("s3cret");
 		assertThat(instance.endpoint(Show.ALWAYS).toString()).contains("s3cret");
 		assertThat(instance.endpoint(Show.NEVER).path("topology")).isEqualTo(answered);
@@ -57,8 +56,8 @@ class ProviderFailureTests extends ProviderFixture {
 
 	@Test
 	void oneFailingProviderHoldsBackTheEntriesOfAll() {
-		Instance instance = start(application().initializers((GenericApplicationContext beans) -> beans
-			.registerBean("failing", MqttTopologyProvider.class, () -> (topology) -> {
+		RunningTopology instance = start(application()
+			.beans((beans) -> beans.registerBean("failing", MqttTopologyProvider.class, () -> (topology) -> {
 				throw new SQLException();
 			})));
 		assertThatThrownBy(instance.refresh()::join).hasCauseInstanceOf(SQLException.class);
@@ -76,8 +75,8 @@ class ProviderFailureTests extends ProviderFixture {
 			this.gate.join();
 			routes("late").provide(topology);
 		};
-		Instance instance = start(application(Alarms.class).initializers(bean(SessionClock.class, new Hasty())));
-		assertThat(instance.reach(SessionState.DEGRADED).health()).contains("has not returned after 10 s");
+		RunningTopology instance = start(application(Alarms.class).bean(SessionClock.class, new Hasty()));
+		assertThat(instance.reach(SessionState.DEGRADED).health().toString()).contains("has not returned after 10 s");
 		deliver("alarms", "fire");
 		assertThat(instance.bean(Alarms.class).received.get()).isEqualTo("fire");
 		CompletableFuture<Void> refresh = instance.refresh();
@@ -97,7 +96,7 @@ class ProviderFailureTests extends ProviderFixture {
 			this.gate.join();
 			throw new SQLException("the pool has timed out");
 		};
-		Instance instance = start(application().initializers(bean(SessionClock.class, new Hasty())))
+		RunningTopology instance = start(application().bean(SessionClock.class, new Hasty()))
 			.reach(SessionState.DEGRADED);
 		this.gate.complete(null);
 		assertThatThrownBy(instance.refresh()::join).hasCauseInstanceOf(SQLException.class);
@@ -111,9 +110,7 @@ class ProviderFailureTests extends ProviderFixture {
 			hanging.complete(Thread.currentThread());
 			this.gate.get();
 		};
-		start(application().initializers(bean(SessionClock.class, new Hasty()))).reach(SessionState.DEGRADED)
-			.context()
-			.close();
+		start(application().bean(SessionClock.class, new Hasty())).reach(SessionState.DEGRADED).close();
 		Thread thread = hanging.get();
 		await().until(() -> !thread.isAlive());
 	}
@@ -121,7 +118,7 @@ class ProviderFailureTests extends ProviderFixture {
 	@Test
 	void onlyInvalidEntriesAreRefusedAndKeepTheirPreviousVersions() {
 		this.answer = routes("filter", "throws", "twice");
-		Instance instance = start(application(Alarms.class)).settled();
+		RunningTopology instance = start(application(Alarms.class)).settled();
 		this.answer = (topology) -> {
 			topology.route("filter", on("a/#/b"));
 			topology.route("throws", (route) -> {
@@ -143,7 +140,7 @@ class ProviderFailureTests extends ProviderFixture {
 				(entry) -> assertThat(entry).startsWith("throws true").endsWith("AssertionError: ******"),
 				(entry) -> assertThat(entry).startsWith("twice true").contains("more than once"));
 		assertThat(refused(instance, Show.ALWAYS)).anyMatch((entry) -> entry.endsWith("s3cret"));
-		assertThat(instance.health())
+		assertThat(instance.health().toString())
 			.contains("route 'filter' is refused", "Its previous version runs", "no inherited run-time filter")
 			.doesNotContain("s3cret");
 		this.answer = routes("filter", "good", "throws", "twice");
@@ -152,7 +149,7 @@ class ProviderFailureTests extends ProviderFixture {
 
 	@Test
 	void aRefusedEditDegradesOnlyItsOwnSession() {
-		Instance instance = start("sessions.north.url=" + this.broker.url()).settled();
+		RunningTopology instance = start("sessions.north.url=" + this.broker.url()).settled();
 		this.answer = (topology) -> topology.route("a", on("a/#/b"));
 		instance.settled().reach(SessionState.DEGRADED);
 		assertThat(instance.bean(MqttTopologyManager.class).session("north").snapshot().degradations()).isEmpty();
@@ -161,9 +158,9 @@ class ProviderFailureTests extends ProviderFixture {
 	@Test
 	void thousandsOfRefusalsAreListedWithoutFloodingHealthOrLog(CapturedOutput output) {
 		this.answer = (topology) -> IntStream.range(0, 3000).forEach((i) -> topology.route("r" + i, on("#/" + i)));
-		Instance instance = start().settled().settled();
+		RunningTopology instance = start().settled().settled();
 		assertThat(refused(instance, Show.NEVER)).hasSize(3000);
-		assertThat(instance.health()).contains("3000 provided routes are refused").hasSizeLessThan(10_000);
+		assertThat(instance.health().toString()).contains("3000 provided routes are refused").hasSizeLessThan(10_000);
 		assertThat(output.getAll().lines().filter((line) -> line.contains("is refused"))).hasSizeBetween(1, 10);
 	}
 
@@ -171,7 +168,7 @@ class ProviderFailureTests extends ProviderFixture {
 	void aRouteThatIsDeclaredAfterTheCallThrows(CapturedOutput output) {
 		CompletableFuture<MqttTopology> kept = new CompletableFuture<>();
 		this.answer = kept::complete;
-		Instance instance = start().settled();
+		RunningTopology instance = start().settled();
 		assertThatIllegalStateException().isThrownBy(() -> kept.join().route("late", on("late")));
 		assertThat(output).contains("after its call has returned");
 		assertThat(instance.settled().routes()).isEmpty();
@@ -184,13 +181,13 @@ class ProviderFailureTests extends ProviderFixture {
 			topology.route("placeholder", on("a/${password}"));
 			topology.route("expression", on("a/#{environment.password}"));
 		};
-		Instance instance = start(application().properties("password=s3cret")).settled();
+		RunningTopology instance = start(application().properties("password=s3cret")).settled();
 		assertHandles("../x");
 		assertThat(instance.routes()).contains("${password}");
 		assertThat(instance.endpoint(Show.ALWAYS) + output.getAll()).contains("a/${password}").doesNotContain("s3cret");
 	}
 
-	private static List<String> refused(Instance instance, Show values) {
+	private static List<String> refused(RunningTopology instance, Show values) {
 		return instance.endpoint(values)
 			.at("/topology/refused")
 			.valueStream()

@@ -13,18 +13,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.FixedSessions;
-import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -33,19 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
-import org.springframework.boot.availability.ApplicationAvailability;
-import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.ApplicationContextInitializer;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 
 import static org.awaitility.Awaitility.await;
 
@@ -77,14 +69,14 @@ abstract class ProviderFixture {
 	@TempDir
 	Path directory;
 
-	private final Deque<Instance> instances = new ArrayDeque<>();
+	private final Deque<RunningTopology> instances = new ArrayDeque<>();
 
 	private int packetId;
 
 	@AfterEach
 	void close() {
 		this.gate.complete(null);
-		this.instances.forEach((instance) -> instance.context.close());
+		this.instances.forEach(RunningTopology::close);
 		this.broker.close();
 	}
 
@@ -104,41 +96,33 @@ abstract class ProviderFixture {
 	 * Returns an application without a provider bean. Its refresh interval is an hour, so
 	 * no periodic refresh happens unless a test shortens it.
 	 */
-	SpringApplicationBuilder withoutProvider(Class<?>... beans) {
-		Path store = this.directory.resolve(this.volume);
-		return new SpringApplicationBuilder(Application.class).sources(beans)
-			.web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
+	TestApplication withoutProvider(Class<?>... beans) {
+		return TestApplication.of(Application.class)
+			.sources(beans)
 			.properties("spring.application.name=panels", "gobridge.mqtt.preset=resilient",
 					"gobridge.mqtt.topology.refresh-interval=1h")
 			.properties(defaultSession())
-			.initializers((context) -> TestPropertyValues.of("gobridge.mqtt.store.path=" + store).applyTo(context));
+			.mqtt("store.path=" + this.directory.resolve(this.volume));
 	}
 
 	String[] defaultSession() {
 		return new String[] { "gobridge.mqtt.url=" + this.broker.url() };
 	}
 
-	SpringApplicationBuilder application(Class<?>... beans) {
-		return withoutProvider(beans).initializers(bean(MqttTopologyProvider.class, (topology) -> {
+	TestApplication application(Class<?>... beans) {
+		return withoutProvider(beans).bean(MqttTopologyProvider.class, (topology) -> {
 			MqttTopologyProvider current = this.answer;
 			this.calls.incrementAndGet();
 			current.provide(topology);
-		}));
+		});
 	}
 
-	static <T> ApplicationContextInitializer<GenericApplicationContext> bean(Class<T> type, T bean) {
-		return (context) -> context.registerBean(type, () -> bean);
-	}
-
-	Instance start(String... keys) {
+	RunningTopology start(String... keys) {
 		return start(application(), keys);
 	}
 
-	Instance start(SpringApplicationBuilder application, String... keys) {
-		this.instances.push(new Instance(
-				application.run(Stream.of(keys).map((key) -> "--gobridge.mqtt." + key).toArray(String[]::new))));
+	RunningTopology start(TestApplication application, String... keys) {
+		this.instances.push(new RunningTopology(application.mqtt(keys).start()));
 		return this.instances.peek();
 	}
 
@@ -164,10 +148,16 @@ abstract class ProviderFixture {
 			.collect(Collectors.toSet());
 	}
 
-	record Instance(ConfigurableApplicationContext context) {
+	/** An application whose methods about one session take the configured one. */
+	static final class RunningTopology extends RunningApplication {
 
-		<T> T bean(Class<T> type) {
-			return this.context.getBean(type);
+		RunningTopology(RunningApplication application) {
+			super(application.context());
+		}
+
+		@Override
+		public SessionEngine engine() {
+			return bean(SessionEngines.class).get("default");
 		}
 
 		CompletableFuture<Void> refresh() {
@@ -177,14 +167,14 @@ abstract class ProviderFixture {
 		/**
 		 * Refreshes the topology, and waits until the resulting routes are subscribed.
 		 */
-		Instance settled() {
+		RunningTopology settled() {
 			refresh().join();
-			await().until(() -> parts().session().reconcile().handle((outcome, failure) -> failure == null).join());
+			await().until(() -> session().reconcile().handle((outcome, failure) -> failure == null).join());
 			return this;
 		}
 
-		Instance reach(SessionState state) {
-			await().until(parts().session()::state, state::equals);
+		RunningTopology reach(SessionState state) {
+			await().until(session()::state, state::equals);
 			return this;
 		}
 
@@ -197,15 +187,7 @@ abstract class ProviderFixture {
 		}
 
 		MqttSessionParts parts() {
-			return bean(SessionEngines.class).get("default").parts();
-		}
-
-		boolean isReady() {
-			return bean(ApplicationAvailability.class).getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
-		}
-
-		String health() {
-			return new MqttSessionHealthIndicator(parts(), SessionClock.SYSTEM).health().toString();
+			return engine().parts();
 		}
 
 		JsonNode endpoint(Show values) {

@@ -41,7 +41,7 @@ class ProviderLifecycleTests extends ProviderFixture {
 			this.gate.join();
 			routes("a").provide(topology);
 		};
-		Instance instance = start().reach(SessionState.ACTIVE);
+		RunningTopology instance = start().reach(SessionState.ACTIVE);
 		assertThat(instance.isReady()).isTrue();
 		assertThat(instance.endpoint(Show.NEVER).at("/topology/answeredAt").isNull()).isTrue();
 		this.gate.complete(null);
@@ -51,8 +51,8 @@ class ProviderLifecycleTests extends ProviderFixture {
 
 	@Test
 	void leaderAndStandbyAskAtEachInterval() {
-		Instance leader = start("topology.refresh-interval=50ms").settled();
-		Instance standby = start("topology.refresh-interval=50ms").reach(SessionState.STANDBY);
+		RunningTopology leader = start("topology.refresh-interval=50ms").settled();
+		RunningTopology standby = start("topology.refresh-interval=50ms").reach(SessionState.STANDBY);
 		standby.awaitRoutes("a");
 		this.answer = routes("a", "b");
 		leader.awaitRoutes("a", "b");
@@ -62,7 +62,7 @@ class ProviderLifecycleTests extends ProviderFixture {
 	@Test
 	void aStoppedContextHasNoThreadAndARestartAsksAgain() {
 		Set<Thread> before = threads("gobridge-mqtt-topology");
-		Instance instance = start().settled();
+		RunningTopology instance = start().settled();
 		instance.context().stop();
 		await().until(() -> before.containsAll(threads("gobridge-mqtt-topology")));
 		this.answer = routes("a", "b");
@@ -85,8 +85,8 @@ class ProviderLifecycleTests extends ProviderFixture {
 			case "flyway" -> FlywayAutoConfiguration.class;
 			case "liquibase" -> LiquibaseAutoConfiguration.class;
 			default -> DataSourceInitializationAutoConfiguration.class;
-		}).lazyInitialization(lazy)
-			.initializers(bean(DataSource.class, database))
+		}).properties("spring.main.lazy-initialization=" + lazy)
+			.bean(DataSource.class, database)
 			.properties("spring.flyway.locations=filesystem:" + this.directory,
 					"spring.liquibase.change-log=file:" + script, "spring.liquibase.analytics-enabled=false",
 					"spring.sql.init.mode=always", "spring.sql.init.schema-locations=file:" + script));
@@ -96,7 +96,7 @@ class ProviderLifecycleTests extends ProviderFixture {
 	@Test
 	void anApplicationWithoutAProviderGetsNoThread() {
 		Set<Thread> before = threads("gobridge-mqtt-topology");
-		Instance instance = start(withoutProvider()).reach(SessionState.ACTIVE);
+		RunningTopology instance = start(withoutProvider()).reach(SessionState.ACTIVE);
 		assertThat(instance.refresh()).isCompleted();
 		assertThat(threads("gobridge-mqtt-topology")).isSubsetOf(before);
 		assertThat(instance.endpoint(Show.NEVER).path("topology").isNull()).isTrue();
@@ -116,7 +116,7 @@ class ProviderLifecycleTests extends ProviderFixture {
 			this.gate.join();
 			routes("a").provide(topology);
 		};
-		Instance instance = start("routes.a.qos=2", "routes.typo.qos=2");
+		RunningTopology instance = start("routes.a.qos=2", "routes.typo.qos=2");
 		this.gate.complete(null);
 		await().until(() -> output.getAll().contains("routes[typo] is for a route that does not exist"));
 		assertThat(output).doesNotContain("routes[a] is for");
@@ -131,7 +131,7 @@ class ProviderLifecycleTests extends ProviderFixture {
 
 	@Test
 	void theManagerFindsConfiguredSessionsByName() {
-		Instance instance = start("sessions.north.url=" + this.broker.url());
+		RunningTopology instance = start("sessions.north.url=" + this.broker.url());
 		MqttTopologyManager manager = instance.bean(MqttTopologyManager.class);
 		assertThat(manager.session("default")).isSameAs(instance.context().getBean("mqttSession"));
 		assertThat(manager.template("north")).isSameAs(instance.context().getBean("northMqttTemplate"));

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.integration.MqttRouteMessageProducer;
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -28,7 +29,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.annotation.Bean;
@@ -69,22 +69,22 @@ class ProviderStandbyTests extends ProviderFixture {
 	@ParameterizedTest
 	@ValueSource(strings = { "resilient", "replicated", "exclusive" })
 	void aStandbyIsReadyOnlyWithAnAnswerAndAsksAgainAtTheTakeover(String kind, CapturedOutput output) {
-		Instance leader = instance(kind).reach(SessionState.ACTIVE).settled();
+		RunningTopology leader = instance(kind).reach(SessionState.ACTIVE).settled();
 		this.answer = ProviderStandbyTests::fail;
-		Instance standby = instance(kind).reach(SessionState.STANDBY);
-		await().until(() -> !standby.isReady() && standby.health().contains("SQLException"));
-		assertThat(standby.health()).startsWith("DEGRADED").contains("this instance is not ready");
+		RunningTopology standby = instance(kind).reach(SessionState.STANDBY);
+		await().until(() -> !standby.isReady() && standby.health().toString().contains("SQLException"));
+		assertThat(standby.health().toString()).startsWith("DEGRADED").contains("this instance is not ready");
 		assertThat(output).contains("this instance is not ready");
 
 		this.answer = routes("a");
 		standby.refresh().join();
-		await().until(() -> standby.isReady() && standby.health().startsWith("UP"));
+		await().until(() -> standby.isReady() && standby.health().toString().startsWith("UP"));
 
 		this.answer = (topology) -> {
 			this.gate.join();
 			routes("a", "b").provide(topology);
 		};
-		leader.context().close();
+		leader.close();
 		try (TestClient device = TestClient.connect(this.mosquitto.port())) {
 			device.publish("a/1", 1, "1");
 		}
@@ -98,8 +98,8 @@ class ProviderStandbyTests extends ProviderFixture {
 	@Test
 	void exclusiveStandbyGivesNoMessageToRoutesThatWereRemovedWhileItStoodBy() throws Exception {
 		this.answer = topics(Map.of("deleted", "t/1", "moved", "t/2", "back", "t/3"));
-		Instance leader = instance("exclusive").reach(SessionState.ACTIVE).settled();
-		Instance standby = instance("exclusive").reach(SessionState.STANDBY);
+		RunningTopology leader = instance("exclusive").reach(SessionState.ACTIVE).settled();
+		RunningTopology standby = instance("exclusive").reach(SessionState.STANDBY);
 		standby.refresh().join();
 		this.answer = topics(Map.of("moved", "t/9"));
 		standby.refresh().join();
@@ -109,9 +109,9 @@ class ProviderStandbyTests extends ProviderFixture {
 		try (TestClient device = TestClient.connect(this.mosquitto.port())) {
 			List.of("1", "2", "3").forEach((number) -> device.publish("t/" + number, 1, number));
 		}
-		leader.context().close();
+		leader.close();
 		await().until(() -> this.handled.size() >= 3);
-		standby.context().close();
+		standby.close();
 		assertThat(this.handled).containsExactlyInAnyOrder("first:1", "second:2", "back:3");
 	}
 
@@ -124,7 +124,7 @@ class ProviderStandbyTests extends ProviderFixture {
 	void aSlowFirstAnswerMakesAStandbyReadyAndALaterFailureLeavesItSo() {
 		instance("resilient").settled();
 		this.answer = (topology) -> this.gate.join();
-		Instance standby = instance("resilient").reach(SessionState.STANDBY);
+		RunningTopology standby = instance("resilient").reach(SessionState.STANDBY);
 		await().until(() -> !standby.isReady());
 		this.gate.complete(null);
 		await().until(standby::isReady);
@@ -159,9 +159,9 @@ class ProviderStandbyTests extends ProviderFixture {
 
 	@Test
 	void adaptersOfSpringIntegrationDoNotWarn(CapturedOutput output) {
-		Instance instance = instance("replicated", Adapters.class).reach(SessionState.ACTIVE);
+		RunningTopology instance = instance("replicated", Adapters.class).reach(SessionState.ACTIVE);
 		await().until(() -> instance.routes().size() == 3);
-		instance.context().close();
+		instance.close();
 		assertThat(output).doesNotContain(WARNING);
 	}
 
@@ -169,13 +169,12 @@ class ProviderStandbyTests extends ProviderFixture {
 		throw new SQLException();
 	}
 
-	private Instance instance(String kind, Class<?>... beans) {
-		SpringApplicationBuilder application = application(beans)
-			.properties("gobridge.mqtt.url=" + this.mosquitto.url());
+	private RunningTopology instance(String kind, Class<?>... beans) {
+		TestApplication application = application(beans).properties("gobridge.mqtt.url=" + this.mosquitto.url());
 		if (kind.equals("resilient")) {
 			return start(application);
 		}
-		application.sources(Jdbc.class).initializers(bean(DataSource.class, this.database));
+		application.sources(Jdbc.class).bean(DataSource.class, this.database);
 		this.volume = UUID.randomUUID().toString();
 		return kind.equals("replicated") ? start(application, "preset=replicated")
 				: start(application.sources(Locks.class), "preset=none", "session.mode=exclusive", "ledger.store=jdbc",

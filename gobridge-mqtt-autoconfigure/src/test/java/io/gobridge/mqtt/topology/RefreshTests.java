@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -42,7 +42,7 @@ class RefreshTests extends ProviderFixture {
 
 	@Test
 	void refreshesDuringACallShareTheNextOne() {
-		Instance instance = start().settled();
+		RunningTopology instance = start().settled();
 		int before = this.calls.get();
 		this.answer = (topology) -> {
 			routes("a").provide(topology);
@@ -65,7 +65,7 @@ class RefreshTests extends ProviderFixture {
 	@ValueSource(booleans = { true, false })
 	void aRefreshNeedsNeitherABrokerNorAStartedSession(boolean started) {
 		try (ScriptedBroker silent = ScriptedBroker.silent()) {
-			Instance instance = start("url=" + silent.url(), "auto-startup=" + started);
+			RunningTopology instance = start("url=" + silent.url(), "auto-startup=" + started);
 			instance.refresh().join();
 			this.answer = routes("b");
 			instance.refresh().join();
@@ -76,7 +76,7 @@ class RefreshTests extends ProviderFixture {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void aRefreshInATransactionFollowsTheCommitAndCannotBeAwaitedBefore(boolean managerIsBean) {
-		Instance instance = startWithTable(managerIsBean);
+		RunningTopology instance = startWithTable(managerIsBean);
 		CompletableFuture<Void> committed = this.transaction.execute((status) -> {
 			CompletableFuture<Void> refresh = instance.refresh();
 			insert();
@@ -92,7 +92,7 @@ class RefreshTests extends ProviderFixture {
 
 	@Test
 	void aRollbackFailsTheRefreshWithoutAsking() {
-		Instance instance = startWithTable(true);
+		RunningTopology instance = startWithTable(true);
 		int before = this.calls.get();
 		CompletableFuture<Void> refresh = this.transaction.execute((status) -> {
 			status.setRollbackOnly();
@@ -104,7 +104,7 @@ class RefreshTests extends ProviderFixture {
 
 	@Test
 	void anAfterCommitCallbackMayWaitForARefresh() {
-		Instance instance = startWithTable(true);
+		RunningTopology instance = startWithTable(true);
 		this.transaction.executeWithoutResult((status) -> {
 			insert();
 			TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -122,7 +122,7 @@ class RefreshTests extends ProviderFixture {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void aTransactionalEventListenerMayWaitForARefresh(boolean managerIsBean) {
-		Instance instance = startWithTable(managerIsBean);
+		RunningTopology instance = startWithTable(managerIsBean);
 		this.transaction.executeWithoutResult((status) -> {
 			insert();
 			instance.context().publishEvent("inserted");
@@ -132,30 +132,30 @@ class RefreshTests extends ProviderFixture {
 
 	@Test
 	void aProviderThatWaitsForARefreshFailsWithTheRemedy() {
-		Instance instance = start().settled();
+		RunningTopology instance = start().settled();
 		this.answer = (topology) -> instance.refresh().join();
 		assertThatThrownBy(instance.refresh()::join).hasMessageContaining("A provider cannot use refresh()");
 	}
 
 	@Test
 	void aRefreshBeforeTheStartFollowsItAndCannotBlockIt() {
-		Instance instance = start(application(Early.class));
+		RunningTopology instance = start(application(Early.class));
 		instance.bean(Early.class).refresh.join();
 		assertThat(instance.routes()).containsExactly("a");
 	}
 
 	@Test
 	void aRefreshFailsOnceTheContextHasClosed() {
-		Instance instance = start();
+		RunningTopology instance = start();
 		MqttTopologyManager manager = instance.bean(MqttTopologyManager.class);
-		instance.context().close();
+		instance.close();
 		assertThatThrownBy(manager.refresh()::join).hasMessageContaining("has stopped");
 	}
 
 	@Test
 	void refreshesCompleteWhileTheSessionStopsAndStarts() {
 		this.answer = (topology) -> routes("r" + this.calls.get() % 3).provide(topology);
-		Instance instance = start();
+		RunningTopology instance = start();
 		MqttSession session = instance.bean(MqttSession.class);
 		for (int i = 0; i < 20; i++) {
 			CompletableFuture<Void> restart = session.stop().thenCompose((none) -> session.start());
@@ -169,7 +169,7 @@ class RefreshTests extends ProviderFixture {
 	@Test
 	void aCallbackMayWaitForAnotherRefresh() {
 		this.answer = (topology) -> this.gate.join();
-		Instance instance = start();
+		RunningTopology instance = start();
 		CompletableFuture<Void> both = instance.refresh().thenRun(() -> instance.refresh().join());
 		this.gate.complete(null);
 		await().untilAsserted(() -> assertThat(both).isCompleted());
@@ -178,7 +178,7 @@ class RefreshTests extends ProviderFixture {
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void aHandlerMayWaitForTheRefreshThatEditsOrRemovesItsRoute(boolean removes) {
-		Instance instance = start();
+		RunningTopology instance = start();
 		this.answer = (topology) -> topology.route("a", (route) -> route.topic("a/#").handler((delivery) -> {
 			this.answer = removes ? routes()
 					: (next) -> next.route("a", on("a/#").andThen((edited) -> edited.concurrency(3)));
@@ -189,13 +189,13 @@ class RefreshTests extends ProviderFixture {
 		assertHandles("a/1");
 	}
 
-	private Instance startWithTable(boolean managerIsBean) {
+	private RunningTopology startWithTable(boolean managerIsBean) {
 		this.sql.execute("CREATE TABLE PANEL (ID VARCHAR(9))");
 		this.answer = (topology) -> this.sql.queryForList("SELECT ID FROM PANEL", String.class)
 			.forEach((id) -> topology.route(id, on(id)));
-		SpringApplicationBuilder application = application(AfterInsert.class, TransactionalEventListenerFactory.class);
+		TestApplication application = application(AfterInsert.class, TransactionalEventListenerFactory.class);
 		if (managerIsBean) {
-			application.initializers(bean(PlatformTransactionManager.class, this.transaction.getTransactionManager()));
+			application.bean(PlatformTransactionManager.class, this.transaction.getTransactionManager());
 		}
 		return start(application).settled();
 	}

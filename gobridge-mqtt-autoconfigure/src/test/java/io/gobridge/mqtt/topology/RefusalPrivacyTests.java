@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.catchIllegalArgumentException;
 @Tag("slow")
 class RefusalPrivacyTests extends SiteFixture {
 
-	private static String reason(Instance instance, String session) {
+	private static String reason(RunningTopology instance, String session) {
 		instance.refresh().join();
 		return catchIllegalArgumentException(() -> manager(instance).session(session)).getMessage();
 	}
@@ -24,7 +24,7 @@ class RefusalPrivacyTests extends SiteFixture {
 	@ValueSource(strings = { "resilient", "replicated" })
 	void onlyOperatorsLearnWhichSessionARefusedOneClashesWith(String preset, CapturedOutput log) {
 		site("acme", this.broker.url(), "client-id", "same");
-		Instance instance = subscribed(start(with(preset)), "acme");
+		RunningTopology instance = subscribed(start(with(preset)), "acme");
 		site("new", this.broker.url(), "client-id", "same");
 		site("ACME", this.broker.url());
 
@@ -41,7 +41,7 @@ class RefusalPrivacyTests extends SiteFixture {
 				throw new CannotGetJdbcConnectionException("orders_db is down");
 			});
 		};
-		Instance instance = start();
+		RunningTopology instance = start();
 
 		assertThat(reason(instance, "typo")).contains("session.keep-alive cannot be read");
 		assertThat(reason(instance, "unlucky")).contains("operator").doesNotContain("Jdbc", "orders_db");

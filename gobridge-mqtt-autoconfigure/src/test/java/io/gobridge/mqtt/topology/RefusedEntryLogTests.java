@@ -12,7 +12,7 @@ class RefusedEntryLogTests extends SiteFixture {
 	@Test
 	void aGarbledPasswordOfARefusedEntryIsReportedOnceUntilItChanges(CapturedOutput log) {
 		site("a", this.broker.url(), "username", "a", "password", "pasted ", "subscriptions[0].filter", "t/#/x");
-		Instance instance = start();
+		RunningTopology instance = start();
 		for (int poll = 0; poll < 3; poll++) {
 			assertThat(refused(instance)).containsKey("a");
 		}

@@ -39,7 +39,7 @@ class RestartInFailoverTests extends SiteFixture {
 	@CsvSource({ "true, true", "false, true", "true, false" })
 	void aRestartedLeaderReportsALossOnlyIfCommitsAreLost(boolean newKeys, boolean commitsLost) {
 		site("a", this.broker.url());
-		Instance instance = subscribed(
+		RunningTopology instance = subscribed(
 				start(with("replicated"), "jdbc.initialize-schema=always", "shutdown.drain-timeout=1s"), "a");
 		this.servers.lag();
 		this.servers.awaitLeaseRenewals();

@@ -57,7 +57,7 @@ class SessionChangeTests extends SiteFixture {
 	@ValueSource(strings = { "none", "resilient", "replicated" })
 	void changesOfASessionsKeysUnderTrafficLoseAndDoubleNothing(String preset) {
 		site("a", this.url);
-		Instance instance = subscribed(start(with(preset)), "a");
+		RunningTopology instance = subscribed(start(with(preset)), "a");
 		List<String> sent = new ArrayList<>();
 		for (int round = 0; round < 5; round++) {
 			site("a", this.url, "username", "user-" + round);
@@ -78,7 +78,7 @@ class SessionChangeTests extends SiteFixture {
 	@ValueSource(strings = { "none", "resilient", "replicated" })
 	void aRemovedSessionKeepsItsSubscriptionsAndBacklogUntilItReturns(String preset) {
 		site("a", this.url);
-		Instance instance = subscribed(start(with(preset)), "a");
+		RunningTopology instance = subscribed(start(with(preset)), "a");
 		instance.bean(MqttRouteRegistry.class).pause("a").join();
 		publish("backlog");
 		await()
@@ -98,7 +98,7 @@ class SessionChangeTests extends SiteFixture {
 	@ParameterizedTest
 	@ValueSource(strings = { "none", "resilient", "replicated" })
 	void theTemplateOfANewOrChangedSessionPublishesAsSoonAsTheRefreshCompletes(String preset) {
-		Instance instance = start(with(preset));
+		RunningTopology instance = start(with(preset));
 		try (TestClient device = TestClient.connect(this.mosquitto.port())) {
 			device.subscribe("command", 1);
 			for (String user : List.of("first", "second")) {
@@ -122,8 +122,8 @@ class SessionChangeTests extends SiteFixture {
 		try (ScriptedBroker silent = ScriptedBroker.run()) {
 			site("dead", silent.url(), "session.connect-timeout", "1h");
 			site("steady", this.url);
-			Instance instance = subscribed(start(with(preset), "session.fail-fast=true", "shutdown.drain-timeout=1h"),
-					"steady");
+			RunningTopology instance = subscribed(
+					start(with(preset), "session.fail-fast=true", "shutdown.drain-timeout=1h"), "steady");
 			long epoch = manager(instance).session("steady").snapshot().epoch();
 			CompletableFuture<?> unsent = manager(instance).template("dead").publish("command", "1");
 			site("dead", silent.url(), "session.connect-timeout", "2h");
@@ -143,7 +143,7 @@ class SessionChangeTests extends SiteFixture {
 	@Test
 	void aChangeWaitsForItsOwnHandlerOnlyAndEndsAlthoughTheProviderHangs() {
 		site("a", this.url);
-		Instance instance = subscribed(start("shutdown.drain-timeout=1h"), "a");
+		RunningTopology instance = subscribed(start("shutdown.drain-timeout=1h"), "a");
 		publish("slow");
 		awaitHandled("a:slow");
 		site("a", this.url, "username", "changed");
@@ -167,11 +167,11 @@ class SessionChangeTests extends SiteFixture {
 	@ValueSource(strings = { "none", "resilient", "replicated" })
 	void providedSessionsStayDisconnectedAfterARestartUntilTheProviderAnswers(String preset) {
 		site("a", this.url);
-		subscribed(start(with(preset)), "a").context().close();
+		subscribed(start(with(preset)), "a").close();
 		this.answer = (topology) -> {
 			throw new SQLException("down");
 		};
-		Instance instance = start(with(preset));
+		RunningTopology instance = start(with(preset));
 		publish("1");
 		assertThatThrownBy(instance.refresh()::join).hasCauseInstanceOf(SQLException.class);
 		assertThat(sessions(instance)).isEmpty();
@@ -190,7 +190,7 @@ class SessionChangeTests extends SiteFixture {
 	@ValueSource(strings = { "none", "resilient", "replicated" })
 	void providedSessionsStopAndStartWithTheirContext(String preset) {
 		site("a", this.url);
-		Instance instance = subscribed(start(with(preset)), "a");
+		RunningTopology instance = subscribed(start(with(preset)), "a");
 		instance.context().stop();
 		assertThat(manager(instance).session("a").state()).isEqualTo(SessionState.STOPPED);
 		publish("1");
@@ -201,7 +201,7 @@ class SessionChangeTests extends SiteFixture {
 	@Test
 	void withoutAutoStartupAProvidedSessionWaitsToBeStarted() {
 		site("a", this.url);
-		Instance instance = subscribed(start("auto-startup=false"));
+		RunningTopology instance = subscribed(start("auto-startup=false"));
 		assertThat(manager(instance).session("a").state()).isEqualTo(SessionState.STOPPED);
 		manager(instance).session("a").start().join();
 		subscribed(instance, "a");
@@ -213,16 +213,16 @@ class SessionChangeTests extends SiteFixture {
 	@ValueSource(booleans = { false, true })
 	void anInboxThatCannotBeOpenedFailsOnlyItsOwnSession(boolean inTakeover) throws IOException {
 		site("sound", this.url);
-		Instance first = subscribed(start(), "sound");
+		RunningTopology first = subscribed(start(), "sound");
 		Path inbox = this.directory.resolve("store/inbox").toFile().listFiles()[0].toPath();
-		Instance instance = inTakeover ? start() : first;
+		RunningTopology instance = inTakeover ? start() : first;
 		Path obstacle = Files
 			.createFile(inbox.resolveSibling(inbox.getFileName().toString().replace("sound", "damaged")));
 		site("damaged", this.url);
 		instance.refresh().join();
 		if (inTakeover) {
 			await().until(() -> manager(instance).session("damaged").state() == SessionState.STANDBY);
-			first.context().close();
+			first.close();
 		}
 		await().until(() -> manager(instance).session("damaged").state() == SessionState.FAILED);
 		publish("1");
@@ -237,7 +237,7 @@ class SessionChangeTests extends SiteFixture {
 	@Test
 	void aSessionThatTakesTheClientIdentifierOfARemovedOneWaitsForItsStop() {
 		site("a", this.url, "client-id", "same");
-		Instance instance = subscribed(start("shutdown.drain-timeout=1h"), "a");
+		RunningTopology instance = subscribed(start("shutdown.drain-timeout=1h"), "a");
 		publish("slow");
 		awaitHandled("a:slow");
 		this.sites.clear();
@@ -259,7 +259,7 @@ class SessionChangeTests extends SiteFixture {
 							.password("right".getBytes(StandardCharsets.UTF_8))
 							.applySimpleAuth())) {
 			site("a", guarded.url(), "username", "site", "password", "wrong");
-			Instance instance = subscribed(start(with(preset), "publish.outbox.store=" + outbox));
+			RunningTopology instance = subscribed(start(with(preset), "publish.outbox.store=" + outbox));
 			device.subscribe("command", 1);
 			manager(instance).template("a").publishDurably("command", "kept").stored().join();
 			await().until(() -> manager(instance).session("a").snapshot().lastError() != null);
@@ -281,8 +281,8 @@ class SessionChangeTests extends SiteFixture {
 			.start()) {
 			site("named", "mqtts://localhost:" + secure.tlsPort(), "ssl.bundle", "own");
 			site("other", "mqtts://localhost:" + secure.tlsPort());
-			Instance instance = subscribed(
-					start(application().initializers(bean(SslBundles.class, bundles)), "ssl.bundle=own"), "named");
+			RunningTopology instance = subscribed(
+					start(application().bean(SslBundles.class, bundles), "ssl.bundle=own"), "named");
 			await().until(() -> manager(instance).session("other").snapshot().lastError() != null);
 			long epoch = manager(instance).session("named").snapshot().epoch();
 			bundles.updateBundle("own", trust);
@@ -294,7 +294,7 @@ class SessionChangeTests extends SiteFixture {
 	void aClusterIdLetsAUserEnterAnotherAddressOfTheSameBroker() {
 		site("a", "mqtt://127.0.0.1:" + this.mosquitto.port(), "cluster-id", "a");
 		site("b", "mqtt://127.0.0.1:" + this.mosquitto.port());
-		Instance instance = subscribed(start(), "a", "b");
+		RunningTopology instance = subscribed(start(), "a", "b");
 		String other = "mqtt://localhost:" + this.mosquitto.port();
 		site("a", other, "cluster-id", "a");
 		site("b", other);
@@ -311,7 +311,7 @@ class SessionChangeTests extends SiteFixture {
 	void aRefusedSessionDoesNotHoldUpTheMessagesOfAnotherUser() {
 		site("a", this.url);
 		site("bad", "nonsense");
-		Instance instance = subscribed(start("preset=none"), "a");
+		RunningTopology instance = subscribed(start("preset=none"), "a");
 		this.topic = "t/1";
 		site("a", this.url, "username", "changed");
 		instance.refresh().join();
@@ -322,7 +322,7 @@ class SessionChangeTests extends SiteFixture {
 	@Test
 	void aLeaderDoesNotWaitForASuccessorThatConnectsToAnotherBroker() {
 		site("a", this.url);
-		Instance leader = subscribed(start(with("replicated"), "publish.own-connection=false"), "a");
+		RunningTopology leader = subscribed(start(with("replicated"), "publish.own-connection=false"), "a");
 		site("a", this.broker.url());
 		subscribed(start(with("replicated"), "publish.own-connection=false"));
 		// If the leader waited for the standby to take over its connection, the refresh

@@ -73,7 +73,7 @@ class SessionChurnTests extends SiteFixture {
 	@ParameterizedTest
 	@CsvSource({ "resilient, embedded", "replicated, jdbc" })
 	void removedSessionsLeaveNoThreadsDescriptorsMetersOrHeap(String preset, String outbox) {
-		Instance instance = start(
+		RunningTopology instance = start(
 				with(preset, Observed.class).properties("management.endpoints.web.exposure.include=*"),
 				"publish.outbox.store=" + outbox, "dead-letter.retention=30d", "jdbc.initialize-schema=always");
 		// Log less, because the captured output would count as heap growth.
@@ -95,7 +95,7 @@ class SessionChurnTests extends SiteFixture {
 		}
 	}
 
-	private Usage churn(Instance instance, String prefix, int rounds) {
+	private Usage churn(RunningTopology instance, String prefix, int rounds) {
 		for (int round = 0; round < rounds; round++) {
 			addAndRemove(instance, prefix + round);
 		}
@@ -111,7 +111,7 @@ class SessionChurnTests extends SiteFixture {
 				ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / 1024);
 	}
 
-	private void addAndRemove(Instance instance, String name) {
+	private void addAndRemove(RunningTopology instance, String name) {
 		site(name, this.mosquitto.url());
 		subscribed(instance, name);
 		manager(instance).template(name).publishDurably("t/1", "1").stored().join();

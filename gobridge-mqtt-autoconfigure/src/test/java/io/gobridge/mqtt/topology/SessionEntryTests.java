@@ -54,7 +54,7 @@ class SessionEntryTests extends SiteFixture {
 
 	@Test
 	void anApplicationWithAProviderAndNoAddressStartsWithoutASession() {
-		Instance instance = subscribed(start());
+		RunningTopology instance = subscribed(start());
 		assertThat(sessions(instance)).isEmpty();
 		assertThat(instance.isReady()).isTrue();
 		assertThat(threads("gobridge-mqtt-keep-alive")).isNotEmpty();
@@ -85,7 +85,7 @@ class SessionEntryTests extends SiteFixture {
 				"default", "Site", "site", "Plant_");
 		unfit.forEach((name) -> site(name, this.url));
 		site("good.1", this.url);
-		Instance instance = start("sessions.plant.url=" + this.url);
+		RunningTopology instance = start("sessions.plant.url=" + this.url);
 		assertThat(refused(instance)).containsOnlyKeys(unfit);
 		assertThat(refused(instance, TopologyStatus.Kind.ROUTE)).containsOnlyKeys(unfit);
 		assertThat(sessions(instance)).containsExactly("plant", "good.1");
@@ -96,13 +96,13 @@ class SessionEntryTests extends SiteFixture {
 
 	@Test
 	void aNameThatNoAnswerHasDoesNotFindAConfiguredSessionWithASimilarName() {
-		Instance instance = subscribed(start("sessions.plant.url=" + this.url));
+		RunningTopology instance = subscribed(start("sessions.plant.url=" + this.url));
 		assertThatThrownBy(() -> manager(instance).template("Plant_")).hasMessageContaining("no session 'Plant_'");
 	}
 
 	@Test
 	void keysThatNameAStoreImportRecordsOrStopTheProcessAreRefused() {
-		Instance instance = start();
+		RunningTopology instance = start();
 		for (String key : List.of("store.path", "store.import-from", "jdbc.url", "preset", "publish.outbox.name",
 				"ledger.baseline", "dead-letter.topic", "session.fail-fast", "session.max-payload-size",
 				"route.outage-exceptions", "pasword")) {
@@ -138,7 +138,7 @@ class SessionEntryTests extends SiteFixture {
 	@Test
 	void aRefusedChangeKeepsTheSessionAndItsRouteRunning() {
 		site("a", this.url);
-		Instance instance = subscribed(start(), "a");
+		RunningTopology instance = subscribed(start(), "a");
 		site("a", "nonsense");
 		assertThat(refused(instance)).containsOnlyKeys("a");
 		deliver("t/1", "kept");
@@ -151,7 +151,7 @@ class SessionEntryTests extends SiteFixture {
 	@Test
 	void aSessionBeyondTheLimitIsRefusedUntilAnotherIsRemoved() {
 		site("b", this.url);
-		Instance instance = subscribed(start("topology.max-sessions=1"), "b");
+		RunningTopology instance = subscribed(start("topology.max-sessions=1"), "b");
 		site("a", this.url);
 		assertThat(refused(instance)).containsOnlyKeys("a")
 			.extractingByKey("a")
@@ -164,7 +164,7 @@ class SessionEntryTests extends SiteFixture {
 	@Test
 	void aClientIdentifierInUseAtABrokerIsRefusedForTheNewcomer() {
 		site("old", this.url, "client-id", "same");
-		Instance instance = subscribed(start(), "old");
+		RunningTopology instance = subscribed(start(), "old");
 		site("new", this.url.replace("127.0.0.1", "localhost"), "client-id", "same");
 		site("old", this.url, "client-id", "same", "username", "changed");
 		assertThat(refused(instance)).containsOnlyKeys("new");
@@ -174,7 +174,7 @@ class SessionEntryTests extends SiteFixture {
 	@Test
 	void aConfiguredSessionKeepsItsClientIdentifier() {
 		site("a", this.url, "client-id", "panels");
-		Instance instance = start("url=" + this.url);
+		RunningTopology instance = start("url=" + this.url);
 		assertThat(refused(instance).get("a")).contains("'default' has the same client-id");
 		assertThat(sessions(instance)).containsExactly("default");
 	}
@@ -184,7 +184,7 @@ class SessionEntryTests extends SiteFixture {
 	void theApplicationsCredentialsAndCustomizersApplyOnlyIfTheyOptIn(boolean optIn) {
 		site("a", this.url);
 		Secrets secrets = new Secrets(optIn, ConcurrentHashMap.newKeySet());
-		Instance instance = start(application().initializers(bean(Secrets.class, secrets)), "username=app",
+		RunningTopology instance = start(application().bean(Secrets.class, secrets), "username=app",
 				"password=" + SECRET, "ssl.bundle=app");
 		ReceivedPacket.Connect connect = connectOf("panels-a");
 		assertThat(connect.username()).isEqualTo(optIn ? "bean" : null);
@@ -205,8 +205,8 @@ class SessionEntryTests extends SiteFixture {
 	void connectionDetailsForAllSessionsReplaceTheAddressOfAProvidedSession() {
 		try (ScriptedBroker real = ScriptedBroker.run()) {
 			site("a", real.url());
-			subscribed(start(application()
-				.initializers(bean(MqttConnectionDetails.ForAllSessions.class, () -> List.of(this.url)))), "a");
+			subscribed(start(application().bean(MqttConnectionDetails.ForAllSessions.class, () -> List.of(this.url))),
+					"a");
 			assertThat(real.connections()).isEmpty();
 		}
 	}
@@ -215,8 +215,8 @@ class SessionEntryTests extends SiteFixture {
 	void aCustomizerCannotLeadAProvidedSessionAwayFromATestsBroker() {
 		try (ScriptedBroker real = ScriptedBroker.run()) {
 			site("a", real.url());
-			Instance instance = start(
-					application().initializers(bean(Diversion.class, new Diversion(List.of(this.url), real.url()))));
+			RunningTopology instance = start(
+					application().bean(Diversion.class, new Diversion(List.of(this.url), real.url())));
 			assertThat(refused(instance).get("a")).contains("Leave that customizer out");
 			assertThat(real.connections()).isEmpty();
 		}
@@ -242,7 +242,7 @@ class SessionEntryTests extends SiteFixture {
 	@Test
 	void aChangeToAnExclusiveSessionIsRefusedBeforeTheSessionStops() {
 		site("a", this.url);
-		Instance instance = subscribed(start("preset=none"), "a");
+		RunningTopology instance = subscribed(start("preset=none"), "a");
 		site("a", this.url, "session.mode", "exclusive");
 		assertThat(refused(instance)).containsOnlyKeys("a");
 		assertThat(sessions(instance)).containsExactly("a");
@@ -251,7 +251,7 @@ class SessionEntryTests extends SiteFixture {
 	@Test
 	void aSessionThatIsBeingRemovedCannotBeStarted() {
 		site("a", this.url);
-		Instance instance = subscribed(start("shutdown.drain-timeout=1h"), "a");
+		RunningTopology instance = subscribed(start("shutdown.drain-timeout=1h"), "a");
 		deliver("t/1", "slow");
 		awaitHandled("a:slow");
 		this.sites.clear();

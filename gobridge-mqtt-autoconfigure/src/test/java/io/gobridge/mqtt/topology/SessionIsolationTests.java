@@ -16,6 +16,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
@@ -29,8 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
-import org.springframework.boot.builder.SpringApplicationBuilder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -77,7 +76,7 @@ class SessionIsolationTests extends SiteFixture {
 
 	@Test
 	void aSessionThatIsRemovedAndAddedAgainDoesNotSeeItsEarlierLogin() {
-		Instance instance = startCustomers(application());
+		RunningTopology instance = startCustomers(application());
 		handle("one", "earlier customer");
 		Map<String, Object> keys = this.sites.remove("one");
 		instance.refresh().join();
@@ -89,11 +88,11 @@ class SessionIsolationTests extends SiteFixture {
 
 	@Test
 	void listenersAndPublishCallbacksNeverSeeTheLoginOfAnotherSession() {
-		Instance instance = startCustomers(application().listeners((event) -> {
+		RunningTopology instance = startCustomers(application().customize((builder) -> builder.listeners((event) -> {
 			if (event instanceof MqttSessionEvent ours) {
 				logIn(ours.session());
 			}
-		}));
+		})));
 		for (String customer : CUSTOMERS) {
 			logInAfter(customer, () -> manager(instance).template(customer).publish("out", "1"));
 			logInAfter(customer, manager(instance).session(customer)::reconnect);
@@ -102,7 +101,7 @@ class SessionIsolationTests extends SiteFixture {
 
 	@Test
 	void theCallbackOfAStopRunsOnAThreadOfItsSession() {
-		Instance instance = startCustomers(application());
+		RunningTopology instance = startCustomers(application());
 		assertThat(logInAfter("one", manager(instance).session("one")::stop)).startsWith("gobridge-mqtt-one-callers-");
 	}
 
@@ -150,8 +149,8 @@ class SessionIsolationTests extends SiteFixture {
 
 	@Test
 	void theCredentialsProviderOfAConnectionTestDoesNotInheritTheCallersLogin() {
-		Instance instance = start(
-				application().initializers(bean(MqttCredentialsProvider.class, new MqttCredentialsProvider() {
+		RunningTopology instance = start(
+				application().bean(MqttCredentialsProvider.class, new MqttCredentialsProvider() {
 
 					@Override
 					public MqttCredentials credentials() {
@@ -164,34 +163,34 @@ class SessionIsolationTests extends SiteFixture {
 						return true;
 					}
 
-				})));
+				}));
 		logIn("caller");
 		manager(instance).testConnection((keys) -> keys.put("url", this.mosquitto.url())).join();
 	}
 
 	@Test
 	void aCustomizerDoesNotInheritTheLoginOfWhoeverRestartsTheContext() {
-		Instance instance = startCustomers(application()
-			.initializers(bean(MqttConnectionOptionsCustomizer.class, new MqttConnectionOptionsCustomizer() {
+		RunningTopology instance = startCustomers(
+				application().bean(MqttConnectionOptionsCustomizer.class, new MqttConnectionOptionsCustomizer() {
 
-				@Override
-				public void customize(String session, MqttConnectionOptions options) {
-					logIn(session);
-				}
+					@Override
+					public void customize(String session, MqttConnectionOptions options) {
+						logIn(session);
+					}
 
-				@Override
-				public boolean appliesToProvidedSession(String session) {
-					return true;
-				}
+					@Override
+					public boolean appliesToProvidedSession(String session) {
+						return true;
+					}
 
-			})));
+				}));
 		instance.context().stop();
 		logIn("caller");
 		instance.context().start();
 		subscribed(instance, "one", "two");
 	}
 
-	private Instance startCustomers(SpringApplicationBuilder application) {
+	private RunningTopology startCustomers(TestApplication application) {
 		CUSTOMERS.forEach((customer) -> site(customer, this.mosquitto.url()));
 		this.answer = (topology) -> this.sites.forEach((name, row) -> {
 			topology.session(name, (keys) -> keys.putAll(row));
@@ -200,7 +199,7 @@ class SessionIsolationTests extends SiteFixture {
 		return subscribed(start(application), "one", "two");
 	}
 
-	private Instance startWithManualAcknowledgment() {
+	private RunningTopology startWithManualAcknowledgment() {
 		this.handler = (route) -> route.ackMode(AckMode.MANUAL)
 			.handler((delivery, acknowledgment) -> this.unsettled.add(acknowledgment));
 		return startCustomers(application());

@@ -22,7 +22,7 @@ class SessionTimesTests extends SiteFixture {
 	void reconnectDelaysBelowASecondAreRaisedAndLongerOnesStay() {
 		site("eager", this.url, "reconnect.initial-delay", "1ms", "reconnect.max-delay", "1ms");
 		site("calm", this.url, "reconnect.initial-delay", "2s");
-		Instance instance = subscribed(start("reconnect.initial-delay=3s"), "eager", "calm");
+		RunningTopology instance = subscribed(start("reconnect.initial-delay=3s"), "eager", "calm");
 		assertThat(reconnect(instance, "eager").initialDelay()).hasSeconds(1);
 		assertThat(reconnect(instance, "eager").maxDelayInOutage()).hasSeconds(1);
 		assertThat(reconnect(instance, "calm")).isEqualTo(new ReconnectSettings(Duration.ofSeconds(2), null, 2));
@@ -32,7 +32,7 @@ class SessionTimesTests extends SiteFixture {
 	void aShorterReconnectDelayOfTheApplicationLowersTheFloor() {
 		site("eager", this.url, "reconnect.initial-delay", "1ms");
 		site("plain", this.url);
-		Instance instance = subscribed(start("reconnect.initial-delay=50ms"), "eager", "plain");
+		RunningTopology instance = subscribed(start("reconnect.initial-delay=50ms"), "eager", "plain");
 		assertThat(reconnect(instance, "eager").initialDelay()).hasMillis(50);
 		assertThat(reconnect(instance, "plain").initialDelay()).hasMillis(50);
 	}
@@ -41,7 +41,7 @@ class SessionTimesTests extends SiteFixture {
 	void aLongListOfAddressesRaisesTheReconnectDelay() {
 		site("long", String.join(",", Collections.nCopies(500, this.url)), "cluster-id", "long");
 		site("usual", String.join(",", Collections.nCopies(5, this.url)), "cluster-id", "usual");
-		Instance instance = subscribed(start(), "long", "usual");
+		RunningTopology instance = subscribed(start(), "long", "usual");
 		assertThat(reconnect(instance, "long").initialDelay()).hasSeconds(100);
 		assertThat(reconnect(instance, "usual")).isEqualTo(ReconnectSettings.DEFAULT);
 	}
@@ -53,7 +53,7 @@ class SessionTimesTests extends SiteFixture {
 		site("a", closed, "session.connect-timeout", huge);
 		site("b", closed, "reconnect.initial-delay", huge);
 		site("c", closed, "reconnect.max-delay", huge);
-		Instance instance = subscribed(start());
+		RunningTopology instance = subscribed(start());
 		assertThat(sessions(instance)).hasSize(3);
 		instance.bean(SessionEngines.class).all().forEach((engine) -> {
 			await().until(() -> engine.session().snapshot().lastError() != null);
@@ -63,7 +63,7 @@ class SessionTimesTests extends SiteFixture {
 		});
 	}
 
-	private static ReconnectSettings reconnect(Instance instance, String name) {
+	private static ReconnectSettings reconnect(RunningTopology instance, String name) {
 		return instance.bean(SessionEngines.class).session(name).settings().reconnect();
 	}
 

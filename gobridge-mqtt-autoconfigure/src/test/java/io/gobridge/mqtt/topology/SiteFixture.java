@@ -11,10 +11,9 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
-
-import org.springframework.boot.builder.SpringApplicationBuilder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -65,11 +64,11 @@ abstract class SiteFixture extends ProviderFixture {
 		return new String[0];
 	}
 
-	SpringApplicationBuilder with(String preset, Class<?>... beans) {
-		SpringApplicationBuilder application = application(beans).properties("gobridge.mqtt.preset=" + preset);
+	TestApplication with(String preset, Class<?>... beans) {
+		TestApplication application = application(beans).properties("gobridge.mqtt.preset=" + preset);
 		if (preset.equals("replicated")) {
 			this.database = (this.database != null) ? this.database : createDatabase();
-			application.sources(ProviderStandbyTests.Jdbc.class).initializers(bean(DataSource.class, this.database));
+			application.sources(ProviderStandbyTests.Jdbc.class).bean(DataSource.class, this.database);
 		}
 		return application;
 	}
@@ -78,11 +77,11 @@ abstract class SiteFixture extends ProviderFixture {
 		return DatabaseKind.H2.create();
 	}
 
-	static MqttTopologyManager manager(Instance instance) {
+	static MqttTopologyManager manager(RunningTopology instance) {
 		return instance.bean(MqttTopologyManager.class);
 	}
 
-	static List<String> sessions(Instance instance) {
+	static List<String> sessions(RunningTopology instance) {
 		return instance.bean(SessionEngines.class).all().stream().map((engine) -> engine.session().name()).toList();
 	}
 
@@ -90,7 +89,7 @@ abstract class SiteFixture extends ProviderFixture {
 	 * Refreshes the topology from {@code sites}, and waits until the named sessions have
 	 * subscribed.
 	 */
-	static Instance subscribed(Instance instance, String... names) {
+	static RunningTopology subscribed(RunningTopology instance, String... names) {
 		instance.refresh().join();
 		for (String name : names) {
 			await().pollInterval(Duration.ofMillis(5))
@@ -105,7 +104,7 @@ abstract class SiteFixture extends ProviderFixture {
 	 * Refreshes the topology from {@code sites}, and returns the reason for each refused
 	 * session or route, by its name.
 	 */
-	static Map<String, String> refused(Instance instance, TopologyStatus.Kind kind) {
+	static Map<String, String> refused(RunningTopology instance, TopologyStatus.Kind kind) {
 		instance.refresh().join();
 		return instance.bean(ProviderPoll.class)
 			.status()
@@ -115,7 +114,7 @@ abstract class SiteFixture extends ProviderFixture {
 			.collect(Collectors.toMap(TopologyStatus.Refusal::id, (entry) -> entry.cause().toString()));
 	}
 
-	static Map<String, String> refused(Instance instance) {
+	static Map<String, String> refused(RunningTopology instance) {
 		return refused(instance, TopologyStatus.Kind.SESSION);
 	}
 

@@ -51,7 +51,8 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 class SnapshotPrivacyTests extends SiteFixture {
 
-	private static SessionSnapshot snapshot(Instance instance, String session, Predicate<SessionSnapshot> awaited) {
+	private static SessionSnapshot snapshot(RunningTopology instance, String session,
+			Predicate<SessionSnapshot> awaited) {
 		instance.refresh().join();
 		return await().until(() -> manager(instance).session(session).snapshot(), awaited);
 	}
@@ -60,7 +61,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 		return (snapshot) -> snapshot.degradations().stream().map(Degradation::reason).anyMatch(reason::equals);
 	}
 
-	private static void assertOnlyOperatorsRead(Instance instance, String session, String... texts) {
+	private static void assertOnlyOperatorsRead(RunningTopology instance, String session, String... texts) {
 		MqttSessionParts parts = instance.bean(SessionEngines.class).get(session).parts();
 		MqttEndpoint endpoint = FixedSessions.endpoint(List.of(parts), null, Show.NEVER);
 		await().untilAsserted(() -> {
@@ -84,7 +85,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 	void aFullDeadLetterStoreShowsACustomerNeitherTheTopicOfAnotherNorItsPath(CapturedOutput log) {
 		expectNumbers();
 		site("one", this.broker.url());
-		Instance instance = subscribed(start("dead-letter.max-records=1"), "one");
+		RunningTopology instance = subscribed(start("dead-letter.max-records=1"), "one");
 		deliver("t/merger", "bad");
 		deliver("t/merger", "bad");
 		snapshot(instance, "one", has(Reason.DEAD_LETTERS));
@@ -100,7 +101,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 	@Test
 	void anUnreadableLedgerShowsACustomerNoDatabase() {
 		site("one", this.broker.url());
-		Instance instance = subscribed(start(with("replicated")), "one");
+		RunningTopology instance = subscribed(start(with("replicated")), "one");
 		new JdbcTemplate(instance.bean(DataSource.class)).execute("drop table GOBRIDGE_LEDGER_FILTER");
 		site("one", this.broker.url(), "username", "changed");
 
@@ -112,9 +113,9 @@ class SnapshotPrivacyTests extends SiteFixture {
 	void anUnknownHistoryNamesTheStorePathOnlyForAConfiguredSession() {
 		try (MosquittoBroker mosquitto = MosquittoBroker.run()) {
 			site("a", mosquitto.url());
-			subscribed(start("url=" + mosquitto.url()), "a", "default").context().close();
+			subscribed(start("url=" + mosquitto.url()), "a", "default").close();
 			this.volume = "empty-volume";
-			Instance instance = start("url=" + mosquitto.url());
+			RunningTopology instance = start("url=" + mosquitto.url());
 
 			Predicate<SessionSnapshot> suspended = (snapshot) -> snapshot.migration() != null;
 			assertThat(snapshot(instance, "default", suspended).lastError()).contains(this.volume);
@@ -128,7 +129,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 	void aRefusedChangeTellsTheCustomerWhyButNotWhoTheRivalIs(String preset) {
 		site("acme", this.broker.url(), "client-id", "same");
 		site("b", this.broker.url());
-		Instance instance = subscribed(start(with(preset)), "acme", "b");
+		RunningTopology instance = subscribed(start(with(preset)), "acme", "b");
 		site("b", this.broker.url(), "client-id", "same");
 
 		assertThat(snapshot(instance, "b", has(Reason.TOPOLOGY_ENTRY)).toString()).contains("same client-id");
@@ -141,7 +142,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 				? Optional.of(Packets.suback(packet.subscribe().packetId(), ReasonCodes.NOT_AUTHORIZED))
 				: Responder.standard().answer(packet));
 		site("a", this.broker.url());
-		Instance instance = subscribed(start(), "a");
+		RunningTopology instance = subscribed(start(), "a");
 
 		assertThat(snapshot(instance, "a", has(Reason.SUBSCRIPTIONS)).toString()).containsOnlyOnce("'t/#' is refused");
 		MqttSessionParts parts = instance.bean(SessionEngines.class).get("a").parts();
@@ -162,7 +163,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 				throw new IllegalStateException();
 			});
 		};
-		Instance instance = subscribed(start(), "a");
+		RunningTopology instance = subscribed(start(), "a");
 
 		snapshot(instance, "a", has(Reason.TOPOLOGY_ENTRY));
 		assertOnlyOperatorsRead(instance, "a", "IllegalStateException");
@@ -171,7 +172,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 	@Test
 	void aCustomerLearnsThatItsTopicFilterIsInvalid() {
 		site("a", this.broker.url());
-		Instance instance = subscribed(start(), "a");
+		RunningTopology instance = subscribed(start(), "a");
 		this.topic = "t/#/x";
 
 		assertThat(snapshot(instance, "a", has(Reason.TOPOLOGY_ENTRY)).toString()).contains("t/#/x");
@@ -183,7 +184,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 		try (MosquittoBroker strict = MosquittoBroker.builder().user("other", "other").start()) {
 			site("refused", strict.url());
 			site("unlucky", strict.url());
-			Instance instance = start(with(preset, FailingCredentials.class));
+			RunningTopology instance = start(with(preset, FailingCredentials.class));
 
 			Predicate<SessionSnapshot> failed = (snapshot) -> snapshot.lastError() != null;
 			assertThat(snapshot(instance, "refused", failed).lastError()).contains("The broker refused");
@@ -195,7 +196,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 	@Test
 	void aRouteThatFailsToMoveShowsItsOldCustomerNothingOfTheNewOne() {
 		site("a", this.broker.url());
-		Instance instance = subscribed(start(), "a");
+		RunningTopology instance = subscribed(start(), "a");
 		this.answer = (topology) -> {
 			topology.session("a", (keys) -> keys.putAll(this.sites.get("a")));
 			topology.session("acme", (keys) -> keys.putAll(this.sites.get("a")));

@@ -43,7 +43,7 @@ class StalledLogTests extends SiteFixture {
 		for (int i = 0; i < others; i++) {
 			site("failing-" + i, this.failing.url());
 		}
-		Instance instance = subscribed(
+		RunningTopology instance = subscribed(
 				start(with(preset), "topology.max-sessions=201", "publish.outbox.store=" + outbox),
 				this.sites.keySet().toArray(String[]::new));
 		Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -68,7 +68,7 @@ class StalledLogTests extends SiteFixture {
 	}
 
 	/** Uses a topic that has a subscriber, or this session would log a warning too. */
-	private static void publish(Instance instance) {
+	private static void publish(RunningTopology instance) {
 		assertThat(manager(instance).template("healthy").publishDurably("t/1", "1").published())
 			.succeedsWithin(PATIENCE);
 	}

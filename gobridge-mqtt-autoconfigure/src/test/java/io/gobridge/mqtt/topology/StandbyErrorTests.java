@@ -32,7 +32,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 class StandbyErrorTests extends SiteFixture {
 
-	private final List<Instance> replicas = new ArrayList<>();
+	private final List<RunningTopology> replicas = new ArrayList<>();
 
 	private void startReplicas(int count, String protocol) {
 		for (int i = 0; i < count; i++) {
@@ -106,7 +106,7 @@ class StandbyErrorTests extends SiteFixture {
 	@Test
 	void aLeaderAnswersTheStoredRequestOfFormat2WithoutNamingItsDatabase() throws IOException {
 		site("north", this.broker.url());
-		Instance leader = subscribed(start(with("replicated")), "north");
+		RunningTopology leader = subscribed(start(with("replicated")), "north");
 		JdbcTemplate sql = new JdbcTemplate(leader.bean(DataSource.class));
 		sql.execute("drop table GOBRIDGE_LEDGER_FILTER");
 		site("north", this.broker.url(), "username", "changed");

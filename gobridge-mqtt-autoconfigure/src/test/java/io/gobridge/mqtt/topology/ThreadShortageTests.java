@@ -54,11 +54,11 @@ class ThreadShortageTests extends SiteFixture {
 	void routesThatMeetAnOutageWithoutNewThreadsHandleEveryMessageOnceAndInOrder(String preset) {
 		List<MqttSessionDegradedEvent> events = new CopyOnWriteArrayList<>();
 		this.answer = this::provideMeters;
-		Instance instance = subscribed(start(with(preset).listeners((event) -> {
+		RunningTopology instance = subscribed(start(with(preset).customize((builder) -> builder.listeners((event) -> {
 			if (event instanceof MqttSessionDegradedEvent degraded) {
 				events.add(degraded);
 			}
-		})), "meters");
+		}))), "meters");
 		publishToEachRoute(1);
 		await().until(() -> this.handled.size() == ROUTES);
 		// The outage's event must find no thread.
@@ -91,7 +91,7 @@ class ThreadShortageTests extends SiteFixture {
 	void aRefreshThatChangesSessionsWithoutNewThreadsCompletesOnceThereAreSome(String preset) {
 		site("changed", this.mosquitto.url());
 		site("removed", this.mosquitto.url());
-		Instance instance = subscribed(start(with(preset)), "changed", "removed");
+		RunningTopology instance = subscribed(start(with(preset)), "changed", "removed");
 		this.shortage.begin();
 		site("changed", this.mosquitto.url(), "session.keep-alive", "17s");
 		site("added", this.mosquitto.url());

@@ -43,7 +43,7 @@ class UnchangedAnswerTests extends ProviderFixture {
 	@Test
 	void anUnchangedAnswerSendsNoPacketAndWritesNothing() throws IOException {
 		this.answer = routes("a", "b");
-		Instance instance = start().settled();
+		RunningTopology instance = start().settled();
 		List<ReceivedPacket> packets = packets();
 		Map<Path, String> files = files();
 		this.answer = routes("b", "a");
@@ -67,7 +67,7 @@ class UnchangedAnswerTests extends ProviderFixture {
 				this.handled.add("times/" + context.topicVariable("at", Instant.class).toEpochMilli());
 			}));
 		};
-		Instance instance = start(application(Metrics.class), "route.retry.initial-interval=1h",
+		RunningTopology instance = start(application(Metrics.class), "route.retry.initial-interval=1h",
 				"route.retry.max-interval=1h")
 			.settled();
 		instance.bean(MqttRouteRegistry.class).pause("paused").join();
@@ -93,7 +93,7 @@ class UnchangedAnswerTests extends ProviderFixture {
 		assertThat(removed).isEmpty();
 	}
 
-	private static void refreshOften(Instance instance) {
+	private static void refreshOften(RunningTopology instance) {
 		IntStream.range(0, 20).forEach((i) -> instance.refresh().join());
 	}
 

@@ -55,17 +55,17 @@ class UrlSecretTests extends SiteFixture {
 		try (MosquittoBroker mosquitto = MosquittoBroker.builder().webSocketListener().start()) {
 			String url = "ws://127.0.0.1:" + mosquitto.webSocketPort() + "/mqtt?token=" + SECRET;
 			site("a", url);
-			Instance instance = subscribed(start(with(preset).properties("logging.level.io.gobridge=trace"),
+			RunningTopology instance = subscribed(start(with(preset).properties("logging.level.io.gobridge=trace"),
 					"url=" + url, "retired[0].client-id=old", "retired[0].url=" + url), "a", "default");
 			mosquitto.stop();
 			await().until(() -> log.toString().contains("Session 'a' could not connect"));
 
-			assertNoSecretIn(instance.health() + instance.endpoint(Show.ALWAYS));
+			assertNoSecretIn(instance.health().toString() + instance.endpoint(Show.ALWAYS));
 			assertNoSecretIn(manager(instance).session("a").snapshot().toString());
 			instance.context()
 				.getBeanProvider(DataSource.class)
 				.ifAvailable((tables) -> assertNoSecretIn(new JdbcTemplate(tables).queryForList("script").toString()));
-			instance.context().close();
+			instance.close();
 		}
 		assertNoSecretIn(log);
 		assertThat(log).contains("dials ws://");
@@ -90,7 +90,7 @@ class UrlSecretTests extends SiteFixture {
 	@Test
 	void aServerThatEchoesTheWebSocketRequestDoesNotGetItsQueryLogged(CapturedOutput log) throws IOException {
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			Instance instance = start("url=ws://127.0.0.1:" + server.getLocalPort() + "/mqtt?token=" + SECRET);
+			RunningTopology instance = start("url=ws://127.0.0.1:" + server.getLocalPort() + "/mqtt?token=" + SECRET);
 			try (Socket client = server.accept()) {
 				client.getInputStream().transferTo(client.getOutputStream());
 			}
@@ -103,7 +103,7 @@ class UrlSecretTests extends SiteFixture {
 
 	@Test
 	void aPurgeAtAnUnknownBrokerDoesNotRepeatItsAddress() {
-		Instance instance = start("url=" + this.broker.url());
+		RunningTopology instance = start("url=" + this.broker.url());
 		MqttEndpoint endpoint = FixedSessions.endpoint(List.of(instance.parts()), instance.bean(Retirements.class),
 				Show.NEVER);
 

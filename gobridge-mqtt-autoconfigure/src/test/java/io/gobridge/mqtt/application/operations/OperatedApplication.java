@@ -8,6 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.application.HttpAnswer;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -18,10 +20,9 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** An application in this process with one declared route, operated over HTTP. */
@@ -31,7 +32,7 @@ final class OperatedApplication implements AutoCloseable {
 
 	final List<String> handled = new CopyOnWriteArrayList<>();
 
-	private final AnnotationConfigServletWebServerApplicationContext context = new AnnotationConfigServletWebServerApplicationContext();
+	private final RunningApplication running;
 
 	OperatedApplication(String url, Path store, String... properties) {
 		this(url, store, (context) -> {
@@ -39,23 +40,25 @@ final class OperatedApplication implements AutoCloseable {
 	}
 
 	OperatedApplication(String url, Path store, Consumer<GenericApplicationContext> beans, String... properties) {
-		TestPropertyValues
-			.of("server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate",
-					"spring.application.name=operated", "spring.sql.init.mode=never",
+		this.running = TestApplication.of(Application.class)
+			.web(WebApplicationType.SERVLET)
+			.properties("server.shutdown=immediate", "spring.application.name=operated", "spring.sql.init.mode=never",
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters", "gobridge.mqtt.url=" + url,
 					"gobridge.mqtt.store.path=" + store, "gobridge.mqtt.reconnect.initial-delay=50ms",
 					"gobridge.mqtt.reconnect.max-delay=200ms")
-			.and(properties)
-			.applyTo(this.context);
-		this.context.register(Application.class);
-		if (this.context.getEnvironment().getProperty("renamed", Boolean.class, false)) {
-			this.context.registerBean(RenamedRoute.class, () -> new RenamedRoute(this::handle));
+			.properties(properties)
+			.beans(this::registerRoute)
+			.beans(beans)
+			.start();
+	}
+
+	private void registerRoute(GenericApplicationContext context) {
+		if (context.getEnvironment().getProperty("renamed", Boolean.class, false)) {
+			context.registerBean(RenamedRoute.class, () -> new RenamedRoute(this::handle));
 		}
 		else {
-			this.context.registerBean(Route.class, () -> new Route(this::handle));
+			context.registerBean(Route.class, () -> new Route(this::handle));
 		}
-		beans.accept(this.context);
-		this.context.refresh();
 	}
 
 	static ConditionFactory await() {
@@ -71,7 +74,7 @@ final class OperatedApplication implements AutoCloseable {
 	}
 
 	<T> T bean(Class<T> type) {
-		return this.context.getBean(type);
+		return this.running.bean(type);
 	}
 
 	void register(String id, String topic) {
@@ -81,8 +84,7 @@ final class OperatedApplication implements AutoCloseable {
 	}
 
 	HttpAnswer request(String method, String path, @Nullable String body) {
-		return HttpAnswer.to(this.context.getWebServer().getPort(), method, path,
-				(body != null) ? "application/json" : null, body);
+		return HttpAnswer.to(this.running.port(), method, path, (body != null) ? "application/json" : null, body);
 	}
 
 	HttpAnswer pause(String route, @Nullable String body) {
@@ -136,7 +138,7 @@ final class OperatedApplication implements AutoCloseable {
 	}
 
 	void stop() {
-		this.context.close();
+		this.running.close();
 	}
 
 	@Override

@@ -11,6 +11,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.router.inbound.Router;
@@ -18,9 +19,7 @@ import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -44,17 +43,17 @@ final class ContractApplication implements AutoCloseable {
 	private final ConfigurableApplicationContext context;
 
 	ContractApplication(String property, Path store) {
-		this.context = new SpringApplicationBuilder(Beans.class).web(WebApplicationType.NONE)
-			.logStartupInfo(false)
-			.properties("spring.main.banner-mode=off", "spring.docker.compose.enabled=false",
-					"management.tracing.sampling.probability=1.0", "gobridge.mqtt.url=" + this.line.url(),
+		this.context = TestApplication.of(Beans.class)
+			.properties("management.tracing.sampling.probability=1.0", "gobridge.mqtt.url=" + this.line.url(),
 					"gobridge.mqtt.client-id=contract", "gobridge.mqtt." + property,
 					// The following properties only shorten the waits.
 					"gobridge.mqtt.route.retry.initial-interval=1ms", "gobridge.mqtt.route.max-redeliveries=1",
 					"gobridge.mqtt.route.retry-later.initial-interval=50ms",
 					"gobridge.mqtt.reconnect.initial-delay=20ms", "gobridge.mqtt.reconnect.max-delay=100ms",
 					"gobridge.mqtt.shutdown.drain-timeout=1s")
-			.run("--gobridge.mqtt.store.path=" + store);
+			.mqtt("store.path=" + store)
+			.start()
+			.context();
 		awaitActive();
 	}
 

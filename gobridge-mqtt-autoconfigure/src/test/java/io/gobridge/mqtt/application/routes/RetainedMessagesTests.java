@@ -10,11 +10,11 @@ import java.util.stream.IntStream;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -28,8 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -115,7 +114,7 @@ class RetainedMessagesTests {
 			"routes.first.retain-handling=send, They come with the next connection" })
 	void routeThatJoinsAFilterAtRunTimeIsNamed(String setting, String remedy, CapturedOutput output) {
 		retainTwenty();
-		try (AnnotationConfigApplicationContext context = start(List.of("first"), setting)) {
+		try (ConfigurableApplicationContext context = start(List.of("first"), setting)) {
 			await().until(() -> this.received.get("first").size() == 20);
 			context.getBean(MqttRouteRegistry.class).register(route("second")).join();
 			awaitAll();
@@ -129,23 +128,21 @@ class RetainedMessagesTests {
 	}
 
 	private void run(List<String> routes, String... settings) {
-		AnnotationConfigApplicationContext context = start(routes, settings);
+		ConfigurableApplicationContext context = start(routes, settings);
 		try (context) {
 			awaitAll();
 		}
 	}
 
-	private AnnotationConfigApplicationContext start(List<String> routes, String... settings) {
+	private ConfigurableApplicationContext start(List<String> routes, String... settings) {
 		this.received.clear();
-		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-		TestPropertyValues
-			.of("spring.application.name=fleet", "gobridge.mqtt.url=" + this.broker.url(),
+		ConfigurableApplicationContext context = TestApplication.of(TestApplication.Starter.class)
+			.properties("spring.application.name=fleet", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.auto-startup=false", "gobridge.mqtt.preset=resilient",
 					"gobridge.mqtt.store.path=" + this.store)
-			.and(List.of(settings).stream().map("gobridge.mqtt."::concat))
-			.applyTo(context);
-		context.register(GoBridgeMqttAutoConfiguration.class);
-		context.refresh();
+			.mqtt(settings)
+			.start()
+			.context();
 		routes.forEach((id) -> context.getBean(MqttRouteRegistry.class).register(route(id)));
 		context.start();
 		SessionAwait.awaitActive(context.getBean(MqttSession.class));

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketType;
@@ -37,6 +36,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -73,10 +73,8 @@ import reactor.core.scheduler.Schedulers;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.messaging.support.GenericMessage;
@@ -124,19 +122,14 @@ class ReturnValueTests {
 	}
 
 	private static ConfigurableApplicationContext application(Path store, Class<?> handlers, String... keys) {
-		AnnotationConfigApplicationContext application = new AnnotationConfigApplicationContext();
-		TestPropertyValues
-			.of(Stream.concat(
-					Stream.of("client-id=" + UUID.randomUUID(), "store.path=" + store, "dead-letter.store=embedded",
-							"route.retry.initial-interval=1ms", "route.retry-later.initial-interval=1ms",
-							"shutdown.drain-timeout=2s", "reconnect.initial-delay=10ms", "reconnect.max-delay=50ms"),
-					Stream.of(keys))
-				.map("gobridge.mqtt."::concat))
-			.and("prefix=out", "spring.application.name=returns")
-			.applyTo(application);
-		application.register(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class, handlers);
-		application.refresh();
-		return application;
+		return TestApplication.of(JacksonAutoConfiguration.class, TestApplication.Starter.class, handlers)
+			.mqtt("client-id=" + UUID.randomUUID(), "store.path=" + store, "dead-letter.store=embedded",
+					"route.retry.initial-interval=1ms", "route.retry-later.initial-interval=1ms",
+					"shutdown.drain-timeout=2s", "reconnect.initial-delay=10ms", "reconnect.max-delay=50ms")
+			.mqtt(keys)
+			.properties("prefix=out", "spring.application.name=returns")
+			.start()
+			.context();
 	}
 
 	@AfterAll

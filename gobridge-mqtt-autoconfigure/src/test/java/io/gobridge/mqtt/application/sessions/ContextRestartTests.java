@@ -5,23 +5,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.web.context.support.AnnotationConfigWebApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,7 +55,7 @@ class ContextRestartTests {
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond();
 				AnnotationConfigWebApplicationContext context = new AnnotationConfigWebApplicationContext()) {
 			TestPropertyValues.of(properties(broker)).applyTo(context.getEnvironment());
-			context.register(Application.class);
+			context.register(TestApplication.Starter.class);
 			context.refresh();
 			awaitActive(context);
 			Set<Thread> first = threads();
@@ -81,9 +77,7 @@ class ContextRestartTests {
 	}
 
 	private static ConfigurableApplicationContext run(ScriptedBroker broker) {
-		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.properties(properties(broker))
-			.run();
+		return TestApplication.of(TestApplication.Starter.class).properties(properties(broker)).start().context();
 	}
 
 	private static String[] properties(ScriptedBroker broker) {
@@ -101,12 +95,6 @@ class ContextRestartTests {
 			.stream()
 			.filter((thread) -> thread.getName().startsWith("gobridge-mqtt"))
 			.collect(Collectors.toSet());
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
-	static class Application {
-
 	}
 
 }

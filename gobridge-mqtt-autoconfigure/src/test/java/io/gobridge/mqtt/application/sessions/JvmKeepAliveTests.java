@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import org.junit.jupiter.api.BeforeEach;
@@ -11,9 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
@@ -34,12 +33,12 @@ class JvmKeepAliveTests {
 
 	@Test
 	void anApplicationThatConsumesLivesUntilItsContextCloses() {
-		lives("--gobridge.mqtt.subscriptions[0].filter=a/#");
+		lives("gobridge.mqtt.subscriptions[0].filter=a/#");
 	}
 
 	@Test
 	void aRouteOfARunnerCounts() {
-		lives("--route=late");
+		lives("route=late");
 	}
 
 	@Test
@@ -52,9 +51,9 @@ class JvmKeepAliveTests {
 
 	@Test
 	void bothCanBeSaidOtherwise() {
-		lives("--gobridge.mqtt.keep-jvm-alive=always");
-		try (ConfigurableApplicationContext context = run("--gobridge.mqtt.keep-jvm-alive=never",
-				"--gobridge.mqtt.subscriptions[0].filter=a/#")) {
+		lives("gobridge.mqtt.keep-jvm-alive=always");
+		try (ConfigurableApplicationContext context = run("gobridge.mqtt.keep-jvm-alive=never",
+				"gobridge.mqtt.subscriptions[0].filter=a/#")) {
 			assertThat(context.isActive()).isTrue();
 			assertThat(ours()).isEmpty();
 		}
@@ -69,10 +68,12 @@ class JvmKeepAliveTests {
 	}
 
 	private static ConfigurableApplicationContext run(String... arguments) {
-		return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+		return TestApplication.of(Application.class)
 			.properties("spring.application.name=alive", "gobridge.mqtt.url=mqtt://127.0.0.1:1",
 					"gobridge.mqtt.session.mode=ephemeral")
-			.run(arguments);
+			.properties(arguments)
+			.start()
+			.context();
 	}
 
 	private Set<Thread> ours() {

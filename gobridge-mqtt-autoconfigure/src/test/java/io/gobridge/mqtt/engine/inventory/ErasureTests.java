@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.StoreDirectory;
@@ -30,9 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -93,8 +92,7 @@ class ErasureTests {
 	@ValueSource(strings = { "resilient", "replicated" })
 	void aHundredCustomersComeAndGoBesideOneThatStays(String preset) throws IOException {
 		this.sites = new Sites(preset, DatabaseKind.POSTGRESQL, this.store);
-		this.sites.start(
-				new SpringApplicationBuilder(Sites.Application.class, WithHealth.class).web(WebApplicationType.NONE));
+		this.sites.start(TestApplication.of(WithHealth.class));
 		try (MosquittoBroker own = MosquittoBroker.run()) {
 			this.sites.connect("site-1000", Map.of("url", own.url()));
 			this.sites.pause("site-1000");

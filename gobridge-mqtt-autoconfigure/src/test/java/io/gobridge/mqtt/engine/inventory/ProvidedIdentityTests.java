@@ -10,6 +10,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionStore;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AutoClose;
@@ -22,8 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
@@ -172,8 +171,7 @@ class ProvidedIdentityTests {
 		DefaultLockRegistry locks = new DefaultLockRegistry();
 		LockRegistry<Lock> shared = locks::obtain;
 		this.sites.start(
-				new SpringApplicationBuilder(Sites.Application.class).web(WebApplicationType.NONE)
-					.initializers((context) -> context.getBeanFactory().registerSingleton("locks", shared)),
+				TestApplication.of().beans((context) -> context.getBeanFactory().registerSingleton("locks", shared)),
 				"session.mode=exclusive", "ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=none");
 		try (MosquittoBroker other = MosquittoBroker.run()) {
 			this.sites.connect("a", Map.of("url", this.sites.broker.url(), "client-id", "same"));

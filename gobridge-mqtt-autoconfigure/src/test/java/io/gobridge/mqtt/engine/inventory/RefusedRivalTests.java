@@ -6,15 +6,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 
 import static io.gobridge.mqtt.engine.inventory.Sites.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,8 +43,8 @@ class RefusedRivalTests {
 			}
 		};
 		this.sites = new Sites("resilient", DatabaseKind.H2, this.store);
-		this.sites.start(new SpringApplicationBuilder(Sites.Application.class).web(WebApplicationType.NONE)
-			.initializers((context) -> context.getBeanFactory().registerSingleton("counter", counter)));
+		this.sites.start(TestApplication.of()
+			.beans((context) -> context.getBeanFactory().registerSingleton("counter", counter)));
 		Map<String, String> keys = Map.of("url", this.sites.broker.url(), "client-id", "one");
 		this.sites.connect("a", keys);
 		this.sites.enter("b", keys);

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterRetention;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.SessionStore;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.route.key.MessageKeys;
@@ -36,8 +37,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -195,8 +194,8 @@ class RemovedSessionTests {
 		AtomicBoolean customized = new AtomicBoolean();
 		MqttConnectionOptionsCustomizer customizer = (session, options) -> customized.set(true);
 		this.sites = new Sites("resilient", DatabaseKind.H2, this.store);
-		this.sites.start(new SpringApplicationBuilder(Sites.Application.class).web(WebApplicationType.NONE)
-			.initializers((context) -> context.getBeanFactory().registerSingleton("customizer", customizer)));
+		this.sites.start(TestApplication.of()
+			.beans((context) -> context.getBeanFactory().registerSingleton("customizer", customizer)));
 		this.sites.connect("a");
 		Retirements retirements = this.sites.bean(Retirements.class);
 		retirements.request(this.sites.engine("a").session(), false).join();

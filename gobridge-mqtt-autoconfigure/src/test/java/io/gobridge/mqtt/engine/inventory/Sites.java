@@ -29,6 +29,8 @@ import io.gobridge.mqtt.engine.BrokerClient;
 import io.gobridge.mqtt.engine.OldestArrival;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
@@ -42,12 +44,7 @@ import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import org.awaitility.core.ConditionFactory;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -78,7 +75,7 @@ public final class Sites implements AutoCloseable {
 
 	private final List<Sites> others = new ArrayList<>();
 
-	private ConfigurableApplicationContext context;
+	private RunningApplication running;
 
 	public Sites(String preset, DatabaseKind database, Path store) {
 		this.preset = preset;
@@ -108,27 +105,23 @@ public final class Sites implements AutoCloseable {
 	 * Starts the application without a web server, after stopping the running instance.
 	 */
 	public void start(String... keys) {
-		start(new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE), keys);
+		start(TestApplication.of(), keys);
 	}
 
-	public void start(SpringApplicationBuilder application, String... keys) {
+	public void start(TestApplication application, String... keys) {
 		stop();
-		this.context = application.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
+		this.running = application.sources(Application.class)
 			.properties("spring.application.name=fleet", "gobridge.mqtt.preset=" + this.preset,
 					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.topology.refresh-interval=1h",
 					"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.route.retry-later.initial-interval=1h",
 					"gobridge.mqtt.shutdown.drain-timeout=1s",
 					"gobridge.mqtt.publish.outbox.store=" + (isReplicated() ? "jdbc" : "embedded"))
-			.initializers((GenericApplicationContext beans) -> {
-				beans.registerBean(MqttTopologyProvider.class, () -> this::provide);
-				beans.registerBean(DataSource.class, this.sql::getDataSource);
-				beans.registerBean(DataSourceTransactionManager.class,
-						() -> new DataSourceTransactionManager(this.sql.getDataSource()));
-			})
-			.run(Stream.concat(Stream.of("store.path=" + this.store), Stream.of(keys))
-				.map((key) -> "--gobridge.mqtt." + key)
-				.toArray(String[]::new));
+			.mqtt("store.path=" + this.store)
+			.mqtt(keys)
+			.bean(MqttTopologyProvider.class, this::provide)
+			.bean(DataSource.class, this.sql.getDataSource())
+			.bean(DataSourceTransactionManager.class, new DataSourceTransactionManager(this.sql.getDataSource()))
+			.start();
 		if (!this.providerFails) {
 			refresh();
 		}
@@ -159,7 +152,7 @@ public final class Sites implements AutoCloseable {
 	}
 
 	public <T> T bean(Class<T> type) {
-		return this.context.getBean(type);
+		return this.running.bean(type);
 	}
 
 	SessionEngine engine(String site) {
@@ -357,8 +350,8 @@ public final class Sites implements AutoCloseable {
 	}
 
 	void stop() {
-		if (this.context != null) {
-			this.context.close();
+		if (this.running != null) {
+			this.running.close();
 		}
 	}
 

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
@@ -18,10 +19,8 @@ import io.gobridge.mqtt.store.PostgreSql;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.contributor.Status;
-import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,13 +28,13 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A service with an outbox and the properties of the page "Broker clusters". It has one
  * instance with the preset {@code resilient}, and two with {@code replicated}.
  */
-final class ClusterService implements AutoCloseable {
+final class ClusterRecipe implements AutoCloseable {
 
 	static final String PAGE = "broker-clusters.md";
 
 	private static final Pattern NODE = Pattern.compile("mqtt://node(\\d)\\.example\\.org");
 
-	private final List<RecipeService> instances = new ArrayList<>();
+	private final List<RunningRecipe> instances = new ArrayList<>();
 
 	private final Set<String> received = ConcurrentHashMap.newKeySet();
 
@@ -48,7 +47,7 @@ final class ClusterService implements AutoCloseable {
 
 	private final @Nullable PostgreSql database;
 
-	ClusterService(String preset) {
+	ClusterRecipe(String preset) {
 		this.preset = preset;
 		this.name = preset + "-" + UUID.randomUUID().toString().substring(0, 8);
 		this.database = "replicated".equals(preset) ? PostgreSql.shared() : null;
@@ -56,28 +55,27 @@ final class ClusterService implements AutoCloseable {
 
 	void start(List<TestBroker> nodes, Path folder) {
 		if (this.database == null) {
-			start(RecipeService.resilient(), "embedded", nodes, folder);
+			start(RunningRecipe.resilient(), "embedded", nodes, folder);
 			return;
 		}
-		start(RecipeService.replicated(this.database), "jdbc", nodes, folder);
-		start(RecipeService.replicated(this.database), "jdbc", nodes, folder);
+		start(RunningRecipe.replicated(this.database), "jdbc", nodes, folder);
+		start(RunningRecipe.replicated(this.database), "jdbc", nodes, folder);
 	}
 
-	private void start(SpringApplicationBuilder application, String outbox, List<TestBroker> nodes, Path folder) {
+	private void start(TestApplication application, String outbox, List<TestBroker> nodes, Path folder) {
 		String properties = NODE.matcher(Recipe.block(PAGE, "properties", "cluster-id"))
 			.replaceAll((node) -> nodes.get(Integer.parseInt(node.group(1)) - 1).url());
 		assertThat(properties).doesNotContain("example.org");
-		this.instances.add(new RecipeService(application.web(WebApplicationType.NONE)
-			.initializers((GenericApplicationContext context) -> context.registerBean(Routes.class,
-					() -> new Routes(this.received)))
+		this.instances.add(new RunningRecipe(application.web(WebApplicationType.NONE)
+			.bean(Routes.class, new Routes(this.received))
 			.properties(properties.split("\n"))
 			.properties("spring.application.name=" + this.name, "gobridge.mqtt.publish.outbox.store=" + outbox)
-			.run("--gobridge.mqtt.store.path=" + folder.resolve(this.preset))));
+			.mqtt("store.path=" + folder.resolve(this.preset))));
 	}
 
 	/** Has each instance store a durable publish with a unique payload. */
 	void publishDurably(String topic) {
-		for (RecipeService instance : this.instances) {
+		for (RunningRecipe instance : this.instances) {
 			String payload = this.preset + "-" + this.stored.size();
 			instance.bean(MqttOperations.class).publishDurably(topic, payload).stored().join();
 			this.stored.add(payload);
@@ -112,7 +110,7 @@ final class ClusterService implements AutoCloseable {
 
 	@Override
 	public void close() {
-		this.instances.forEach(RecipeService::close);
+		this.instances.forEach(RunningRecipe::close);
 		if (this.database != null) {
 			this.database.close();
 		}
