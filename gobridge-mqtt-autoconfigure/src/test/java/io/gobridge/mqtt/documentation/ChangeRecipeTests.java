@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -81,7 +82,7 @@ class ChangeRecipeTests extends PresetFixture {
 		leaveBacklog(version(Telemetry.class), "sensors/1/temperature", "sensors/1/pressure");
 		List<String> commands = backlogs("post move").lines().toList();
 		try (RunningRecipe service = start(version(Archive.class))) {
-			await().untilAsserted(() -> assertThat(
+			eventually().untilAsserted(() -> assertThat(
 					shell(service, Recipe.block("operations/runbooks.md", "shell", "select(.missing)")))
 				.contains("telemetry", "archive"));
 			operate(service, commands.get(0));
@@ -150,9 +151,10 @@ class ChangeRecipeTests extends PresetFixture {
 			tool.subscribe("debug/#", 1);
 		}
 		try (RunningRecipe service = active(version(Store.class).properties("gobridge.mqtt.ledger.baseline=debug/#"))) {
-			await().untilAsserted(() -> assertThat(shell(service, Recipe.block(PAGE, "shell", ".reconcile.removing")))
-				.contains("sensors/#")
-				.doesNotContain("debug/#"));
+			eventually()
+				.untilAsserted(() -> assertThat(shell(service, Recipe.block(PAGE, "shell", ".reconcile.removing")))
+					.contains("sensors/#")
+					.doesNotContain("debug/#"));
 		}
 		try (TestClient tool = joinSession()) {
 			assertThat(tool.unsubscribe("debug/#")).as("No subscription existed").isEqualTo(0x11);
@@ -166,7 +168,7 @@ class ChangeRecipeTests extends PresetFixture {
 		active(version(Store.class, Alarms.class).properties(noStore)).close();
 		publish("alarms/1");
 		try (RunningRecipe service = start(version(Store.class).properties(noStore))) {
-			await().untilAsserted(
+			eventually().untilAsserted(
 					() -> assertThat(shell(service, Recipe.block("operations/runbooks.md", "shell", ".inbox.unrouted")))
 						.isEqualTo("1"));
 			service.awaitState(SessionState.DEGRADED);
@@ -228,7 +230,7 @@ class ChangeRecipeTests extends PresetFixture {
 		}
 		publish("invoices/1");
 		try (RunningRecipe service = start(retiring())) {
-			await().untilAsserted(() -> assertThat(retirement(service)).contains("UNDECIDED"));
+			eventually().untilAsserted(() -> assertThat(retirement(service)).contains("UNDECIDED"));
 		}
 		try (RunningRecipe service = start(retiring().properties("gobridge.mqtt.retired[0].discard-messages=true"))) {
 			awaitEnded(service);
@@ -352,20 +354,20 @@ class ChangeRecipeTests extends PresetFixture {
 	}
 
 	private void awaitBacklog(RunningRecipe service, int messages) {
-		await().untilAsserted(() -> assertThat(shell(service,
+		eventually().untilAsserted(() -> assertThat(shell(service,
 				"curl -fsS localhost:8080/actuator/mqtt/default | jq '[0, .inbox.routes[]?.backlog] | add'"))
 			.isEqualTo(Integer.toString(messages)));
 	}
 
 	private void awaitOperations(RunningRecipe service, int completed) {
 		String progress = backlogs(".inbox.operations");
-		await().untilAsserted(
+		eventually().untilAsserted(
 				() -> assertThat(shell(service, progress).lines()).filteredOn((line) -> line.contains("COMPLETED"))
 					.hasSize(completed));
 	}
 
 	private void awaitEnded(RunningRecipe service) {
-		await().untilAsserted(() -> assertThat(retirement(service)).contains("ENDED"));
+		eventually().untilAsserted(() -> assertThat(retirement(service)).contains("ENDED"));
 	}
 
 	private String retirement(RunningRecipe service) throws Exception {

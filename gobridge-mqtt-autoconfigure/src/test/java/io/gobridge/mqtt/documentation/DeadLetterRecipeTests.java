@@ -77,7 +77,8 @@ class DeadLetterRecipeTests extends PresetFixture {
 	@ParameterizedTest
 	@ValueSource(strings = { "servlet", "reactive" })
 	void seeTheCausesRepairAndRedrive(String stack) throws Exception {
-		start("spring.main.web-application-type=" + stack, "gobridge.mqtt.session.max-payload-size=64B");
+		start("spring.main.sources=" + RunningRecipe.AllAutoConfigurations.class.getName(),
+				"spring.main.web-application-type=" + stack, "gobridge.mqtt.session.max-payload-size=64B");
 		fail(4, COMMA);
 		fail(3, "{\"meter\": \"new\", \"kwh\": 1}");
 		fail(2, "{\"meter\": \"known\"}");

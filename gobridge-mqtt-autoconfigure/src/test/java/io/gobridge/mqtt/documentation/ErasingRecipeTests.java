@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -55,12 +56,12 @@ class ErasingRecipeTests extends PresetFixture {
 				meters.publish("meters/" + meter + "/invoice", 1, "later");
 			}
 			await().until(() -> topics(database, "GOBRIDGE_RETRY").size() == 2);
-			await().until(this::check, List.of("2", "1", "0")::equals);
+			eventually().until(this::check, List.of("2", "1", "0")::equals);
 
 			shell("/discard");
 			Recipe.block(PAGE, "sql", "DELETE").lines().forEach(database::update);
 
-			await().until(this::check, List.of("0", "0", "0")::equals);
+			eventually().until(this::check, List.of("0", "0", "0")::equals);
 			assertThat(this.actuator.get("mqtt/default/routes/archive/backlog").findValuesAsString("topic"))
 				.containsExactly("meters/170/reading", "meters/170/invoice");
 			assertThat(topics(database, "GOBRIDGE_DEAD_LETTER")).containsExactly("meters/170/reading");

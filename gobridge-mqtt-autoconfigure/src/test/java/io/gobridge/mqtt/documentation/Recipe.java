@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.documentation;
 
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
@@ -8,7 +9,9 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 import javax.tools.ToolProvider;
@@ -25,6 +28,9 @@ final class Recipe {
 
 	private static final Path GIVEN = Path.of("src/test/resources/io/gobridge/mqtt/documentation/Given.java");
 
+	/** The class files for each list of sources, since each preset needs them again. */
+	private static final Map<List<String>, Map<String, byte[]>> COMPILED = new HashMap<>();
+
 	private Recipe() {
 	}
 
@@ -33,9 +39,8 @@ final class Recipe {
 	 * {@code docs}.
 	 */
 	static String block(String page, String language, String marker) {
-		List<Snippet> blocks = Snippet.of(language)
+		List<Snippet> blocks = Snippet.on(List.of(Snippet.ROOT.resolve("docs").resolve(page)), language)
 			.stream()
-			.filter((snippet) -> Path.of(snippet.page()).equals(Path.of("docs", page)))
 			.filter((snippet) -> snippet.text().contains(marker))
 			.toList();
 		assertThat(blocks).as("%s blocks with '%s' in %s", language, marker, page).hasSize(1);
@@ -54,25 +59,40 @@ final class Recipe {
 	 * Compiles sources into {@link #PACKAGE}. A source without imports gets the imports
 	 * of {@code Given.java}.
 	 */
-	static URLClassLoader compile(Path directory, String... sources) {
-		String imports = Snippet.read(GIVEN)
-			.lines()
-			.filter((line) -> line.startsWith("import ") && !line.contains("io.gobridge.mqtt.test."))
-			.collect(Collectors.joining());
-		List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", directory.toString()));
+	static synchronized URLClassLoader compile(Path directory, String... sources) {
 		try {
-			for (String source : sources) {
-				String code = "package " + PACKAGE + ";" + (source.startsWith("import ") ? "" : imports) + source;
-				arguments.add(Files.writeString(Files.createTempFile(directory, "Source", ".java"), code).toString());
+			if (!COMPILED.containsKey(List.of(sources))) {
+				COMPILED.put(List.of(sources), javac(directory, sources));
 			}
-			ByteArrayOutputStream errors = new ByteArrayOutputStream();
-			int status = ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new));
-			assertThat(status).as("%s", errors).isZero();
+			Path classes = Files.createDirectories(directory.resolve(PACKAGE));
+			for (Map.Entry<String, byte[]> file : COMPILED.get(List.of(sources)).entrySet()) {
+				Files.write(classes.resolve(file.getKey()), file.getValue());
+			}
 			return new URLClassLoader(new URL[] { directory.toUri().toURL() }, Recipe.class.getClassLoader());
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
 		}
+	}
+
+	private static Map<String, byte[]> javac(Path directory, String... sources) throws IOException {
+		String imports = Snippet.read(GIVEN)
+			.lines()
+			.filter((line) -> line.startsWith("import ") && !line.contains("io.gobridge.mqtt.test."))
+			.collect(Collectors.joining());
+		List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", directory.toString()));
+		for (String source : sources) {
+			String code = "package " + PACKAGE + ";" + (source.startsWith("import ") ? "" : imports) + source;
+			arguments.add(Files.writeString(Files.createTempFile(directory, "Source", ".java"), code).toString());
+		}
+		ByteArrayOutputStream errors = new ByteArrayOutputStream();
+		int status = ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new));
+		assertThat(status).as("%s", errors).isZero();
+		Map<String, byte[]> classes = new HashMap<>();
+		for (File file : directory.resolve(PACKAGE).toFile().listFiles()) {
+			classes.put(file.getName(), Files.readAllBytes(file.toPath()));
+		}
+		return classes;
 	}
 
 }

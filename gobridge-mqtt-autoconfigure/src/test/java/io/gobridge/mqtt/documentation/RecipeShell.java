@@ -2,15 +2,26 @@ package io.gobridge.mqtt.documentation;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
+import org.awaitility.core.ConditionFactory;
+
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Runs shell commands from the manual in bash. */
 final class RecipeShell {
 
 	private RecipeShell() {
+	}
+
+	/**
+	 * Waits for a command's result. The pauses grow, since each poll starts processes.
+	 */
+	static ConditionFactory eventually() {
+		return await().pollInterval((polls, previous) -> Duration.ofMillis(Math.min(100L * polls, 700)));
 	}
 
 	/** Skips the test unless the programs are installed. */

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -61,13 +62,13 @@ class RemovedRouteRecipeTests extends PresetFixture {
 		// the removal in progress while the test inspects it.
 		try (RunningRecipe service = start(
 				service(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1h"))) {
-			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(0)));
+			eventually().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(0)));
 			await().untilAsserted(() -> assertThat(output).contains("reconnects, so that"));
 			assertThat(ask(service, ".router")).isEqualTo(printed("\"pending\""));
 		}
 		try (RunningRecipe service = start(
 				service(Sensors.class).properties("gobridge.mqtt.router.unmatched-grace=1s"))) {
-			await().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(1)));
+			eventually().untilAsserted(() -> assertThat(ask(service, ".reconcile.removing")).isEqualTo(states.get(1)));
 			this.device.publish("alarms/fire", 1, "off");
 			this.device.publish("sensors/roof", 1, "behind the alarm");
 			await().until(() -> service.bean(Sensors.class).called);
@@ -92,7 +93,7 @@ class RemovedRouteRecipeTests extends PresetFixture {
 			this.device.publish("alarms/fire", 1, "on");
 			this.device.publish("debug/roof", 1, "on");
 
-			await().untilAsserted(() -> assertThat(ask(service, ".router")).isEqualTo(
+			eventually().untilAsserted(() -> assertThat(ask(service, ".router")).isEqualTo(
 					"{\"pending\":1,\"covered\":{\"retained\":1,\"dropped\":0},\"unmatched\":{\"dropped\":1},\"late\":0}"));
 			MeterRegistry meters = service.bean(MeterRegistry.class);
 			assertThat(meters.get("gobridge.mqtt.router.covered.retained").functionCounter().count()).isOne();

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.documentation;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,7 +15,6 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.PostgreSql;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Runs the steps of "Switch back" on the page "Migrating" with replicas. */
 @EnabledIfMosquitto
@@ -183,10 +181,6 @@ class ReplicaSwitchBackTests {
 
 	private static int port(RunningRecipe replica) {
 		return replica.context().getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-	}
-
-	private static ConditionFactory eventually() {
-		return await().atMost(Duration.ofSeconds(30));
 	}
 
 	static class Readings {

@@ -33,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
+import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -127,7 +128,7 @@ class RunbookCommandsTests extends PresetFixture {
 		String overview = Recipe.block(PAGE, "shell", "leaderProblem");
 		this.database.stop();
 		try {
-			await().untilAsserted(() -> assertThat(run(overview, address(0))).contains("LEASE_LAPSED"));
+			eventually().untilAsserted(() -> assertThat(run(overview, address(0))).contains("LEASE_LAPSED"));
 			for (int i = 0; i < 3; i++) {
 				assertThat(run(overview, this.balancer.address())).contains("\"leaderProblem\": \"");
 			}
@@ -170,7 +171,7 @@ class RunbookCommandsTests extends PresetFixture {
 			this.device.publish("sensors/1/temperature", 1, "21");
 			await().until(() -> leader(MqttDeadLetters.class).count() == 1);
 			String output = run(command, address);
-			await().until(() -> query("mqttdeadletters", "[.stored, .run.state]").equals("[0,\"COMPLETED\"]"));
+			eventually().until(() -> query("mqttdeadletters", "[.stored, .run.state]").equals("[0,\"COMPLETED\"]"));
 			// Compares only action and total, since the other fields depend on the
 			// redrive's progress.
 			return JsonMapper.shared().readTree(output).asObject().retain("action", "total").toString();
@@ -197,7 +198,7 @@ class RunbookCommandsTests extends PresetFixture {
 		}
 		// Waits for all 30 messages, plus eight from earlier steps, since give-up affects
 		// only messages that have arrived.
-		await().until(() -> query("mqtt/default/routes/telemetry/recent", ".messages | length").equals("38")
+		eventually().until(() -> query("mqtt/default/routes/telemetry/recent", ".messages | length").equals("38")
 				&& !query("mqtt/default", ".degraded[].giveUp // empty").isEmpty());
 		assertThat(run(take("/give-up"), address(isReplicated() ? 1 : 0))).contains("REQUESTED",
 				"IllegalStateException");
@@ -238,7 +239,7 @@ class RunbookCommandsTests extends PresetFixture {
 		this.device.publish("meters/1", 1, "1");
 		this.device.publish("meters/2", 1, new byte[300_000]);
 		hang();
-		await().untilAsserted(() -> assertThat(query("mqtt/default", "[.degraded, .routes[].heldKeys, .losses]"))
+		eventually().untilAsserted(() -> assertThat(query("mqtt/default", "[.degraded, .routes[].heldKeys, .losses]"))
 			.contains("OUTAGE", "RETRY", "poison"));
 	}
 
@@ -249,7 +250,7 @@ class RunbookCommandsTests extends PresetFixture {
 		for (String command : perInstance) {
 			// Retries the comparison, since the leader's problems may change between the
 			// requests.
-			await().untilAsserted(() -> {
+			eventually().untilAsserted(() -> {
 				String output = run(command, this.balancer.address());
 				for (int i = 0; i < this.replicas.size(); i++) {
 					assertThat(output).contains(run(command, address(i)));
@@ -268,7 +269,8 @@ class RunbookCommandsTests extends PresetFixture {
 	 */
 	private String hang() {
 		this.device.publish("sensors/1/temperature", 1, "hang");
-		return await().until(() -> query("mqtt/default", ".degraded[].skip.message // empty"), (id) -> !id.isEmpty());
+		return eventually().until(() -> query("mqtt/default", ".degraded[].skip.message // empty"),
+				(id) -> !id.isEmpty());
 	}
 
 	/**
@@ -277,7 +279,7 @@ class RunbookCommandsTests extends PresetFixture {
 	 */
 	private String assertReadsTheLeader(String command) {
 		List<String> outputs = new ArrayList<>();
-		await().untilAsserted(() -> {
+		eventually().untilAsserted(() -> {
 			outputs.clear();
 			for (int i = 0; i < 3; i++) {
 				outputs.add(run(command, this.balancer.address()));

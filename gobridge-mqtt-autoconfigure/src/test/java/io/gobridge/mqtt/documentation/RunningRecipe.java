@@ -2,6 +2,7 @@ package io.gobridge.mqtt.documentation;
 
 import java.nio.file.Path;
 
+import io.gobridge.mqtt.actuate.StarterWithEndpoints;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
@@ -28,11 +29,11 @@ final class RunningRecipe extends RunningApplication {
 
 	static TestApplication application(Class<?>... beans) {
 		// A graceful shutdown would wait for open event streams.
-		return TestApplication.of(Application.class)
+		return TestApplication.of(StarterWithEndpoints.class)
 			.sources(beans)
 			.web(WebApplicationType.SERVLET)
 			.properties("spring.application.name=telemetry", "server.shutdown=immediate",
-					"management.endpoints.web.exposure.include=mqtt");
+					"management.endpoints.web.exposure.include=health,mqtt");
 	}
 
 	static TestApplication resilient(Class<?>... beans) {
@@ -75,7 +76,7 @@ final class RunningRecipe extends RunningApplication {
 	}
 
 	@EnableAutoConfiguration
-	static class Application {
+	static class AllAutoConfigurations {
 
 	}
 

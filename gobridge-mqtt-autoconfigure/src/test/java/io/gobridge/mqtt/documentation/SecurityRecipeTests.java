@@ -18,17 +18,21 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
+import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -50,8 +54,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  */
 @EnabledIfMosquitto
 @Tag("slow")
-@ValueSource(strings = "none")
-class SecurityRecipeTests extends PresetFixture {
+class SecurityRecipeTests {
+
+	private static final List<String> PRESETS = List.of("none", "resilient", "replicated");
 
 	private static final String PAUSE = "mqtt/default/routes/doors/pause";
 
@@ -62,6 +67,11 @@ class SecurityRecipeTests extends PresetFixture {
 
 	@TempDir
 	Path workingDirectory;
+
+	private String preset = "resilient";
+
+	@AutoClose
+	private PostgreSql database;
 
 	@BeforeAll
 	static void compile(@TempDir Path classes) {
@@ -83,8 +93,10 @@ class SecurityRecipeTests extends PresetFixture {
 		});
 	}
 
-	@Test
-	void theRecipeLetsViewersReadAndOperatorsWrite() throws Exception {
+	@ParameterizedTest
+	@FieldSource("PRESETS")
+	void theRecipeLetsViewersReadAndOperatorsWrite(String preset) throws Exception {
+		use(preset);
 		withDeadLetter(withRecipe(), (context, operator, letter) -> {
 			Actuator viewer = operator.as("viewer:secret");
 			assertThat(operator.as(null).status("GET", "health")).isEqualTo(200);
@@ -117,8 +129,10 @@ class SecurityRecipeTests extends PresetFixture {
 		});
 	}
 
-	@Test
-	void theRecipeProtectsTheConsoleAndLetsCurlWrite() throws Exception {
+	@ParameterizedTest
+	@FieldSource("PRESETS")
+	void theRecipeProtectsTheConsoleAndLetsCurlWrite(String preset) throws Exception {
+		use(preset);
 		assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "curl is not installed");
 		withDeadLetter(withRecipe().properties("management.endpoints.web.exposure.include=*",
 				"gobridge.mqtt.inbox.enabled=true"), (context, operator, letter) -> {
@@ -148,8 +162,10 @@ class SecurityRecipeTests extends PresetFixture {
 				});
 	}
 
-	@Test
-	void aTokenFromOneInstanceIsAcceptedByAnother(@TempDir Path otherStore) throws Exception {
+	@ParameterizedTest
+	@FieldSource("PRESETS")
+	void aTokenFromOneInstanceIsAcceptedByAnother(String preset, @TempDir Path otherStore) throws Exception {
+		use(preset);
 		assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "curl is not installed");
 		withDeadLetter(withRecipe(), (context, first, letter) -> {
 			try (ConfigurableApplicationContext other = withRecipe()
@@ -213,8 +229,10 @@ class SecurityRecipeTests extends PresetFixture {
 		return new String(shell.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 	}
 
-	@Test
-	void readOnlyAccessRefusesOperatorsToo() throws Exception {
+	@ParameterizedTest
+	@FieldSource("PRESETS")
+	void readOnlyAccessRefusesOperatorsToo(String preset) throws Exception {
+		use(preset);
 		withDeadLetter(withRecipe().properties("management.endpoint.mqtt.access=read-only",
 				"management.endpoint.mqttdeadletters.access=read-only"), (context, operator, letter) -> {
 					assertThat(operator.status("GET", "mqtt/default")).isEqualTo(200);
@@ -226,6 +244,14 @@ class SecurityRecipeTests extends PresetFixture {
 				});
 	}
 
+	private void use(String preset) {
+		this.preset = preset;
+		if ("replicated".equals(preset)) {
+			assumeTrue(PostgreSql.isInstalled(), "PostgreSQL is not installed");
+			this.database = PostgreSql.shared();
+		}
+	}
+
 	private TestApplication withRecipe() throws ClassNotFoundException {
 		return application().customize((builder) -> builder.resourceLoader(new DefaultResourceLoader(recipe)))
 			.sources(recipe.loadClass(Recipe.PACKAGE + ".Security"))
@@ -235,7 +261,11 @@ class SecurityRecipeTests extends PresetFixture {
 
 	/** Returns an application without retries, which would only delay the dead letter. */
 	private TestApplication application() {
-		return service(Application.class).properties(Recipe.properties("observability.md", "exposure"))
+		TestApplication application = (this.database != null) ? RunningRecipe.replicated(this.database)
+				: RunningRecipe.resilient();
+		return application.sources(Application.class)
+			.mqtt("preset=" + this.preset)
+			.properties(Recipe.properties("observability.md", "exposure"))
 			.properties("recipe.modules=security", "spring.application.name=doors",
 					"gobridge.mqtt.route.retry.max-retries=0");
 	}
@@ -283,16 +313,22 @@ class SecurityRecipeTests extends PresetFixture {
 
 	}
 
+	@EnableAutoConfiguration
 	@EnableMethodSecurity
 	@Import({ Doors.class, Lock.class })
 	static class Application {
 
 		@Bean
 		UserDetailsService users() {
+			// As a bean, the manager would upgrade the passwords to bcrypt, which slows
+			// each request.
 			return new InMemoryUserDetailsManager(
 					User.withUsername("operator").password("{noop}secret").roles("OPERATOR").build(),
 					User.withUsername("viewer").password("{noop}secret").roles("VIEWER").build(),
-					User.withUsername("customer").password("{noop}secret").roles("CUSTOMER").build());
+					User.withUsername("customer")
+						.password("{noop}secret")
+						.roles("CUSTOMER")
+						.build())::loadUserByUsername;
 		}
 
 	}

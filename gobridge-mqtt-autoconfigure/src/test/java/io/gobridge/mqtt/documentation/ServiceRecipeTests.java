@@ -146,7 +146,7 @@ class ServiceRecipeTests extends PresetFixture {
 				assertOneRowEach(30);
 
 				this.meter.publish("failing", 1, "x");
-				await().until(() -> deadLetters() == 2);
+				await().pollInterval(Duration.ofMillis(200)).until(() -> deadLetters() == 2);
 				assertThat(rows("rolls-back")).isZero();
 				assertThat(rows("commits")).as("one for each attempt").isEqualTo(4);
 			});
@@ -164,10 +164,11 @@ class ServiceRecipeTests extends PresetFixture {
 			awaitRows(10);
 			this.database.stop();
 			publish(10, readings);
-			await().until(() -> this.operator.get("mqtt/default")
-				.at("/inbox/routes")
-				.valueStream()
-				.anyMatch((route) -> route.path("backlog").asInt() >= readings - 10));
+			await().pollInterval(Duration.ofMillis(200))
+				.until(() -> this.operator.get("mqtt/default")
+					.at("/inbox/routes")
+					.valueStream()
+					.anyMatch((route) -> route.path("backlog").asInt() >= readings - 10));
 			this.database.startAgain();
 			awaitRows(50);
 			process.kill();
@@ -232,13 +233,16 @@ class ServiceRecipeTests extends PresetFixture {
 
 	private void awaitState(String state) {
 		await().atMost(PATIENCE)
-			.pollInterval(Duration.ofMillis(100))
+			.pollInterval(Duration.ofMillis(500))
 			.ignoreExceptionsInstanceOf(IOException.class)
 			.until(() -> this.operator.get("mqtt/default").path("state").asString(""), state::equals);
 	}
 
 	private void awaitRows(int rows) {
-		await().atMost(PATIENCE).pollInterval(Duration.ofMillis(50)).until(() -> rows("7"), (found) -> found >= rows);
+		// Each poll opens a connection, but the kill must follow soon after row 50.
+		await().atMost(PATIENCE)
+			.pollInterval(Duration.ofMillis((rows > 50) ? 500 : 50))
+			.until(() -> rows("7"), (found) -> found >= rows);
 	}
 
 	private int rows(String meter) {

@@ -29,8 +29,12 @@ record Snippet(String page, int line, String language, String text) {
 			Pattern.MULTILINE | Pattern.DOTALL);
 
 	static List<Snippet> of(String... languages) {
+		return on(pages(), languages);
+	}
+
+	static List<Snippet> on(List<Path> pages, String... languages) {
 		List<Snippet> snippets = new ArrayList<>();
-		for (Path page : pages()) {
+		for (Path page : pages) {
 			String text = read(page);
 			Matcher matcher = FENCED.matcher(text);
 			while (matcher.find()) {

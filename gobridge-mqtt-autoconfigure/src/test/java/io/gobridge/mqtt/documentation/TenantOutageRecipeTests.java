@@ -124,6 +124,7 @@ class TenantOutageRecipeTests extends PresetFixture {
 	private static void awaitRows(PostgreSql database, int rows) {
 		JdbcTemplate sql = new JdbcTemplate(database.dataSource());
 		await().atMost(Duration.ofMinutes(1))
+			.pollInterval(Duration.ofMillis(250))
 			.until(() -> sql.queryForObject("select count(*) from reading", Integer.class) == rows);
 	}
 

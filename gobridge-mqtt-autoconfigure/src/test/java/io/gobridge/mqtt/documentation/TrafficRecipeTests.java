@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
+import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -56,7 +57,8 @@ class TrafficRecipeTests extends PresetFixture {
 				.replace("localhost:8080", "127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"));
 			String session = recent.lines().findFirst().orElseThrow() + "\n";
 
-			await().untilAsserted(() -> assertThat(shell(recent)).contains("north/roof", "north/cellar", "HANDLED"));
+			eventually()
+				.untilAsserted(() -> assertThat(shell(recent)).contains("north/roof", "north/cellar", "HANDLED"));
 			assertThat(shell(session + Recipe.block(PAGE, "shell", "readings/topics"))).contains("north/roof")
 				.doesNotContain("cellar");
 			assertThat(shell(session + Recipe.block(PAGE, "shell", "/match")))

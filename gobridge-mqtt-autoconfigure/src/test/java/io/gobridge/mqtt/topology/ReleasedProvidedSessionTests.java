@@ -101,7 +101,7 @@ class ReleasedProvidedSessionTests {
 		assertThat(context.getBean(MqttRouteRegistry.class).routes()).extracting(MqttRouteSnapshot::state)
 			.containsExactly(RouteState.PAUSED);
 		engine.parts().pauses().resume("meters").join();
-		await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+		await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(250)).untilAsserted(() -> {
 			assertThat(this.application.handled).containsExactly(backlog);
 			assertThat(this.broker.connections()).flatMap((connection) -> connection.packets(PacketType.PUBLISH))
 				.map((packet) -> packet.publish().topic())

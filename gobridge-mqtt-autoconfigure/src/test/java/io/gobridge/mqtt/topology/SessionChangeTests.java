@@ -123,7 +123,8 @@ class SessionChangeTests extends SiteFixture {
 			site("dead", silent.url(), "session.connect-timeout", "1h");
 			site("steady", this.url);
 			RunningTopology instance = subscribed(
-					start(with(preset), "session.fail-fast=true", "shutdown.drain-timeout=1h"), "steady");
+					start(with(preset), "session.fail-fast=true", "shutdown.drain-timeout=1h", "publish.timeout=5s"),
+					"steady");
 			long epoch = manager(instance).session("steady").snapshot().epoch();
 			CompletableFuture<?> unsent = manager(instance).template("dead").publish("command", "1");
 			site("dead", silent.url(), "session.connect-timeout", "2h");

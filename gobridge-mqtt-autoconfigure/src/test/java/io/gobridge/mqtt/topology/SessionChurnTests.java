@@ -115,7 +115,7 @@ class SessionChurnTests extends SiteFixture {
 		site(name, this.mosquitto.url());
 		subscribed(instance, name);
 		manager(instance).template(name).publishDurably("t/1", "1").stored().join();
-		await().pollInterval(Duration.ofMillis(5)).until(() -> this.handled.remove(name + ":1"));
+		await().until(() -> this.handled.remove(name + ":1"));
 		assertThat(instance.bean(MeterRegistry.class).getMeters())
 			.anyMatch((meter) -> name.equals(meter.getId().getTag("session")));
 		SessionEngine engine = instance.bean(SessionEngines.class).get(name);
@@ -123,7 +123,7 @@ class SessionChurnTests extends SiteFixture {
 			.forEach((part) -> this.removed.add(new WeakReference<>(part)));
 		this.sites.clear();
 		instance.refresh().join();
-		await().pollInterval(Duration.ofMillis(5)).until(() -> sessions(instance).isEmpty());
+		await().until(() -> sessions(instance).isEmpty());
 	}
 
 	private record Usage(int threads, long descriptors, int meters, long heapKiB) {

@@ -92,7 +92,7 @@ abstract class SiteFixture extends ProviderFixture {
 	static RunningTopology subscribed(RunningTopology instance, String... names) {
 		instance.refresh().join();
 		for (String name : names) {
-			await().pollInterval(Duration.ofMillis(5))
+			await().pollInterval((polls, previous) -> Duration.ofMillis(Math.min(5L * polls, 50)))
 				.atMost(Duration.ofSeconds(60))
 				.until(() -> manager(instance).session(name).state(),
 						Set.of(SessionState.ACTIVE, SessionState.DEGRADED)::contains);

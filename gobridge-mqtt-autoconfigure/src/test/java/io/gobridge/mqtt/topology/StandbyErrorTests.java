@@ -43,6 +43,7 @@ class StandbyErrorTests extends SiteFixture {
 
 	private void awaitSnapshots(String name, Consumer<List<SessionSnapshot>> check) {
 		await().atMost(Duration.ofSeconds(80))
+			.pollInterval(Duration.ofMillis(250))
 			.untilAsserted(() -> check
 				.accept(this.replicas.stream().map((replica) -> manager(replica).session(name).snapshot()).toList()));
 	}

@@ -23,6 +23,7 @@ import org.springframework.security.config.annotation.web.configurers.CsrfConfig
 import org.springframework.security.config.http.SessionCreationPolicy;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.config.web.server.ServerHttpSecurity.CsrfSpec;
+import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 import org.springframework.security.web.csrf.CsrfTokenRequestAttributeHandler;
@@ -56,9 +57,12 @@ class ConsoleSecurityTests {
 	@ParameterizedTest
 	@EnumSource
 	void theContextHasTheTokenThatTheHeaderTakes(WebStack stack) {
+		// Each request logs in, which is slow at the default strength.
+		BCryptPasswordEncoder encoder = new BCryptPasswordEncoder(4);
 		stack.runnerWithManagementPort(this.store)
+			.withBean(BCryptPasswordEncoder.class, () -> encoder)
 			.withUserConfiguration((stack == WebStack.MVC) ? ServletChains.class : ReactiveChains.class)
-			.withPropertyValues("recipe.modules=security", "spring.security.user.password={noop}secret",
+			.withPropertyValues("recipe.modules=security", "spring.security.user.password=" + encoder.encode("secret"),
 					"management.server.base-path=/manage", "management.endpoints.web.base-path=/ops",
 					"management.endpoints.web.exposure.include=*",
 					"management.endpoints.web.path-mapping.mqttdeadletters=failed/letters",

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.actuate.StarterWithEndpoints;
 import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.support.GenericApplicationContext;
 
@@ -40,9 +40,10 @@ final class OperatedApplication implements AutoCloseable {
 	}
 
 	OperatedApplication(String url, Path store, Consumer<GenericApplicationContext> beans, String... properties) {
-		this.running = TestApplication.of(Application.class)
+		this.running = TestApplication.of(StarterWithEndpoints.class)
 			.web(WebApplicationType.SERVLET)
-			.properties("server.shutdown=immediate", "spring.application.name=operated", "spring.sql.init.mode=never",
+			.properties("server.shutdown=immediate", "spring.application.name=operated",
+					"spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName(),
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters", "gobridge.mqtt.url=" + url,
 					"gobridge.mqtt.store.path=" + store, "gobridge.mqtt.reconnect.initial-delay=50ms",
 					"gobridge.mqtt.reconnect.max-delay=200ms")
@@ -62,7 +63,9 @@ final class OperatedApplication implements AutoCloseable {
 	}
 
 	static ConditionFactory await() {
-		return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
+		return Awaitility.await()
+			.atMost(Duration.ofSeconds(60))
+			.pollInterval((polls, previous) -> Duration.ofMillis(Math.min(20L * polls, 200)));
 	}
 
 	private void handle(MqttDelivery delivery) {
@@ -144,11 +147,6 @@ final class OperatedApplication implements AutoCloseable {
 	@Override
 	public void close() {
 		stop();
-	}
-
-	@EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
-	static class Application {
-
 	}
 
 	record Route(Consumer<MqttDelivery> handler) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.actuate.StarterWithEndpoints;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.harness.TestApplication;
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -92,7 +92,7 @@ class ErasureTests {
 	@ValueSource(strings = { "resilient", "replicated" })
 	void aHundredCustomersComeAndGoBesideOneThatStays(String preset) throws IOException {
 		this.sites = new Sites(preset, DatabaseKind.POSTGRESQL, this.store);
-		this.sites.start(TestApplication.of(WithHealth.class));
+		this.sites.start(TestApplication.of(StarterWithEndpoints.class));
 		try (MosquittoBroker own = MosquittoBroker.run()) {
 			this.sites.connect("site-1000", Map.of("url", own.url()));
 			this.sites.pause("site-1000");
@@ -270,11 +270,6 @@ class ErasureTests {
 		held.release();
 		erased.join();
 		assertThat(this.sites.stored()).isEmpty();
-	}
-
-	@EnableAutoConfiguration
-	static class WithHealth {
-
 	}
 
 }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -73,12 +74,16 @@ public final class Sites implements AutoCloseable {
 
 	private final String preset;
 
+	/** False for further instances, whose connections the tests cut. */
+	private final boolean pooled;
+
 	private final List<Sites> others = new ArrayList<>();
 
 	private RunningApplication running;
 
 	public Sites(String preset, DatabaseKind database, Path store) {
 		this.preset = preset;
+		this.pooled = true;
 		this.store = store;
 		this.sql = new JdbcTemplate(database.create());
 		// The broker starts last: a test that skips its database never calls close().
@@ -87,6 +92,7 @@ public final class Sites implements AutoCloseable {
 
 	private Sites(Sites first, DataSource database) {
 		this.preset = first.preset;
+		this.pooled = false;
 		this.store = first.store;
 		this.sql = new JdbcTemplate(database);
 		this.broker = first.broker;
@@ -110,6 +116,7 @@ public final class Sites implements AutoCloseable {
 
 	public void start(TestApplication application, String... keys) {
 		stop();
+		DataSource database = this.pooled ? pool() : this.sql.getDataSource();
 		this.running = application.sources(Application.class)
 			.properties("spring.application.name=fleet", "gobridge.mqtt.preset=" + this.preset,
 					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.topology.refresh-interval=1h",
@@ -119,12 +126,20 @@ public final class Sites implements AutoCloseable {
 			.mqtt("store.path=" + this.store)
 			.mqtt(keys)
 			.bean(MqttTopologyProvider.class, this::provide)
-			.bean(DataSource.class, this.sql.getDataSource())
-			.bean(DataSourceTransactionManager.class, new DataSourceTransactionManager(this.sql.getDataSource()))
+			.bean(DataSource.class, database)
+			.bean(DataSourceTransactionManager.class, new DataSourceTransactionManager(database))
 			.start();
 		if (!this.providerFails) {
 			refresh();
 		}
+	}
+
+	/** Without a pool, PostgreSQL starts a process for each statement. */
+	private DataSource pool() {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setDataSource(this.sql.getDataSource());
+		pool.setMinimumIdle(0);
+		return pool;
 	}
 
 	public boolean isReplicated() {
@@ -346,7 +361,8 @@ public final class Sites implements AutoCloseable {
 	}
 
 	public static ConditionFactory eventually() {
-		return await().atMost(Duration.ofSeconds(60));
+		return await().atMost(Duration.ofSeconds(60))
+			.pollInterval((polls, previous) -> Duration.ofMillis(Math.min(10L * polls, 100)));
 	}
 
 	void stop() {
