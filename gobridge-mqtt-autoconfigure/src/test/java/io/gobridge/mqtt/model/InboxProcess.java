@@ -13,13 +13,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.route.BatchRouteHandler;
@@ -28,14 +28,8 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteConfiguration;
-import io.gobridge.mqtt.router.AckOrder;
-import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.lane.LaneSettings;
-import io.gobridge.mqtt.router.support.ErrorReplies;
-import io.gobridge.mqtt.router.support.ReplyIntake;
-import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.Loss;
@@ -52,7 +46,6 @@ import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.TestEpochs;
 import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,17 +106,22 @@ final class InboxProcess {
 		RouterSettings.Inbox inbox = this.preset
 				? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true, false, null, false, 64L << 20)
 				: new RouterSettings.Inbox(true, 1 << 20, false);
-		RouterSettings settings = new RouterSettings("model", true, window, Long.MAX_VALUE, AckOrder.RECEIVED,
-				OnFailure.DEAD_LETTER, GRACE, retry, Integer.MAX_VALUE, GRACE, false, false, setup.newMemory(), inbox,
-				outages);
-		RouterPorts ports = new RouterPorts((ended, spacing) -> {
-		}, (topic, identifiers) -> {
-		}, ReceiveObservations.NONE, letters, null, (letter) -> {
-		}, this.degradations, Runnable::run, ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true,
-				ApplicationPools.NONE);
-		Executor executor = this.preset ? this.threads : this.lanes::add;
-		this.router = new Router(settings, new LaneSettings(executor, window, 4, 1), this.loop,
-				new SleeplessClock(clock, this), ports, this.losses, false);
+		this.router = new TestRouter().session("model")
+			.loop(this.loop)
+			.clock(new SleeplessClock(clock, this))
+			.lanes(this.preset ? this.threads : this.lanes::add, window)
+			.receiveMaximum(window)
+			.onFailure(OnFailure.DEAD_LETTER)
+			.grace(GRACE)
+			.stuckAfter(GRACE)
+			.retry(retry)
+			.memory(setup.newMemory())
+			.inbox(inbox)
+			.outages(outages)
+			.deadLetters(letters)
+			.degradations(this.degradations)
+			.losses(this.losses)
+			.build();
 	}
 
 	/**

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
@@ -24,18 +25,11 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
-import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.lane.LaneSettings;
-import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.router.support.InboundActivity;
-import io.gobridge.mqtt.router.support.InboundMemory;
-import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RouteActivity;
-import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.KeyPrefix;
@@ -48,9 +42,7 @@ import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
-import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.session.lifecycle.SteppedSession;
-import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,17 +103,20 @@ final class Life implements ReconcileListener, InboundFlow {
 		Setup setup = world.setup;
 		ReconcileSettings reconcile = new ReconcileSettings(KeyPrefix.ofConfigured("model"), true, Conversation.TIMEOUT,
 				2, GRACE, Duration.ofSeconds(10), QOS_RECHECK, false, BrokerType.AUTO);
-		RouterSettings settings = new RouterSettings("model", true, setup.receiveMaximum(), Long.MAX_VALUE,
-				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DEAD_LETTER, GRACE,
-				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE, GRACE,
-				false, false, new InboundMemory(1), new RouterSettings.Inbox(world.files != null, 1 << 20, false),
-				RouterSettings.Outages.DEFAULT);
-		this.router = new Router(settings, new LaneSettings(this.lanes::add, setup.receiveMaximum(), 4, 1), this.loop,
-				world.clock, new RouterPorts(this::recover, this::orphaned, ReceiveObservations.NONE,
-						world.keeping ? world.letters : null, null, (letter) -> {
-						}, new SessionHandle("model", world.clock, null, null).degradations(), Runnable::run,
-						ReplyIntake.NONE, ErrorReplies.NONE, null, () -> true, ApplicationPools.NONE),
-				Losses.unobserved(), false);
+		this.router = new TestRouter().session("model")
+			.loop(this.loop)
+			.clock(world.clock)
+			.lanes(this.lanes::add, setup.receiveMaximum())
+			.receiveMaximum(setup.receiveMaximum())
+			.ackOrder(setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED)
+			.grace(GRACE)
+			.orphans(this::orphaned)
+			.recovery(this::recover)
+			.onFailure(OnFailure.DEAD_LETTER)
+			.stuckAfter(GRACE)
+			.inbox(new RouterSettings.Inbox(world.files != null, 1 << 20, false))
+			.deadLetters(world.keeping ? world.letters : null)
+			.build();
 		this.reconciling = new Reconciling(reconcile, world.ledger, this.loop, world.clock, this::coverage,
 				displaced(world.keeping), this);
 		this.session = SteppedSession.of(

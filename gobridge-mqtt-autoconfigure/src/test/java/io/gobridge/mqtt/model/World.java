@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.Demand;
@@ -25,21 +26,10 @@ import io.gobridge.mqtt.reconcile.ReconcilePorts;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
-import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.lane.LaneSettings;
-import io.gobridge.mqtt.router.support.ErrorReplies;
-import io.gobridge.mqtt.router.support.InboundMemory;
-import io.gobridge.mqtt.router.support.ReplyIntake;
-import io.gobridge.mqtt.router.support.RouterPorts;
-import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.Losses;
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnectionEpoch;
-import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
@@ -55,7 +45,6 @@ import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.session.lifecycle.SteppedSession;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,19 +113,20 @@ final class World implements ReconcileListener, InboundFlow, BrokerWatch {
 		this.expected = new Expected(setup, IDENTIFIERS, this.clock, GRACE.toNanos(), violations);
 		this.broker = new SimulatedBroker(setup, random, violations, this.clock);
 		this.broker.watch(this);
-		RouterSettings settings = new RouterSettings(SESSION, setup.durable(), setup.receiveMaximum(), Long.MAX_VALUE,
-				setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED, OnFailure.DROP, GRACE,
-				new RouterSettings.Retry(0, Duration.ofMillis(1), 1.0, Duration.ofMillis(1)), Integer.MAX_VALUE,
-				NEVER.multipliedBy(8), false, false, new InboundMemory(1), RouterSettings.Inbox.OFF,
-				RouterSettings.Outages.DEFAULT);
 		ReconcileSettings reconcile = new ReconcileSettings(KeyPrefix.ofConfigured(SESSION), setup.durable(),
 				Conversation.TIMEOUT, 2, GRACE, Duration.ofSeconds(10), Duration.ofHours(1), false, BrokerType.AUTO);
-		this.router = new Router(settings, new LaneSettings(this.lanes::add, setup.receiveMaximum(), 4, 1),
-				TappedLoop.before(this.loop, this.expected::tick), this.clock, new RouterPorts(this::requestRecovery,
-						this::orphaned, ReceiveObservations.NONE, null, null, (deadLetter) -> {
-						}, new Degradations("none", SessionClock.SYSTEM), Runnable::run, ReplyIntake.NONE,
-						ErrorReplies.NONE, null, () -> true, ApplicationPools.NONE),
-				Losses.unobserved(), false);
+		this.router = new TestRouter().session(SESSION)
+			.loop(TappedLoop.before(this.loop, this.expected::tick))
+			.clock(this.clock)
+			.lanes(this.lanes::add, setup.receiveMaximum())
+			.receiveMaximum(setup.receiveMaximum())
+			.ackOrder(setup.settledOrder() ? AckOrder.SETTLED : AckOrder.RECEIVED)
+			.grace(GRACE)
+			.orphans(this::orphaned)
+			.recovery(this::requestRecovery)
+			.durable(setup.durable())
+			.stuckAfter(NEVER.multipliedBy(8))
+			.build();
 		this.reconciler = new FilterReconciler(new ReconcilePorts(reconcile, this.loop, this.clock, this::coverage,
 				null, new NothingDisplaced(), this));
 		this.session = SteppedSession.of(SessionSettings.builder(SESSION)

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -30,13 +32,9 @@ import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.dispatch.KeyWaits;
-import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
-import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.HeldKey;
-import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -134,30 +132,16 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 	}
 
 	@Override
-	public Router router(AckOrder order, int receiveMaximum) {
-		RouterContext context = context(order, RECEIVE_MAXIMUM);
-		return new Router(context.settings(),
-				new LaneSettings((lane) -> this.executor.execute(lane), RECEIVE_MAXIMUM, 4, 1), this.loop,
-				new ProbeClock(Thread.currentThread()), context.ports(), this.losses, false);
-	}
-
-	@Override
-	public RouterContext context(AckOrder order, int receiveMaximum) {
-		RouterContext context = super.context(order, receiveMaximum);
-		RouterSettings plain = context.settings();
-		// outageTimeout is still null when the superclass's constructor creates the first
-		// router.
-		RouterSettings.Outages outages = (this.outageTimeout != null)
-				? new RouterSettings.Outages(plain.outages().onOutage(), List.of(), this.outageTimeout,
-						plain.outages().testInterval(), false)
-				: plain.outages();
-		return new RouterContext(
-				new RouterSettings(plain.session(), true, receiveMaximum, plain.maxHeldBytes(), order,
-						OnFailure.DEAD_LETTER, GRACE,
-						new RouterSettings.Retry(3, Duration.ofMillis(500), 2, Duration.ofSeconds(10)),
-						plain.maxRedeliveries(), plain.stuckAfter(), false, false, plain.memory(),
-						new RouterSettings.Inbox(true, maxSize(), false, 1, true, false), outages, this.hourlyLimit),
-				context.ports(), context.statistics(), this.loop, this.clock);
+	public TestRouter builder(int receiveMaximum) {
+		RouterSettings.Outages usual = RouterSettings.Outages.DEFAULT;
+		Duration timeout = Objects.requireNonNullElse(this.outageTimeout, usual.timeout());
+		return super.builder(RECEIVE_MAXIMUM).clock(new ProbeClock(Thread.currentThread()))
+			.losses(this.losses)
+			.onFailure(OnFailure.DEAD_LETTER)
+			.retry(new RouterSettings.Retry(3, Duration.ofMillis(500), 2, Duration.ofSeconds(10)))
+			.inbox(new RouterSettings.Inbox(true, maxSize(), false, 1, true, false))
+			.outages(new RouterSettings.Outages(usual.onOutage(), List.of(), timeout, usual.testInterval(), false))
+			.hourlyLimit(this.hourlyLimit);
 	}
 
 	MqttRouteDefinitionBuilder readings(Style style) {

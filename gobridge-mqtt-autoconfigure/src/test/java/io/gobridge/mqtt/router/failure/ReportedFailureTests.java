@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.SettlementResult;
@@ -15,11 +16,7 @@ import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
-import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.ReceiveObservations;
-import io.gobridge.mqtt.router.support.RouterContext;
-import io.gobridge.mqtt.router.support.RouterPorts;
-import io.gobridge.mqtt.transaction.ApplicationPools;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -54,16 +51,10 @@ class ReportedFailureTests extends IsolatingRouterFixture {
 	private final List<Throwable> asked = new ArrayList<>();
 
 	@Override
-	public RouterContext context(AckOrder order, int receiveMaximum) {
-		RouterContext context = super.context(order, receiveMaximum);
+	public TestRouter builder(int receiveMaximum) {
 		ObservationRegistry registry = ObservationRegistry.create();
 		registry.observationConfig().observationHandler(new Errors());
-		RouterPorts ports = context.ports();
-		return new RouterContext(context.settings(),
-				new RouterPorts(ports.recovery(), ports.orphans(), ReceiveObservations.observing(registry, null),
-						ports.deadLetters(), null, ports.deadLetterListener(), ports.degradations(), ports.callers(),
-						ports.replies(), ports.errorReplies(), null, ports.ours(), ApplicationPools.NONE),
-				context.statistics(), this.loop, this.clock);
+		return super.builder(receiveMaximum).observations(ReceiveObservations.observing(registry, null));
 	}
 
 	@ParameterizedTest

@@ -2,13 +2,10 @@ package io.gobridge.mqtt.router.inbound;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.AckOrder;
-import io.gobridge.mqtt.router.lane.LaneSettings;
-import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
-import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.AnnouncedLimits;
+import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,9 +25,7 @@ class BrokerDropWatchTests extends RouterFixture {
 	@BeforeEach
 	void connect() {
 		this.connection.limits = new AnnouncedLimits(8, null);
-		RouterContext context = context(AckOrder.RECEIVED, 8);
-		this.router = new Router(context.settings(), new LaneSettings(this.executor, 8, 4, 1), this.loop, this.clock,
-				context.ports(), this.losses, true);
+		this.router = builder().losses(this.losses).countsBrokerDrops(true).build();
 		route(automatic("done", "done"));
 		route(manual("held", "held"));
 		route(failing("left", "left", OnFailure.REDELIVER, new IllegalStateException()));

@@ -8,11 +8,7 @@ import java.util.Queue;
 
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.UserProperties;
-import io.gobridge.mqtt.router.AckOrder;
-import io.gobridge.mqtt.router.lane.LaneSettings;
-import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.store.PowerLossDisk;
@@ -57,13 +53,7 @@ class InboxQueueWatchTests extends RouterFixture {
 	}
 
 	private void start(RouterSettings.Inbox inbox) {
-		RouterContext context = context(AckOrder.RECEIVED, this.receiveMaximum);
-		RouterSettings off = context.settings();
-		RouterSettings settings = new RouterSettings("test", true, this.receiveMaximum, Long.MAX_VALUE,
-				AckOrder.RECEIVED, off.onFailure(), GRACE, off.retry(), 3, off.stuckAfter(), false, false, off.memory(),
-				inbox, off.outages());
-		this.router = new Router(settings, new LaneSettings(this.lanes::add, 192, 4, 1), this.loop, this.clock,
-				context.ports(), Losses.unobserved(), false);
+		this.router = builder(192).receiveMaximum(this.receiveMaximum).inbox(inbox).build();
 		this.router.watch().brokerQueue().enable();
 		this.router.start(new PowerLossDisk(this.directory).directory(), this.disk::add);
 		route(automatic("route", "a"));

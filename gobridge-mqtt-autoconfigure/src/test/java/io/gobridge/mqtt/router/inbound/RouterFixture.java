@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -22,18 +23,11 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.AckOrder;
-import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
-import io.gobridge.mqtt.router.lane.LaneSettings;
-import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.router.support.InboundMemory;
-import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.router.support.RetryLater;
 import io.gobridge.mqtt.router.support.RouterContext;
-import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.router.support.RouterStatistics;
-import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.Degradations;
@@ -42,7 +36,6 @@ import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.topic.TopicFilter;
-import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.convert.support.DefaultConversionService;
@@ -111,23 +104,39 @@ public abstract class RouterFixture {
 	public Router router = router(AckOrder.RECEIVED, 8);
 
 	public Router router(AckOrder order, int receiveMaximum) {
-		RouterContext context = context(order, receiveMaximum);
-		return new Router(context.settings(),
-				new LaneSettings((lane) -> this.executor.execute(lane), receiveMaximum, 4, 1), this.loop, this.clock,
-				context.ports(), Losses.unobserved(), false);
+		return builder(receiveMaximum).ackOrder(order).build();
 	}
 
 	public RouterContext context(AckOrder order, int receiveMaximum) {
-		return new RouterContext(
-				new RouterSettings("test", this.durable, receiveMaximum, this.maxHeldBytes, order, OnFailure.DROP,
-						GRACE, new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval),
-						this.maxRedeliveries, this.stuckAfter, false, false, this.memory, this.inbox,
-						RouterSettings.Outages.DEFAULT),
-				new RouterPorts(this::recover, (topic, identifiers) -> this.orphans.add(topic),
-						ReceiveObservations.NONE, this.deadLetters, this.reserve, this.deadLettered::add,
-						this.degradations, (task) -> this.callers.execute(task), ReplyIntake.NONE, ErrorReplies.NONE,
-						this.retryLater, () -> true, ApplicationPools.NONE),
-				new RouterStatistics(Losses.unobserved()), this.loop, this.clock);
+		return builder(receiveMaximum).ackOrder(order).context();
+	}
+
+	public final TestRouter builder() {
+		return builder(8);
+	}
+
+	/** This class's constructor calls it too, before the fields of a subclass are set. */
+	public TestRouter builder(int receiveMaximum) {
+		return new TestRouter().loop(this.loop)
+			.clock(this.clock)
+			.lanes((lane) -> this.executor.execute(lane), receiveMaximum)
+			.receiveMaximum(receiveMaximum)
+			.durable(this.durable)
+			.maxHeldBytes(this.maxHeldBytes)
+			.grace(GRACE)
+			.retry(new RouterSettings.Retry(2, this.retryInterval, 1.0, this.retryInterval))
+			.maxRedeliveries(this.maxRedeliveries)
+			.stuckAfter(this.stuckAfter)
+			.memory(this.memory)
+			.inbox(this.inbox)
+			.recovery(this::recover)
+			.orphans((topic, identifiers) -> this.orphans.add(topic))
+			.deadLetters(this.deadLetters)
+			.reserve(this.reserve)
+			.onDeadLetter(this.deadLettered::add)
+			.degradations(this.degradations)
+			.callers((task) -> this.callers.execute(task))
+			.retryLater(this.retryLater);
 	}
 
 	private void recover(ConnectionEpoch epoch, Duration spacing) {

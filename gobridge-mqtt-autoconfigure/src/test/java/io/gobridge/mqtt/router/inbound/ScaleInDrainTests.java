@@ -3,13 +3,10 @@ package io.gobridge.mqtt.router.inbound;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.inbox.InboxQos0Fixture;
 import io.gobridge.mqtt.router.support.ReplyIntake;
-import io.gobridge.mqtt.router.support.RouterContext;
-import io.gobridge.mqtt.router.support.RouterPorts;
-import io.gobridge.mqtt.transaction.ApplicationPools;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,13 +21,8 @@ class ScaleInDrainTests extends InboxQos0Fixture {
 	private static final String REPLIES = "replies";
 
 	@Override
-	public RouterContext context(AckOrder order, int receiveMaximum) {
-		RouterContext context = super.context(order, receiveMaximum);
-		RouterPorts plain = context.ports();
-		RouterPorts ports = new RouterPorts(plain.recovery(), plain.orphans(), plain.observations(), null, null,
-				plain.deadLetterListener(), plain.degradations(), plain.callers(), new Replies(), plain.errorReplies(),
-				null, plain.ours(), ApplicationPools.NONE);
-		return new RouterContext(context.settings(), ports, context.statistics(), this.loop, this.clock);
+	public TestRouter builder(int receiveMaximum) {
+		return super.builder(receiveMaximum).replies(new Replies());
 	}
 
 	@BeforeEach

@@ -12,11 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
-import org.springframework.util.FileSystemUtils;
-
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -25,11 +21,15 @@ import io.gobridge.mqtt.route.RouteConfiguration;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.inbound.RouterFixture;
-import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.InboundFlow;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.util.FileSystemUtils;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
@@ -68,14 +68,8 @@ public abstract class InboxRouterFixture extends RouterFixture {
 	private int copies;
 
 	@Override
-	public RouterContext context(AckOrder order, int receiveMaximum) {
-		RouterContext context = super.context(order, receiveMaximum);
-		RouterSettings plain = context.settings();
-		return new RouterContext(
-				new RouterSettings(plain.session(), true, receiveMaximum, plain.maxHeldBytes(), order,
-						plain.onFailure(), GRACE, plain.retry(), plain.maxRedeliveries(), plain.stuckAfter(), false,
-						false, plain.memory(), inboxSettings(), plain.outages()),
-				context.ports(), context.statistics(), this.loop, this.clock);
+	public TestRouter builder(int receiveMaximum) {
+		return super.builder(receiveMaximum).durable(true).inbox(inboxSettings());
 	}
 
 	RouterSettings.Inbox inboxSettings() {

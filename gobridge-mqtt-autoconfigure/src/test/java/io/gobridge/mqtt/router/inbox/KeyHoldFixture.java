@@ -6,16 +6,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouteBacklog;
-import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 
 import org.springframework.test.util.ReflectionTestUtils;
@@ -47,20 +45,16 @@ abstract class KeyHoldFixture extends InboxRouterFixture {
 	boolean isolate = true;
 
 	@Override
-	public RouterContext context(AckOrder order, int receiveMaximum) {
-		RouterContext context = super.context(order, receiveMaximum);
+	public TestRouter builder(int receiveMaximum) {
 		if (this.sessions == 0) {
 			// A superclass's constructor is calling, so the fields of this class are not
 			// set yet.
-			return context;
+			return super.builder(receiveMaximum);
 		}
-		RouterSettings plain = context.settings();
-		return new RouterContext(
-				new RouterSettings(plain.session(), true, this.window, plain.maxHeldBytes(), order, OnFailure.DROP,
-						GRACE, plain.retry(), Integer.MAX_VALUE, plain.stuckAfter(), false, false,
-						new InboundMemory(this.sessions),
-						new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate, false), plain.outages()),
-				context.ports(), context.statistics(), this.loop, this.clock);
+		return super.builder(receiveMaximum).receiveMaximum(this.window)
+			.maxRedeliveries(Integer.MAX_VALUE)
+			.memory(new InboundMemory(this.sessions))
+			.inbox(new RouterSettings.Inbox(true, maxSize(), false, 1, this.isolate, false));
 	}
 
 	/**

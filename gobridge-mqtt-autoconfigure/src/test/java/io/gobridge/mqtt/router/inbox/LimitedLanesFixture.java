@@ -6,15 +6,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.model.SteppedThreads;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.router.AckOrder;
-import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.lane.LaneTurns;
-import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.junit.jupiter.api.AfterEach;
 
@@ -50,13 +47,11 @@ abstract class LimitedLanesFixture extends InboxRouterFixture {
 	}
 
 	@Override
-	public Router router(AckOrder order, int receiveMaximum) {
-		RouterContext context = context(order, receiveMaximum);
+	public TestRouter builder(int receiveMaximum) {
 		LaneTurns turns = new LaneTurns(this.limit, this.clock,
 				(check) -> this.loop.schedule(check, Duration.ofSeconds(1)));
-		return new Router(context.settings(),
-				new LaneSettings(this::execute, receiveMaximum, 4, 1, turns.newShare("test")), this.loop,
-				new WaitingClock(), context.ports(), Losses.unobserved(), false);
+		return super.builder(receiveMaximum).clock(new WaitingClock())
+			.lanes(new LaneSettings(this::execute, receiveMaximum, 4, 1, turns.newShare("test")));
 	}
 
 	private void execute(Runnable task) {
