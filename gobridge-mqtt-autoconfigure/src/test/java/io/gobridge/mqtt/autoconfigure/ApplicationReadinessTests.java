@@ -1,17 +1,12 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
@@ -33,22 +28,14 @@ class ApplicationReadinessTests {
 
 	@Test
 	void anApplicationOfSpringBootIsReadyBehindItsRunners() {
-		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
-			.web(WebApplicationType.NONE)
+		try (RunningApplication application = TestApplication.of(TestApplication.Starter.class, First.class)
 			.properties("spring.application.name=ready", "gobridge.mqtt.url=mqtt://127.0.0.1:1",
 					"gobridge.mqtt.session.mode=ephemeral")
-			.run()) {
-			assertThat(context.getBean(First.class).readyBefore).isFalse();
-			assertThat(context.getBean(SessionEngines.class).all()).hasSize(1)
+			.start()) {
+			assertThat(application.bean(First.class).readyBefore).isFalse();
+			assertThat(application.bean(SessionEngines.class).all()).hasSize(1)
 				.allMatch((engine) -> engine.reconciler().isApplicationReady());
 		}
-	}
-
-	@SpringBootConfiguration(proxyBeanMethods = false)
-	@ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
-	@Import(First.class)
-	static class Application {
-
 	}
 
 	/** Before all other listeners, and behind the runners. */

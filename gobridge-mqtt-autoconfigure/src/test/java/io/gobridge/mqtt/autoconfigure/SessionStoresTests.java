@@ -17,6 +17,7 @@ import io.gobridge.mqtt.engine.DeadLetterStorage;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
@@ -63,7 +64,7 @@ class SessionStoresTests {
 			assertThat(engine(context.getBean(SessionEngines.class)).parts().ledger()).isNotNull();
 			assertHeld(path);
 		});
-		try (ChildProcess next = ChildProcess.start(StoreHolder.class, path.toString())) {
+		try (ChildProcess next = new ChildJvm().start(StoreHolder.class, path.toString())) {
 			assertThat(next.line()).isEqualTo("open");
 		}
 	}
@@ -101,7 +102,7 @@ class SessionStoresTests {
 			assertThat(first.getBean(SessionStores.class).deadLetters().get(0).count()).isZero();
 			assertHeld(path);
 		});
-		try (ChildProcess next = ChildProcess.start(StoreHolder.class, path.toString())) {
+		try (ChildProcess next = new ChildJvm().start(StoreHolder.class, path.toString())) {
 			assertThat(next.line()).isEqualTo("open");
 		}
 	}
@@ -113,7 +114,7 @@ class SessionStoresTests {
 			.withPropertyValues("gobridge.mqtt.session.fail-fast=true", "gobridge.mqtt.session.connect-timeout=200ms")
 			.run((context) -> assertThat(context).hasFailed());
 		assertThat(path.resolve("gobridge.store")).exists();
-		try (ChildProcess next = ChildProcess.start(StoreHolder.class, path.toString())) {
+		try (ChildProcess next = new ChildJvm().start(StoreHolder.class, path.toString())) {
 			assertThat(next.line()).isEqualTo("open");
 		}
 	}
@@ -121,7 +122,7 @@ class SessionStoresTests {
 	@Test
 	void explainsAStoreThatAnotherProcessHas() {
 		Path path = path("store");
-		try (ChildProcess holder = ChildProcess.start(StoreHolder.class, path.toString())) {
+		try (ChildProcess holder = new ChildJvm().start(StoreHolder.class, path.toString())) {
 			assertThat(holder.line()).isEqualTo("open");
 			runner(path).run((context) -> assertAnalysis(context.getStartupFailure(),
 					path + " is in use by process " + holder.pid(), "gobridge.mqtt.store.path"));
@@ -244,8 +245,8 @@ class SessionStoresTests {
 	 * Another process does not get the store.
 	 */
 	private static void assertHeld(Path path) {
-		try (ChildProcess other = ChildProcess.start(List.of("sh", "-c", "exec 2>/dev/null; exec \"$@\"", "quietly"),
-				System.getProperty("java.class.path"), StoreHolder.class, path.toString())) {
+		try (ChildProcess other = new ChildJvm().log(path.resolveSibling("refused.log"))
+			.start(StoreHolder.class, path.toString())) {
 			assertThat(other.line()).isNull();
 		}
 	}

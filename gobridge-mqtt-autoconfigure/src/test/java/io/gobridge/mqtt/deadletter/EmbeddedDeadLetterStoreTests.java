@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreException;
@@ -102,7 +103,7 @@ class EmbeddedDeadLetterStoreTests extends DeadLetterStoreContractTests {
 	void whatWasWrittenSurvivesAKill() {
 		embedded().close();
 		Path directory = embedded().directory();
-		try (ChildProcess writer = ChildProcess.start(Writer.class, directory.toString())) {
+		try (ChildProcess writer = new ChildJvm().start(Writer.class, directory.toString())) {
 			int acknowledged = 0;
 			while (acknowledged < 200) {
 				acknowledged = Integer.parseInt(String.valueOf(writer.line()));

@@ -1,20 +1,23 @@
 package io.gobridge.mqtt.deadletter;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.FixedSessions;
+import io.gobridge.mqtt.harness.ChildJvm;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -42,18 +45,10 @@ class LargeStoredMessagesTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "retries", "redrive" })
-	void fitIntoASmallHeap(String work) throws Exception {
-		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-				"-Xmx128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-cp",
-				System.getProperty("java.class.path"), getClass().getName(), work, this.folder.toString())
-			.redirectErrorStream(true)
-			.start();
-		try {
-			assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-				.contains("handled " + COUNT);
-		}
-		finally {
-			process.destroyForcibly().waitFor();
+	void fitIntoASmallHeap(String work) {
+		ChildJvm jvm = new ChildJvm().heap("128m").options("-XX:+ExitOnOutOfMemoryError");
+		try (ChildProcess child = jvm.start(getClass(), work, this.folder.toString())) {
+			assertThat(Stream.generate(child::line).takeWhile(Objects::nonNull)).contains("handled " + COUNT);
 		}
 	}
 

@@ -1,25 +1,24 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +65,10 @@ class DeduplicationKillTests {
 
 	private final AtomicInteger sent = new AtomicInteger();
 
-	private final List<String> settings = new ArrayList<>();
+	private final TestApplication application = TestApplication.of(KilledApplication.class,
+			KilledApplication.Routes.class);
+
+	private long duplicates;
 
 	private volatile boolean publishing = true;
 
@@ -96,12 +98,12 @@ class DeduplicationKillTests {
 			this.jdbc = new JdbcTemplate(database.dataSource());
 			this.jdbc
 				.execute("create table handled (id int not null, life int not null); create index on handled (life)");
-			this.settings.addAll(List.of("spring.application.name=meters", "jpa=" + jpa,
+			this.application.properties("spring.application.name=meters", "jpa=" + jpa,
 					"group=" + ((instances > 1) ? "meters" : ""),
 					"spring.datasource.url=" + ((PGSimpleDataSource) database.dataSource()).getUrl(),
 					"spring.datasource.username=app", "gobridge.mqtt.url=" + broker.url(),
 					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.dead-letter.store=jdbc",
-					inbox ? "gobridge.mqtt.inbox.enabled=true" : "gobridge.mqtt.route.on-outage=wait"));
+					inbox ? "gobridge.mqtt.inbox.enabled=true" : "gobridge.mqtt.route.on-outage=wait");
 			IntStream.range(0, instances).forEach(this::start);
 			awaitSubscriptions(publisher);
 			CompletableFuture<Void> load = CompletableFuture.runAsync(() -> publish(publisher),
@@ -113,18 +115,12 @@ class DeduplicationKillTests {
 			await().atMost(PATIENCE)
 				.pollInterval(Duration.ofMillis(200))
 				.untilAsserted(() -> assertThat(count("count(distinct id)", "id > 0")).isEqualTo(this.sent.get()));
-			this.lives.forEach(ChildProcess::kill);
+			IntStream.range(0, instances).forEach(this::kill);
 			int rows = count("count(*)", "id > 0");
 			int deadLetters = this.jdbc.queryForObject("select count(*) from gobridge_dead_letter", Integer.class);
 			System.out.printf(
 					"dedup: jpa=%s inbox=%s instances=%d kills=%d restarts=%d messages=%d rows=%d duplicates=%d deadLetters=%d%n",
-					jpa, inbox, instances, KILLS, RESTARTS, this.sent.get(), rows,
-					this.lives.stream()
-						.map(ChildProcess::lastLine)
-						.filter(Objects::nonNull)
-						.mapToLong(Long::parseLong)
-						.sum(),
-					deadLetters);
+					jpa, inbox, instances, KILLS, RESTARTS, this.sent.get(), rows, this.duplicates, deadLetters);
 			assertThat(rows).isEqualTo(this.sent.get());
 			assertThat(deadLetters).isZero();
 		}
@@ -151,14 +147,11 @@ class DeduplicationKillTests {
 			if (crash) {
 				database.stop();
 			}
-			this.lives.get(this.current.get(instance)).kill();
+			kill(instance);
 			start(instance);
 			if (crash) {
 				// The new process has to start while the database is down.
-				await().atMost(PATIENCE)
-					.pollInterval(Duration.ofMillis(200))
-					.until(() -> Files.readString(log(this.current.get(instance)))
-						.contains("Started KilledApplication"));
+				this.lives.get(this.current.get(instance)).ask("started");
 				database.startAgain();
 			}
 		}
@@ -167,21 +160,16 @@ class DeduplicationKillTests {
 
 	private void start(int instance) {
 		int life = this.lives.size();
-		String[] arguments = Stream
-			.concat(this.settings.stream(),
-					Stream.of("life=" + life, "gobridge.mqtt.client-id=meters-" + instance,
-							"gobridge.mqtt.store.path=" + this.folder.resolve("store-" + instance)))
-			.map("--"::concat)
-			.toArray(String[]::new);
 		this.current.put(instance, life);
-		this.lives.add(ChildProcess.start(List.of(),
-				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
-						System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(log(life).toFile()), KilledApplication.class, arguments));
+		this.lives.add(this.application.properties("life=" + life)
+			.mqtt("client-id=meters-" + instance, "store.path=" + this.folder.resolve("store-" + instance))
+			.fork(new ChildJvm().log(this.folder.resolve("life-" + life + ".log"))));
 	}
 
-	private Path log(int life) {
-		return this.folder.resolve("life-" + life + ".log");
+	private void kill(int instance) {
+		ChildProcess process = this.lives.get(this.current.get(instance));
+		this.duplicates += Long.parseLong(process.ask("duplicates"));
+		process.kill();
 	}
 
 	/**

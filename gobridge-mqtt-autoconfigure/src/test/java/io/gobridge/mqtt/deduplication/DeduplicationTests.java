@@ -8,11 +8,29 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.actuate.MqttMeters;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
+import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.deadletter.DeadLetterFilter;
+import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttBatchException;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.store.DatabaseKind;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -27,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -40,27 +58,6 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-
-import io.gobridge.mqtt.actuate.MqttMeters;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
-import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
-import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.deadletter.DeadLetterCode;
-import io.gobridge.mqtt.deadletter.DeadLetterFilter;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
-import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.deadletter.RedriveResult;
-import io.gobridge.mqtt.publish.MqttTemplate;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.MqttBatchException;
-import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
-import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,7 +77,7 @@ class DeduplicationTests {
 
 	private static MosquittoBroker broker;
 
-	private static AnnotationConfigApplicationContext context;
+	private static ConfigurableApplicationContext context;
 
 	private static JdbcTemplate jdbc;
 
@@ -115,18 +112,25 @@ class DeduplicationTests {
 		jdbc.execute("create table reading (amount int)");
 		jdbc.execute("create table device (id int primary key)");
 		jdbc.execute("insert into device values (1)");
-		context = new AnnotationConfigApplicationContext();
-		TestPropertyValues
-			.of(Stream.of("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
+		context = TestApplication
+			.of(ReadingRoutes.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
+					GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class)
+			.mqtt("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
 					"ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
 					"route.retry.initial-interval=1ms", "route.retry.max-retries=1",
 					"route.retry-later.initial-interval=20ms")
-				.map("gobridge.mqtt."::concat))
-			.and("spring.application.name=meters")
-			.applyTo(context);
-		context.registerBean(HikariDataSource.class, () -> pool);
+			.properties("spring.application.name=meters")
+			.beans((beans) -> register(beans, pool, jpa))
+			.start()
+			.awaitActive()
+			.context();
+		context.getBean(MqttMeters.class).bindTo(context.getBean(SimpleMeterRegistry.class));
+	}
+
+	private static void register(GenericApplicationContext beans, HikariDataSource pool, boolean jpa) {
+		beans.registerBean(HikariDataSource.class, () -> pool);
 		if (jpa) {
-			context.registerBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, () -> {
+			beans.registerBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, () -> {
 				LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
 				factory.setDataSource(pool);
 				factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -134,14 +138,9 @@ class DeduplicationTests {
 				return factory;
 			});
 		}
-		context.registerBean(PlatformTransactionManager.class,
+		beans.registerBean(PlatformTransactionManager.class,
 				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool));
-		context.registerBean(SimpleMeterRegistry.class);
-		context.register(ReadingRoutes.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
-				GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class);
-		context.refresh();
-		context.getBean(MqttMeters.class).bindTo(context.getBean(SimpleMeterRegistry.class));
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		beans.registerBean(SimpleMeterRegistry.class);
 	}
 
 	@AfterParameterizedClassInvocation

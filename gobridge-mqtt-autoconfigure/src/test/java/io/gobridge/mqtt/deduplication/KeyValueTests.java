@@ -4,26 +4,23 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Map;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.JsonNode;
-
-import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttDeduplicationException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -37,30 +34,20 @@ class KeyValueTests {
 	private static final Map<String, Class<?>> TYPES = Map.of("bytes", byte[].class, "text", String.class, "map",
 			Map.class, "tree", JsonNode.class, "double", Rounded.class, "decimal", Exact.class, "instant", Timed.class);
 
-	private static final AnnotationConfigApplicationContext CONTEXT = new AnnotationConfigApplicationContext();
+	@AutoClose
+	private static final ConfigurableApplicationContext CONTEXT = TestApplication
+		.of(JacksonAutoConfiguration.class, TestApplication.Starter.class)
+		.properties("spring.application.name=meters")
+		.mqtt("url=mqtt://127.0.0.1:" + Ports.free(), "auto-startup=false")
+		.bean(JdbcTransactionManager.class, new JdbcTransactionManager(DatabaseKind.H2.createEmpty()))
+		.start()
+		.context();
 
 	private static int count;
 
 	private final KeyedRoutes routes = new KeyedRoutes(CONTEXT);
 
 	private final String id = "route" + count++;
-
-	@BeforeAll
-	static void start() {
-		TestPropertyValues
-			.of("spring.application.name=meters", "gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(),
-					"gobridge.mqtt.auto-startup=false")
-			.applyTo(CONTEXT);
-		CONTEXT.registerBean(JdbcTransactionManager.class,
-				() -> new JdbcTransactionManager(DatabaseKind.H2.createEmpty()));
-		CONTEXT.register(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class);
-		CONTEXT.refresh();
-	}
-
-	@AfterAll
-	static void stop() {
-		CONTEXT.close();
-	}
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """

@@ -1,23 +1,24 @@
 package io.gobridge.mqtt.deduplication;
 
-import java.io.PrintStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRoute;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -30,33 +31,18 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.MqttRoute;
-
 /**
  * The process of {@link DeduplicationKillTests}: a route for single messages and one for
- * batches, each with a plain insert. Prints how many duplicates it has settled.
+ * batches, each with a plain insert. Answers how many duplicates it has settled.
  */
 @ImportAutoConfiguration({ JacksonAutoConfiguration.class, DataSourceAutoConfiguration.class,
 		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
-class KilledApplication {
+class KilledApplication implements ChildApplication.Answers {
 
-	public static void main(String... arguments) {
-		PrintStream counts = System.out;
-		System.setOut(System.err);
-		DefaultMqttRouteRegistry routes = new SpringApplicationBuilder(KilledApplication.class, Routes.class)
-			.web(WebApplicationType.NONE)
-			.run(arguments)
-			.getBean(DefaultMqttRouteRegistry.class);
-		for (long printed = 0;; LockSupport.parkNanos(Duration.ofMillis(50).toNanos())) {
-			long duplicates = routes.find("single").duplicates() + routes.find("batch").duplicates();
-			if (duplicates != printed) {
-				counts.println(duplicates);
-				printed = duplicates;
-			}
-		}
+	@Override
+	public Object answer(RunningApplication application, String question) {
+		DefaultMqttRouteRegistry routes = application.bean(DefaultMqttRouteRegistry.class);
+		return routes.find("single").duplicates() + routes.find("batch").duplicates();
 	}
 
 	@Bean

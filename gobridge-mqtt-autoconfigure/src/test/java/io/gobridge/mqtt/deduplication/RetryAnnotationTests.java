@@ -79,8 +79,8 @@ class RetryAnnotationTests {
 			CapturedOutput output) {
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				SharingApplication application = new SharingApplication(broker, DatabaseKind.POSTGRESQL.createEmpty(),
-						false, (context) -> context.register(Retries.class, Flaky.class), "preset=resilient",
-						"store.path=" + folder)) {
+						false, (context) -> List.of(Retries.class, Flaky.class).forEach(context::registerBean),
+						"preset=resilient", "store.path=" + folder)) {
 			MqttRouteDefinitionBuilder route = MqttRouteDefinition.builder("devices")
 				.topic("devices/+")
 				.handler(application.context.getBean(Flaky.class), method);

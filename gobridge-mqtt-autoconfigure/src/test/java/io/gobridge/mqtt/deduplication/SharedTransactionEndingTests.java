@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -70,7 +70,7 @@ class SharedTransactionEndingTests {
 	@AutoClose
 	private @Nullable TcpTap tap;
 
-	private Consumer<AnnotationConfigApplicationContext> beans = (context) -> {
+	private Consumer<GenericApplicationContext> beans = (context) -> {
 	};
 
 	@TempDir

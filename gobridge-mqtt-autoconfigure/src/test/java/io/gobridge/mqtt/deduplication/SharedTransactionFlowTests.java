@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -62,7 +62,7 @@ class SharedTransactionFlowTests {
 
 	private DatabaseKind kind = DatabaseKind.H2;
 
-	private Consumer<AnnotationConfigApplicationContext> beans = (context) -> {
+	private Consumer<GenericApplicationContext> beans = (context) -> {
 	};
 
 	@TempDir

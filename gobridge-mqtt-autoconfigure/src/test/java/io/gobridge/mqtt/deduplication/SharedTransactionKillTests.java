@@ -10,7 +10,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -19,7 +18,9 @@ import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
@@ -32,9 +33,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
@@ -70,7 +69,7 @@ class SharedTransactionKillTests {
 
 	private volatile boolean publishing = true;
 
-	private List<String> settings;
+	private final TestApplication application = TestApplication.of(Application.class);
 
 	private JdbcTemplate jdbc;
 
@@ -87,7 +86,7 @@ class SharedTransactionKillTests {
 			this.jdbc = new JdbcTemplate(database.dataSource());
 			this.jdbc.execute("create table stored (id int, life int, tx bigint); create index on stored (life)");
 			// The retry interval is 1 ms only to keep the test short.
-			this.settings = List.of("spring.application.name=meters", "spring.datasource.username=app",
+			this.application.properties("spring.application.name=meters", "spring.datasource.username=app",
 					"spring.datasource.url=" + ((PGSimpleDataSource) database.dataSource()).getUrl(),
 					"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.client-id=meters",
 					"gobridge.mqtt.store.path=" + this.folder.resolve("store"), "gobridge.mqtt.inbox.enabled=true",
@@ -151,14 +150,8 @@ class SharedTransactionKillTests {
 
 	private void start() {
 		int life = this.lives.size();
-		String[] arguments = Stream.concat(this.settings.stream(), Stream.of("life=" + life))
-			.map("--"::concat)
-			.toArray(String[]::new);
-		this.lives.add(ChildProcess.start(List.of(),
-				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-cp",
-						System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(this.folder.resolve("life-" + life + ".log").toFile()), Application.class,
-				arguments));
+		this.lives.add(this.application.properties("life=" + life)
+			.fork(new ChildJvm().log(this.folder.resolve("life-" + life + ".log"))));
 	}
 
 	/**
@@ -216,14 +209,6 @@ class SharedTransactionKillTests {
 		Application(DataSource dataSource, Environment environment) {
 			this.jdbc = new JdbcTemplate(dataSource);
 			this.life = environment.getRequiredProperty("life", Integer.class);
-		}
-
-		public static void main(String... arguments) {
-			System.setOut(System.err);
-			new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(arguments);
-			while (true) {
-				LockSupport.park();
-			}
 		}
 
 		static boolean isBad(int id) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -70,7 +70,7 @@ class SharedTransactionSettingsTests {
 
 	private DataSource database = DatabaseKind.H2.createEmpty();
 
-	private Consumer<AnnotationConfigApplicationContext> beans = (context) -> {
+	private Consumer<GenericApplicationContext> beans = (context) -> {
 	};
 
 	@TempDir

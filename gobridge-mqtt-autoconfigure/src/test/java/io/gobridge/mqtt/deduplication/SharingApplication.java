@@ -13,7 +13,6 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -26,6 +25,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
@@ -33,8 +33,6 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.RouteActivity;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.SteppedClock;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -42,8 +40,9 @@ import jakarta.persistence.EntityManagerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.messaging.handler.annotation.SendTo;
@@ -68,7 +67,7 @@ final class SharingApplication implements AutoCloseable {
 
 	final SteppedClock clock = new SteppedClock();
 
-	final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+	final ConfigurableApplicationContext context;
 
 	final JdbcTemplate jdbc;
 
@@ -87,41 +86,46 @@ final class SharingApplication implements AutoCloseable {
 	};
 
 	SharingApplication(MosquittoBroker broker, DataSource database, boolean jpa,
-			Consumer<AnnotationConfigApplicationContext> beans, String... settings) {
+			Consumer<GenericApplicationContext> beans, String... settings) {
 		HikariDataSource pool = (database instanceof HikariDataSource given) ? given : pooled(database);
 		this.jdbc = new JdbcTemplate(pool);
 		this.jdbc.execute("create table handled (id int, life int)");
-		TestPropertyValues.of(Stream
-			.concat(Stream.of("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
+		this.context = TestApplication
+			.of(Transactions.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
+					GoBridgeMqttAutoConfiguration.class)
+			.properties("spring.application.name=meters")
+			.mqtt("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "jdbc.initialize-schema=always",
 					"ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=jdbc",
-					"route.retry.initial-interval=1ms", "route.retry.max-retries=1"), Stream.of(settings))
-			.map("gobridge.mqtt."::concat)).and("spring.application.name=meters").applyTo(this.context);
-		this.context.registerBean(HikariDataSource.class, () -> pool);
-		if (jpa) {
-			this.context.registerBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class,
-					() -> entityManagerFactory(pool));
-		}
-		this.context.registerBean(PlatformTransactionManager.class,
-				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool));
-		this.context.registerBean(JdbcDeduplication.class,
-				() -> new JdbcDeduplication(this.context.getBeanFactory(), "meters", (session) -> Duration.ofDays(7),
-						(session) -> DeduplicationKeys.DIGEST, (session) -> idleTimeout(), (connection) -> true,
-						this.clock, () -> null),
-				(definition) -> definition.setPrimary(true));
-		this.context.registerBean(Routes.class,
-				() -> new Routes(this, this.context.getBeanProvider(EntityManagerFactory.class)));
-		beans.accept(this.context);
-		this.context.register(Transactions.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
-				GoBridgeMqttAutoConfiguration.class);
-		this.context.refresh();
-		await().until(() -> this.context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					"route.retry.initial-interval=1ms", "route.retry.max-retries=1")
+			.mqtt(settings)
+			.beans((context) -> register(context, pool, jpa))
+			.beans(beans)
+			.start()
+			.awaitActive()
+			.context();
 		this.peer = TestClient.connect(broker.port());
 		this.peer.subscribe("stored", 1);
 	}
 
-	private Duration idleTimeout() {
-		return DurationStyle.detectAndParse(
-				this.context.getEnvironment().getProperty("gobridge.mqtt.route.transaction-idle-timeout", "0s"));
+	private void register(GenericApplicationContext context, HikariDataSource pool, boolean jpa) {
+		context.registerBean(HikariDataSource.class, () -> pool);
+		if (jpa) {
+			context.registerBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class,
+					() -> entityManagerFactory(pool));
+		}
+		context.registerBean(PlatformTransactionManager.class,
+				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool));
+		context.registerBean(JdbcDeduplication.class,
+				() -> new JdbcDeduplication(context.getBeanFactory(), "meters", (session) -> Duration.ofDays(7),
+						(session) -> DeduplicationKeys.DIGEST, (session) -> idleTimeout(context.getEnvironment()),
+						(connection) -> true, this.clock, () -> null),
+				(definition) -> definition.setPrimary(true));
+		context.registerBean(Routes.class, () -> new Routes(this, context.getBeanProvider(EntityManagerFactory.class)));
+	}
+
+	private static Duration idleTimeout(Environment environment) {
+		return DurationStyle
+			.detectAndParse(environment.getProperty("gobridge.mqtt.route.transaction-idle-timeout", "0s"));
 	}
 
 	static HikariDataSource pooled(DataSource database) {

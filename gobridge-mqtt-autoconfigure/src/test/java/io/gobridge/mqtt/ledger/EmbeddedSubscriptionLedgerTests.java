@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreException;
@@ -60,7 +61,7 @@ class EmbeddedSubscriptionLedgerTests extends SubscriptionLedgerContractTests {
 	void aProcessThatIsKilledLeavesWhatWasRememberedAndForgottenAsAWhole() {
 		store().close();
 		Path directory = store().directory();
-		try (ChildProcess writer = ChildProcess.start(Writer.class, directory.toString())) {
+		try (ChildProcess writer = new ChildJvm().start(Writer.class, directory.toString())) {
 			int acknowledged = 0;
 			for (int i = 0; i < 30; i++) {
 				acknowledged = Integer.parseInt(String.valueOf(writer.line()));

@@ -6,29 +6,27 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.ParameterizedTypeReference;
 
 /** An application that never connects: the test calls the handlers of its routes. */
 final class PayloadApplication implements AutoCloseable {
 
-	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+	private final ConfigurableApplicationContext context;
 
 	private int routes;
 
 	PayloadApplication(List<Class<?>> configurations, String... properties) {
-		TestPropertyValues
-			.of("gobridge.mqtt.url=mqtt://127.0.0.1:1", "gobridge.mqtt.session.mode=ephemeral",
-					"gobridge.mqtt.auto-startup=false")
-			.and(properties)
-			.applyTo(this.context);
-		configurations.forEach(this.context::register);
-		this.context.register(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class);
-		this.context.refresh();
+		this.context = TestApplication.of(configurations.toArray(Class<?>[]::new))
+			.sources(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class)
+			.mqtt("url=mqtt://127.0.0.1:1", "session.mode=ephemeral", "auto-startup=false")
+			.properties(properties)
+			.start()
+			.context();
 	}
 
 	/** Registers a route on {@code dev/{id}/state}. */

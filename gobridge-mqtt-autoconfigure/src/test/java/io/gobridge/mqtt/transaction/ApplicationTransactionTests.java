@@ -13,7 +13,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
@@ -23,6 +22,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.publish.DurablePublish;
@@ -31,8 +31,6 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -51,8 +49,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -95,7 +93,7 @@ class ApplicationTransactionTests {
 
 	private static TestClient peer;
 
-	private static AnnotationConfigApplicationContext context;
+	private static ConfigurableApplicationContext context;
 
 	private static JdbcTemplate jdbc;
 
@@ -134,20 +132,26 @@ class ApplicationTransactionTests {
 		pool.setDataSource(database.dataSource());
 		pool.setAutoCommit(autoCommit);
 		jdbc = new JdbcTemplate(pool);
-		context = new AnnotationConfigApplicationContext();
-		TestPropertyValues
-			.of(Stream.of("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "ledger.store=jdbc",
+		context = TestApplication
+			.of(TransactionalRoutes.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
+					GoBridgeMqttAutoConfiguration.class)
+			.mqtt("url=" + broker.url(), "client-id=" + UUID.randomUUID(), "ledger.store=jdbc",
 					"dead-letter.store=jdbc", "publish.outbox.store=jdbc", "publish.outbox.name=" + UUID.randomUUID(),
 					"route.retry.initial-interval=1ms", "routes.waiting.retry.max-retries=1000000",
 					"routes.waiting.retry.not-retryable=java.lang.Exception",
 					"routes.waiting.retry.retryable=org.springframework.transaction.CannotCreateTransactionException,"
 							+ "org.springframework.dao.DataAccessResourceFailureException,"
 							+ "org.springframework.dao.TransientDataAccessException")
-				.map("gobridge.mqtt."::concat))
-			.applyTo(context);
-		context.registerBean(HikariDataSource.class, () -> pool);
+			.beans((beans) -> register(beans, pool, jpa))
+			.start()
+			.awaitActive()
+			.context();
+	}
+
+	private static void register(GenericApplicationContext beans, HikariDataSource pool, boolean jpa) {
+		beans.registerBean(HikariDataSource.class, () -> pool);
 		if (jpa) {
-			context.registerBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, () -> {
+			beans.registerBean("entityManagerFactory", LocalContainerEntityManagerFactoryBean.class, () -> {
 				LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
 				factory.setDataSource(pool);
 				factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -155,14 +159,10 @@ class ApplicationTransactionTests {
 				return factory;
 			});
 		}
-		context.registerBean(PlatformTransactionManager.class,
+		beans.registerBean(PlatformTransactionManager.class,
 				() -> jpa ? new JpaTransactionManager() : new JdbcTransactionManager(pool),
 				(definition) -> definition.setPrimary(true));
-		context.registerBean(OtherTransactionManager.class);
-		context.register(TransactionalRoutes.class, JacksonAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
-				GoBridgeMqttAutoConfiguration.class);
-		context.refresh();
-		eventually(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		beans.registerBean(OtherTransactionManager.class);
 	}
 
 	@AfterParameterizedClassInvocation

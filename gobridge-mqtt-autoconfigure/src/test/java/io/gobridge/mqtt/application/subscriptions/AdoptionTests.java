@@ -18,6 +18,7 @@ import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TcpTap.Direction;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -34,13 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -294,16 +292,15 @@ class AdoptionTests {
 
 	private void start(String... keys) {
 		// The short grace period makes orphans appear soon.
-		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+		this.context = TestApplication.of(Application.class)
 			.properties("spring.application.name=fleet", "gobridge.mqtt.preset=" + this.preset,
 					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.router.unmatched-grace=1s")
-			.initializers((GenericApplicationContext beans) -> {
-				beans.registerBean(MqttTopologyProvider.class, () -> (topology) -> this.answer.provide(topology));
-				beans.registerBean(DataSource.class, () -> this.database);
-			})
-			.run(Stream.concat(Stream.of("store.path=" + this.store), Stream.of(keys))
-				.map((key) -> "--gobridge.mqtt." + key)
-				.toArray(String[]::new));
+			.mqtt("store.path=" + this.store)
+			.mqtt(keys)
+			.bean(MqttTopologyProvider.class, (topology) -> this.answer.provide(topology))
+			.bean(DataSource.class, this.database)
+			.start()
+			.context();
 	}
 
 	private SessionSnapshot snapshot(String session) {

@@ -1,9 +1,5 @@
 package io.gobridge.mqtt.application.subscriptions;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +17,9 @@ import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.ChildJvm;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
@@ -40,7 +39,7 @@ final class MigratingProcess implements AutoCloseable {
 
 	private static final String HANDLED = "handled ";
 
-	private final Process process;
+	private final ChildProcess process;
 
 	private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
@@ -50,7 +49,7 @@ final class MigratingProcess implements AutoCloseable {
 
 	private final Thread reader;
 
-	private MigratingProcess(Process process) {
+	private MigratingProcess(ChildProcess process) {
 		this.process = process;
 		this.reader = new Thread(this::read, "migrating-" + process.pid());
 		this.reader.setDaemon(true);
@@ -62,33 +61,20 @@ final class MigratingProcess implements AutoCloseable {
 	 * @param haltAt the number of the moment at which it stands still, 0 for none
 	 */
 	static MigratingProcess start(String url, String clientId, String prefix, Path store, int haltAt, Path log) {
-		String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-		try {
-			return new MigratingProcess(new ProcessBuilder(java, "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Xshare:auto",
-					"-XX:-UsePerfData", "-cp", System.getProperty("java.class.path"), MigratingProcess.class.getName(),
-					url, clientId, prefix, store.toString(), Integer.toString(haltAt))
-				.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-				.start());
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		return new MigratingProcess(new ChildJvm().heap("128m")
+			.log(log)
+			.start(MigratingProcess.class, url, clientId, prefix, store.toString(), Integer.toString(haltAt)));
 	}
 
 	private void read() {
-		try (BufferedReader output = this.process.inputReader(StandardCharsets.UTF_8)) {
-			for (String line = output.readLine(); line != null; line = output.readLine()) {
-				this.lines.add(line);
-				if (line.startsWith("halt ")) {
-					this.halted.complete(line);
-				}
-				else if ("converged".equals(line)) {
-					this.converged.complete(null);
-				}
+		for (String line = this.process.line(); line != null; line = this.process.line()) {
+			this.lines.add(line);
+			if (line.startsWith("halt ")) {
+				this.halted.complete(line);
 			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
+			else if ("converged".equals(line)) {
+				this.converged.complete(null);
+			}
 		}
 	}
 
@@ -115,9 +101,7 @@ final class MigratingProcess implements AutoCloseable {
 
 	/** SIGKILL. What it has said is there afterwards. */
 	void kill() {
-		// Not through the process, which would throw away what it has said.
-		this.process.toHandle().destroyForcibly();
-		this.process.onExit().join();
+		this.process.kill();
 		try {
 			this.reader.join(Duration.ofSeconds(10).toMillis());
 		}
@@ -138,33 +122,27 @@ final class MigratingProcess implements AutoCloseable {
 	 */
 	@SuppressWarnings("resource")
 	public static void main(String... args) {
-		PrintStream tell = System.out;
 		// The log has nothing to do with what is told.
 		System.setOut(System.err);
 		String prefix = args[2];
-		Moments moments = new Moments(Integer.parseInt(args[4]), tell);
-		Telling handler = new Telling(tell);
+		Moments moments = new Moments(Integer.parseInt(args[4]));
 		Installation installation = Installation.version(args[0], args[1], Path.of(args[3]))
-			.routes(Installation.route(prefix + "a/#", handler::handle),
-					Installation.route(prefix + "d/#", handler::handle))
+			.routes(Installation.route(prefix + "a/#", MigratingProcess::handle),
+					Installation.route(prefix + "d/#", MigratingProcess::handle))
 			.decorated((ledger) -> new HaltingLedger(ledger, moments),
 					(letters) -> new HaltingDeadLetters(letters, moments))
 			.build();
 		installation.start();
 		installation.awaitLedger(prefix + "a/#", prefix + "d/#");
-		tell.println("converged");
+		ChildApplication.tell("converged");
 		while (true) {
 			// Until it is killed.
 			LockSupport.park();
 		}
 	}
 
-	private record Telling(PrintStream tell) {
-
-		void handle(MqttDelivery delivery) {
-			this.tell.println(HANDLED + new String(delivery.payload(), StandardCharsets.UTF_8));
-		}
-
+	private static void handle(MqttDelivery delivery) {
+		ChildApplication.tell(HANDLED + new String(delivery.payload(), StandardCharsets.UTF_8));
 	}
 
 	/**
@@ -174,13 +152,10 @@ final class MigratingProcess implements AutoCloseable {
 
 		private final int haltAt;
 
-		private final PrintStream tell;
-
 		private final AtomicInteger count = new AtomicInteger();
 
-		Moments(int haltAt, PrintStream tell) {
+		Moments(int haltAt) {
 			this.haltAt = haltAt;
-			this.tell = tell;
 		}
 
 		<T> CompletableFuture<T> around(String what, Supplier<CompletableFuture<T>> call) {
@@ -193,7 +168,7 @@ final class MigratingProcess implements AutoCloseable {
 
 		private void pass(String moment) {
 			if (this.count.incrementAndGet() == this.haltAt) {
-				this.tell.println("halt " + moment);
+				ChildApplication.tell("halt " + moment);
 				while (true) {
 					// Until the process is killed.
 					LockSupport.park();

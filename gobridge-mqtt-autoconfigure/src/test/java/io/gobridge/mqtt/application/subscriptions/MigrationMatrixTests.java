@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import io.gobridge.mqtt.application.subscriptions.MigratedSite.Boundary;
+import io.gobridge.mqtt.application.subscriptions.InterruptedMigration.Boundary;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -73,23 +73,23 @@ class MigrationMatrixTests {
 	}
 
 	private void killedInARow(int port) throws IOException {
-		try (MigratedSite site = new MigratedSite(port, "row", this.folder);
+		try (InterruptedMigration migration = new InterruptedMigration(port, "row", this.folder);
 				TestClient publisher = TestClient.connect(port)) {
-			site.leaveBehind(publisher);
+			migration.leaveBehind(publisher);
 			// SUBSCRIBE, UNSUBACK, the end of the first connection, a dead letter that is
 			// written and not acknowledged, forgotten and not known.
-			killed(site, publisher, Boundary.PACKET, 3);
-			killed(site, publisher, Boundary.PACKET, 8);
-			killed(site, publisher, Boundary.STORE, 6);
-			site.converge();
-			site.verify(publisher);
+			killed(migration, publisher, Boundary.PACKET, 3);
+			killed(migration, publisher, Boundary.PACKET, 8);
+			killed(migration, publisher, Boundary.STORE, 6);
+			migration.converge();
+			migration.verify(publisher);
 		}
 		complained();
 	}
 
-	private static void killed(MigratedSite site, TestClient publisher, Boundary boundary, int n) {
-		assertThat(site.liveUntil(boundary, n)).isNotNull();
-		site.publishMeanwhile(publisher);
+	private static void killed(InterruptedMigration migration, TestClient publisher, Boundary boundary, int n) {
+		assertThat(migration.liveUntil(boundary, n)).isNotNull();
+		migration.publishMeanwhile(publisher);
 	}
 
 	private void killedAtEachStep(String broker, int port) throws IOException {
@@ -99,18 +99,18 @@ class MigrationMatrixTests {
 		for (Boundary boundary : Boundary.values()) {
 			boolean reached = true;
 			for (int n = 1; reached; n++) {
-				try (MigratedSite site = new MigratedSite(port, boundary + "-" + n, this.folder);
+				try (InterruptedMigration migration = new InterruptedMigration(port, boundary + "-" + n, this.folder);
 						TestClient publisher = TestClient.connect(port)) {
-					site.leaveBehind(publisher);
-					String where = site.liveUntil(boundary, n);
+					migration.leaveBehind(publisher);
+					String where = migration.liveUntil(boundary, n);
 					reached = where != null;
 					if (reached) {
-						site.publishMeanwhile(publisher);
-						site.converge();
+						migration.publishMeanwhile(publisher);
+						migration.converge();
 						kills.merge(where, 1, Integer::sum);
 						total++;
 					}
-					int letters = site.verify(publisher);
+					int letters = migration.verify(publisher);
 					System.out.printf("matrix: %s, %s %d: %s, %d dead letters%n", broker, boundary, n, where, letters);
 				}
 			}

@@ -41,7 +41,7 @@ import static org.awaitility.Awaitility.await;
  * messages queued, and the lives of the new version that end in the middle of cleaning
  * up. Everything that passes between them and the broker is written down.
  */
-final class MigratedSite implements AutoCloseable {
+final class InterruptedMigration implements AutoCloseable {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -65,7 +65,7 @@ final class MigratedSite implements AutoCloseable {
 	/** By payload, which is different for each message. */
 	private final Map<String, String> topics = new HashMap<>();
 
-	MigratedSite(int port, String clientId, Path folder) {
+	InterruptedMigration(int port, String clientId, Path folder) {
 		this.port = port;
 		this.clientId = clientId;
 		this.prefix = clientId + "/";
@@ -242,9 +242,9 @@ final class MigratedSite implements AutoCloseable {
 		publish(publisher, "d/1", "d-marker");
 		await().atMost(PATIENCE)
 			.untilAsserted(() -> assertThat(handled())
-				.containsAll(this.topics.keySet().stream().filter(MigratedSite::isWanted).toList()));
+				.containsAll(this.topics.keySet().stream().filter(InterruptedMigration::isWanted).toList()));
 		this.lives.forEach(MigratingProcess::kill);
-		assertThat(handled()).allMatch(MigratedSite::isWanted);
+		assertThat(handled()).allMatch(InterruptedMigration::isWanted);
 		assertThat(this.tap.delivered()).contains("b-pinned-0", "b-pinned-1").doesNotContain("b-marker", "c-marker");
 		try (EmbeddedStore files = new EmbeddedStore(this.store)) {
 			assertThat(new EmbeddedSubscriptionLedger(files).read(LedgerIdentity.of(this.tap.url(), this.clientId))
