@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,11 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 		}
 		while (!this.runnable.isEmpty() || this.probeThreads.runOne());
 		this.unsynced = 0;
+	}
+
+	@Override
+	protected boolean skipsSyncs() {
+		return true;
 	}
 
 	@Override
@@ -277,8 +283,11 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 			assertThat(this.stored.getOrDefault(device, List.of())).as("readings of device %d", device)
 				.isEqualTo(numbers.stream().filter((number) -> !isBad.test(new Reading(device, number))).toList());
 		});
-		assertThat(this.letters.stream().map((letter) -> Reading.of(letter.delivery())))
-			.containsExactlyInAnyOrderElementsOf(bad);
+		// Sorted, because a comparison in any order takes quadratic time.
+		Comparator<Reading> order = Comparator.comparingInt(Reading::device).thenComparingInt(Reading::number);
+		bad.sort(order);
+		assertThat(this.letters.stream().map((letter) -> Reading.of(letter.delivery())).sorted(order).toList())
+			.isEqualTo(bad);
 	}
 
 	boolean isDegraded() {

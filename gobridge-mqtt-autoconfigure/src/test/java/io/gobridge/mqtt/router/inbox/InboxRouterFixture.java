@@ -25,6 +25,7 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.store.PowerLossDisk;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,15 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		return this.directory.resolve("inbox-" + this.copies);
 	}
 
+	/** Long simulations, which lose no power, would spend most of their time in syncs. */
+	protected boolean skipsSyncs() {
+		return false;
+	}
+
+	private Path volume() {
+		return skipsSyncs() ? new PowerLossDisk(inbox()).directory() : inbox();
+	}
+
 	/**
 	 * Stops the current router, starts a new one with the given routes, and lets them
 	 * handle their backlog.
@@ -107,7 +117,7 @@ public abstract class InboxRouterFixture extends RouterFixture {
 		this.registry = newRegistry();
 		Stream.of(declared).forEach((route) -> this.registry.declare(route.build()));
 		this.router = router(AckOrder.RECEIVED, WINDOW);
-		this.router.start(inbox(), inboxThread());
+		this.router.start(volume(), inboxThread());
 		applyRoutes();
 		this.epoch = open(1, true);
 	}
@@ -174,7 +184,7 @@ public abstract class InboxRouterFixture extends RouterFixture {
 	public void startAgain() {
 		this.router.stop();
 		work();
-		this.router.start(inbox(), inboxThread());
+		this.router.start(volume(), inboxThread());
 		applyRoutes();
 		this.epoch = open(epochOf(epoch()).number() + 1, true);
 	}

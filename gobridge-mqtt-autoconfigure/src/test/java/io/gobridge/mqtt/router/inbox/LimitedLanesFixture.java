@@ -47,6 +47,11 @@ abstract class LimitedLanesFixture extends InboxRouterFixture {
 	}
 
 	@Override
+	protected boolean skipsSyncs() {
+		return true;
+	}
+
+	@Override
 	public TestRouter builder(int receiveMaximum) {
 		LaneTurns turns = new LaneTurns(this.limit, this.clock,
 				(check) -> this.loop.schedule(check, Duration.ofSeconds(1)));
