@@ -43,7 +43,7 @@ class SeveralSessionsTests {
 	@TempDir
 	private Path store;
 
-	private ApplicationContextRunner runner = new ApplicationContextRunner();
+	private ApplicationContextRunner runner;
 
 	@BeforeEach
 	void configure() {

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.publish.MqttRequestException;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -106,13 +106,13 @@ class MqttFlowTests {
 	}
 
 	private void run(IntegrationFlow flow, Check check) {
-		run(new ApplicationContextRunner(), flow, check);
+		run(TestApplication.runner(), flow, check);
 	}
 
 	private void run(ApplicationContextRunner runner, IntegrationFlow flow, Check check) {
 		runner
-			.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class,
-					GoBridgeMqttAutoConfiguration.class, MqttObservationAutoConfiguration.class))
+			.withConfiguration(
+					AutoConfigurations.of(JacksonAutoConfiguration.class, MqttObservationAutoConfiguration.class))
 			.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.client-id=flow-" + ++clients,
 					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.route.retry.initial-interval=1ms",
 					"gobridge.mqtt.reconnect.initial-delay=20ms", "gobridge.mqtt.shutdown.drain-timeout=100ms")
@@ -175,7 +175,7 @@ class MqttFlowTests {
 			.handle(Mqtt.outboundGateway().topicExpression("'flow/13/second'").responseType(String.class).async(true))
 			.handle(arriving())
 			.get();
-		run(new ApplicationContextRunner().withBean(Answers.class), flow, (context) -> {
+		run(TestApplication.runner().withBean(Answers.class), flow, (context) -> {
 			// What it answers itself is another request than those that it makes.
 			context.getBean("questions", MessageChannel.class)
 				.send(MessageBuilder.withPayload("hello")
@@ -408,7 +408,7 @@ class MqttFlowTests {
 				throw new IllegalStateException("broken too");
 			}
 		}).get();
-		run(new ApplicationContextRunner().withBean("failuresFlow", IntegrationFlow.class, () -> failures), flow,
+		run(TestApplication.runner().withBean("failuresFlow", IntegrationFlow.class, () -> failures), flow,
 				(context) -> {
 					peer.publish("flow/8", 1, "one");
 					await().until(() -> route(context).handled() == 1);
@@ -469,7 +469,8 @@ class MqttFlowTests {
 		IntegrationFlow flow = IntegrationFlow.from(Mqtt.inboundRoute("flow/11").id("observedRoute"))
 			.handle(Mqtt.outbound("out/11").id("observedHandler"))
 			.get();
-		run(new ApplicationContextRunner().withUserConfiguration(Management.class)
+		run(TestApplication.runner()
+			.withUserConfiguration(Management.class)
 			.withBean(ObservationRegistry.class, () -> registry), flow, (context) -> {
 				peer.publish("flow/11", 1, "hello");
 				await().until(() -> route(context).handled() == 1);
