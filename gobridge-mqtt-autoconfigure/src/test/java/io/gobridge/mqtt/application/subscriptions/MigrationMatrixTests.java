@@ -5,8 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.application.subscriptions.InterruptedMigration.Boundary;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -93,31 +95,37 @@ class MigrationMatrixTests {
 	}
 
 	private void killedAtEachStep(String broker, int port) throws IOException {
-		Map<String, Integer> kills = new LinkedHashMap<>();
+		Map<String, Integer> kills = new ConcurrentSkipListMap<>();
 		long begin = System.nanoTime();
-		int total = 0;
-		for (Boundary boundary : Boundary.values()) {
-			boolean reached = true;
-			for (int n = 1; reached; n++) {
-				try (InterruptedMigration migration = new InterruptedMigration(port, boundary + "-" + n, this.folder);
-						TestClient publisher = TestClient.connect(port)) {
-					migration.leaveBehind(publisher);
-					String where = migration.liveUntil(boundary, n);
-					reached = where != null;
-					if (reached) {
-						migration.publishMeanwhile(publisher);
-						migration.converge();
-						kills.merge(where, 1, Integer::sum);
-						total++;
-					}
-					int letters = migration.verify(publisher);
-					System.out.printf("matrix: %s, %s %d: %s, %d dead letters%n", broker, boundary, n, where, letters);
-				}
-			}
-		}
-		System.out.printf("matrix: %s: %d kills in %d s: %s%n", broker, total,
+		// Each session has its own topics and store, so their grace periods can overlap.
+		CompletableFuture
+			.allOf(Stream.of(Boundary.values())
+				.map((boundary) -> CompletableFuture.runAsync(() -> killedAtEach(boundary, broker, port, kills),
+						(task) -> new Thread(task).start()))
+				.toArray(CompletableFuture<?>[]::new))
+			.join();
+		System.out.printf("matrix: %s: %d kills in %d s: %s%n", broker, kills.values().stream().reduce(0, Integer::sum),
 				Duration.ofNanos(System.nanoTime() - begin).toSeconds(), kills);
 		complained();
+	}
+
+	private void killedAtEach(Boundary boundary, String broker, int port, Map<String, Integer> kills) {
+		boolean reached = true;
+		for (int n = 1; reached; n++) {
+			try (InterruptedMigration migration = new InterruptedMigration(port, boundary + "-" + n, this.folder);
+					TestClient publisher = TestClient.connect(port)) {
+				migration.leaveBehind(publisher);
+				String where = migration.liveUntil(boundary, n);
+				reached = where != null;
+				if (reached) {
+					migration.publishMeanwhile(publisher);
+					migration.converge();
+					kills.merge(where, 1, Integer::sum);
+				}
+				int letters = migration.verify(publisher);
+				System.out.printf("matrix: %s, %s %d: %s, %d dead letters%n", broker, boundary, n, where, letters);
+			}
+		}
 	}
 
 	private void complained() throws IOException {
