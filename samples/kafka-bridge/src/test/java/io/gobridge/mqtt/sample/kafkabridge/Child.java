@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import org.awaitility.Awaitility;
 
@@ -25,6 +26,11 @@ final class Child {
 
 	/** The timeout of waits. It is long, since many JVMs share few processors. */
 	static final Duration PATIENCE = Duration.ofMinutes(5);
+
+	static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+	private static final AtomicInteger NEXT_PORT = new AtomicInteger(
+			ThreadLocalRandom.current().nextInt(20_000, 29_000));
 
 	private final Process process;
 
@@ -42,20 +48,22 @@ final class Child {
 	/** Starts a JVM with the test's class path. */
 	static Child java(Path log, String mainClass, List<String> arguments) throws IOException {
 		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m",
-						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
-						System.getProperty("java.class.path"), mainClass));
+				List.of(JAVA, "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData",
+						// Avoids the full collections that loading classes would trigger.
+						"-XX:MetaspaceSize=128m"));
+		command.addAll(ClassArchive.options(log));
+		command.add(mainClass);
 		command.addAll(arguments);
 		return new Child(log, command);
 	}
 
 	/**
 	 * Returns a free port below the ephemeral range, so that it stays free while its
-	 * server is down.
+	 * server is down. No port is returned twice.
 	 */
 	static int freePort() {
 		while (true) {
-			int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
+			int port = NEXT_PORT.getAndIncrement();
 			try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
 				return socket.getLocalPort();
 			}

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -21,7 +23,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Outages, deployments and kills on the way from Mosquitto through Kafka to PostgreSQL,
- * at 200 messages a second. The logs of all processes stay in {@code target/events}.
+ * at 200 messages a second. The logs of all processes stay in {@code target/events}. Each
+ * test has its own servers, and those that mostly wait run beside the others.
  */
 @Tag("slow")
 class EventTests {
@@ -73,11 +76,13 @@ class EventTests {
 
 	@Test
 	@Tag("promise")
+	@Execution(ExecutionMode.CONCURRENT)
 	void noReadingIsLostWhenKafkaHangsFor45Seconds() throws IOException {
 		noReadingIsLostWhenKafkaHangsFor45Seconds(RESILIENT);
 	}
 
 	@Test
+	@Execution(ExecutionMode.CONCURRENT)
 	void aReplicaLosesNoReadingWhenKafkaHangsFor45Seconds() throws IOException {
 		noReadingIsLostWhenKafkaHangsFor45Seconds(REPLICATED);
 	}
@@ -91,6 +96,7 @@ class EventTests {
 	}
 
 	@Test
+	@Execution(ExecutionMode.CONCURRENT)
 	void noReadingIsLostWhenKafkaIsDownForThreeMinutes() throws IOException {
 		startFlowing(STOCK_BROKER, RESILIENT, REPLICATED);
 		this.kafka.kill();
@@ -100,6 +106,7 @@ class EventTests {
 	}
 
 	@Test
+	@Execution(ExecutionMode.CONCURRENT)
 	void noReadingIsLostWhenTheBridgeStartsWithoutKafka() throws IOException {
 		start(STOCK_BROKER, RESILIENT, REPLICATED);
 		assertDegradedDuring(Duration.ofSeconds(30));
@@ -115,6 +122,7 @@ class EventTests {
 	@Test
 	void deployingTheBridgeLosesNoReadingEvenDuringOutages() throws IOException {
 		startFlowing(STOCK_BROKER, RESILIENT, REPLICATED);
+		ClassArchive.create();
 		deployBridges();
 		this.kafka.hang();
 		publishFor(MOMENT);
@@ -137,6 +145,7 @@ class EventTests {
 	@Test
 	void killingTheBridgeLosesNoReadingEvenDuringOutages() throws IOException {
 		startFlowing(RAISED_QUEUE, RESILIENT, REPLICATED);
+		ClassArchive.create();
 		killBridges();
 		this.pipelines.forEach(Pipeline::awaitRows);
 		this.kafka.hang();
@@ -157,6 +166,7 @@ class EventTests {
 	}
 
 	@Test
+	@Execution(ExecutionMode.CONCURRENT)
 	void noReadingIsLostWhenWorkersChangeAndTheirDatabaseIsDownFor45Seconds() throws IOException {
 		startFlowing(STOCK_BROKER, RESILIENT);
 		Pipeline pipeline = this.pipelines.get(0);
