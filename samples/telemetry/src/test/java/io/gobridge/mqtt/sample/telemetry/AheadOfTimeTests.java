@@ -76,9 +76,9 @@ class AheadOfTimeTests {
 
 	private Process start(Path classes) throws IOException {
 		return new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-Xmx512m", "-XX:TieredStopAtLevel=1",
-				"-Dspring.aot.enabled=true", "-cp", classPath(classes), TelemetryApplication.class.getName(),
-				"--server.port=0", "--server.address=127.0.0.1", "--sample.embedded-broker-port=0",
-				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+				"-XX:+UseSerialGC", "-Dspring.aot.enabled=true", "-cp", classPath(classes),
+				TelemetryApplication.class.getName(), "--server.port=0", "--server.address=127.0.0.1",
+				"--sample.embedded-broker-port=0", "--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
 				"--gobridge.mqtt.sessions.plant.url=mqtt://127.0.0.1:9")
 			.redirectErrorStream(true)
 			.start();

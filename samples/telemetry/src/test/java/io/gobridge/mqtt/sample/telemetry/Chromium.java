@@ -35,6 +35,8 @@ final class Chromium {
 		// Containers have neither user namespaces nor much shared memory.
 		options.addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu",
 				"--window-size=1280,800");
+		// Otherwise half of a start goes to the hidden popups of the address bar.
+		options.addArguments("--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup");
 		options.setCapability("goog:loggingPrefs", logging);
 		ChromeDriverService service = new ChromeDriverService.Builder()
 			.usingDriverExecutable(Objects.requireNonNull(driver()).toFile())

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
@@ -24,6 +25,7 @@ import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configuration.EnableWebSecurity;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.crypto.password.PasswordEncoder;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
@@ -92,6 +94,27 @@ class DrillApplication {
 						.hasRole("OPERATOR"))
 			.csrf((csrf) -> csrf.csrfTokenRepository(new CookieCsrfTokenRepository()))
 			.build();
+	}
+
+	/**
+	 * Compares passwords as plain text. The default encoder would upgrade them to bcrypt,
+	 * which would slow down every login and HTTP Basic request.
+	 */
+	@Bean
+	PasswordEncoder passwords() {
+		return new PasswordEncoder() {
+
+			@Override
+			public String encode(@Nullable CharSequence password) {
+				return "{noop}" + password;
+			}
+
+			@Override
+			public boolean matches(@Nullable CharSequence password, @Nullable String encoded) {
+				return encode(password).equals(encoded);
+			}
+
+		};
 	}
 
 	@Bean

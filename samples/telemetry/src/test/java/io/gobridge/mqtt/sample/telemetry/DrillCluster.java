@@ -1,10 +1,8 @@
 package io.gobridge.mqtt.sample.telemetry;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,11 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 import tools.jackson.databind.JsonNode;
 
@@ -36,18 +32,16 @@ final class DrillCluster implements AutoCloseable {
 
 	private final Path folder = Path.of("target/cluster").toAbsolutePath();
 
-	private final Set<Integer> taken = new HashSet<>();
+	private final int brokerPort = FreePorts.next();
 
-	private final int brokerPort = freePort();
-
-	private final List<Replica> replicas = List.of(new Replica("web1", freePort()), new Replica("web2", freePort()),
-			new Replica("web3", freePort()));
+	private final List<Replica> replicas = List.of(new Replica("web1", FreePorts.next()),
+			new Replica("web2", FreePorts.next()), new Replica("web3", FreePorts.next()));
 
 	private final Map<Balancing, Integer> addresses = new EnumMap<>(Balancing.class);
 
 	private final Map<String, Process> processes = new HashMap<>();
 
-	private final PostgreSql database = new PostgreSql(freePort());
+	private final PostgreSql database = new PostgreSql(FreePorts.next());
 
 	DrillCluster() throws IOException {
 		Files.createDirectories(this.folder);
@@ -85,7 +79,7 @@ final class DrillCluster implements AutoCloseable {
 				  timeout server 60s
 				""");
 		for (Balancing balancing : Balancing.values()) {
-			this.addresses.put(balancing, freePort());
+			this.addresses.put(balancing, FreePorts.next());
 			configuration.append("listen %s\n  bind 127.0.0.1:%d\n  %s\n".formatted(balancing,
 					this.addresses.get(balancing), balancing.settings));
 			this.replicas.forEach((replica) -> configuration
@@ -102,9 +96,10 @@ final class DrillCluster implements AutoCloseable {
 		for (Replica replica : this.replicas) {
 			if (!isAlive(replica)) {
 				launch(replica.name(), Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
-						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
-						DrillReplica.class.getName(), "--spring.config.name=drill", "--drill.basic=true",
-						"--server.port=" + replica.port(), "--gobridge.mqtt.url=" + brokerUrl(),
+						"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=128m", "-cp",
+						System.getProperty("java.class.path"), DrillReplica.class.getName(),
+						"--spring.config.name=drill", "--drill.basic=true", "--server.port=" + replica.port(),
+						"--gobridge.mqtt.url=" + brokerUrl(),
 						"--spring.datasource.url=" + this.database.url(replica.name()),
 						"--gobridge.mqtt.preset=replicated", "--gobridge.mqtt.jdbc.initialize-schema=always",
 						"--gobridge.mqtt.store.path=" + this.folder.resolve(replica.name()),
@@ -118,6 +113,7 @@ final class DrillCluster implements AutoCloseable {
 			}
 		}
 		await().atMost(Duration.ofMinutes(3))
+			.pollInterval(Duration.ofMillis(500))
 			.ignoreExceptions()
 			.untilAsserted(() -> assertThat(this.replicas).map(DrillCluster::session)
 				.map((session) -> session.path("state").asString() + session.path("degraded"))
@@ -207,15 +203,6 @@ final class DrillCluster implements AutoCloseable {
 
 	private static void awaitPort(int port) {
 		await().ignoreExceptions().untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
-	}
-
-	private int freePort() {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return this.taken.add(socket.getLocalPort()) ? socket.getLocalPort() : freePort();
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
 	}
 
 	@Override

@@ -5,14 +5,12 @@ import java.io.OutputStream;
 import java.util.concurrent.CountDownLatch;
 
 import io.gobridge.mqtt.route.MqttRoute;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.Order;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
-import org.springframework.security.crypto.password.PasswordEncoder;
 import org.springframework.security.web.SecurityFilterChain;
 
 /**
@@ -46,27 +44,6 @@ class DrillReplica {
 			case "crash" -> Runtime.getRuntime().halt(1);
 			default -> throw new UnsupportedOperationException(job);
 		}
-	}
-
-	/**
-	 * Compares passwords as plain text. The default encoder would upgrade them to bcrypt,
-	 * which would slow down every HTTP Basic request.
-	 */
-	@Bean
-	PasswordEncoder passwords() {
-		return new PasswordEncoder() {
-
-			@Override
-			public String encode(@Nullable CharSequence password) {
-				return "{noop}" + password;
-			}
-
-			@Override
-			public boolean matches(@Nullable CharSequence password, @Nullable String encoded) {
-				return encode(password).equals(encoded);
-			}
-
-		};
 	}
 
 	@Bean

@@ -2,8 +2,6 @@ package io.gobridge.mqtt.sample.telemetry;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -33,7 +31,7 @@ final class Prometheus implements AutoCloseable {
 
 	Prometheus(Path rules, int... applicationPorts) throws IOException {
 		this.folder = Files.createTempDirectory("gobridge-prometheus-");
-		int port = freePort();
+		int port = FreePorts.next();
 		String targets = IntStream.of(applicationPorts)
 			.mapToObj("'127.0.0.1:%d'"::formatted)
 			.collect(Collectors.joining(", "));
@@ -122,12 +120,6 @@ final class Prometheus implements AutoCloseable {
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);
-		}
-	}
-
-	private static int freePort() throws IOException {
-		try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-			return socket.getLocalPort();
 		}
 	}
 
