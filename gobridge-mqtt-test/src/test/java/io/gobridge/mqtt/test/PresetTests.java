@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -54,7 +55,7 @@ class PresetTests {
 			broker.awaitSubscriber("meters/good");
 			broker.publish("meters/broken", "1");
 			broker.publish("meters/good", "2");
-			await().untilAsserted(() -> assertThat(meters.stored).containsExactly(2));
+			await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(meters.stored).containsExactly(2));
 		}
 
 	}

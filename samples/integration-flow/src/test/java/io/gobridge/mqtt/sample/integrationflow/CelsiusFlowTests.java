@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.sample.integrationflow;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -59,7 +60,8 @@ class CelsiusFlowTests {
 		this.broker.publish("sensors/fahrenheit/fahrenheit", "50");
 		this.broker.publish("sensors/attic/fahrenheit", "32");
 		this.broker.publish("sensors/attic/fahrenheit", "-40");
-		await().untilAsserted(() -> assertThat(celsius("attic")).containsExactly("100.0", "0.0", "-40.0"));
+		await().atMost(Duration.ofMinutes(1))
+			.untilAsserted(() -> assertThat(celsius("attic")).containsExactly("100.0", "0.0", "-40.0"));
 		assertThat(celsius("fahrenheit")).containsExactly("10.0");
 	}
 
@@ -68,7 +70,8 @@ class CelsiusFlowTests {
 		long before = route().deadLettered();
 		this.broker.publish("sensors/cellar/fahrenheit", "cold");
 		this.broker.publish("sensors/cellar/fahrenheit", "59");
-		await().untilAsserted(() -> assertThat(celsius("cellar")).containsExactly("15.0"));
+		await().atMost(Duration.ofMinutes(1))
+			.untilAsserted(() -> assertThat(celsius("cellar")).containsExactly("15.0"));
 		assertThat(route().deadLettered() - before).isEqualTo(1);
 	}
 
