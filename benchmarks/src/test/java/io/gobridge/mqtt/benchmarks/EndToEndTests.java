@@ -102,7 +102,9 @@ class EndToEndTests {
 
 	private static EndToEndOptions options(String... settings) {
 		Properties properties = new Properties();
-		properties.setProperty("bench.app.args", "-XX:TieredStopAtLevel=1");
+		// Starting JVMs is most of the time, and no rate is checked.
+		properties.setProperty("bench.app.args", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m "
+				+ "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
 		for (String setting : settings) {
 			String[] pair = setting.split("=", 2);
 			properties.setProperty("bench." + pair[0], pair[1]);
