@@ -1,10 +1,6 @@
 package io.gobridge.mqtt.soak;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +9,11 @@ import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.ChildJvm;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -21,10 +22,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.awaitility.Awaitility;
 
-import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -40,40 +38,37 @@ import org.springframework.core.env.Environment;
 @ImportAutoConfiguration({ MetricsAutoConfiguration.class, ObservationAutoConfiguration.class,
 		GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
 		MqttObservationAutoConfiguration.class })
-class LoadedApplication {
-
-	/** Tells answers from what the virtual machine says. */
-	static final String PROMPT = "> ";
+class LoadedApplication implements ChildApplication.Answers {
 
 	private static final int PATIENCE_SECONDS = 300;
 
-	/**
-	 * Runs until it is told to end. Says how many milliseconds it took until every
-	 * session was active, and at last how many it took to stop.
-	 * @param args the properties
-	 * @throws IOException if there is no input
-	 */
-	public static void main(String... args) throws IOException {
-		PrintStream answers = System.out;
-		System.setOut(System.err);
-		long begun = System.nanoTime();
-		try (ConfigurableApplicationContext context = new SpringApplicationBuilder(LoadedApplication.class)
-			.web(WebApplicationType.NONE)
-			.run(args)) {
-			awaitActive(context);
-			answers.println(PROMPT + millisSince(begun));
-			BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-			for (String line = input.readLine(); line != null && !line.equals("end"); line = input.readLine()) {
-				answers.println(PROMPT + answer(context, line.split(" ")));
-			}
-			begun = System.nanoTime();
-		}
-		answers.println(PROMPT + millisSince(begun));
+	/** Only runs for the documentation's figures need the costly optimizing compiler. */
+	private static final boolean MEASURED = System.getProperty("scale.factor") != null
+			|| System.getProperty("soak.minutes") != null;
+
+	static ChildProcess start(Path folder, String heap, String url, String... properties) {
+		return TestApplication.of(LoadedApplication.class)
+			.properties("spring.application.name=loaded")
+			.mqtt("url=" + url, "store.path=" + folder.resolve("store"))
+			.properties(properties)
+			.fork(new ChildJvm().heap(heap)
+				.collector("G1")
+				.options("-XX:TieredStopAtLevel=" + (MEASURED ? 4 : 1), "-Dio.netty.noUnsafe=false")
+				.log(Path.of("target", "loaded-application.log")));
 	}
 
-	private static long answer(ConfigurableApplicationContext context, String[] words) {
+	static long figure(ChildProcess process, String question) {
+		return Long.parseLong(process.ask(question));
+	}
+
+	@Override
+	public Long answer(RunningApplication application, String question) {
+		ConfigurableApplicationContext context = application.context();
+		String[] words = question.split(" ");
 		Work work = context.getBean(Work.class);
 		return switch (words[0]) {
+			case "active" -> millisOf(() -> awaitActive(context));
+			case "end" -> millisOf(context::close);
 			case "heap" -> Figures.heap();
 			case "threads" -> Figures.threads();
 			case "files" -> Figures.files();
@@ -88,6 +83,12 @@ class LoadedApplication {
 			case "redrive" -> work.redrive();
 			default -> throw new IllegalArgumentException(words[0]);
 		};
+	}
+
+	private static long millisOf(Runnable step) {
+		long begun = System.nanoTime();
+		step.run();
+		return millisSince(begun);
 	}
 
 	private static long reconnect(ConfigurableApplicationContext context) {

@@ -11,12 +11,14 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static io.gobridge.mqtt.soak.LoadedApplication.figure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -49,38 +51,37 @@ class ScaleTests {
 		int retained = manyRetained * FACTOR;
 		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 0").start()) {
 			retain(broker, routes, retained);
-			List<String> properties = new ArrayList<>(
-					List.of("--work.sessions=" + sessions, "--work.routes=" + routes));
+			List<String> properties = new ArrayList<>(List.of("work.sessions=" + sessions, "work.routes=" + routes));
 			for (int i = 1; i < sessions; i++) {
-				properties.add("--gobridge.mqtt.sessions." + Work.session(i) + ".url=" + broker.url());
+				properties.add("gobridge.mqtt.sessions." + Work.session(i) + ".url=" + broker.url());
 			}
 			StringBuilder figures = new StringBuilder(
 					"scale: %d sessions, %d routes, %d retained: ".formatted(sessions, routes, retained));
-			try (Remote application = start(broker, properties)) {
-				application.answer();
-				assertThat(application.ask("await " + retained)).isEqualTo(retained);
-				figures.append("first start %d ms, ".formatted(application.ask("cpu")));
+			try (ChildProcess application = start(broker, properties)) {
+				application.ask("active");
+				assertThat(figure(application, "await " + retained)).isEqualTo(retained);
+				figures.append("first start %d ms, ".formatted(figure(application, "cpu")));
 				application.ask("end");
 			}
-			try (Remote application = start(broker, properties)) {
-				application.answer();
-				figures.append("next start %d ms, ".formatted(application.ask("cpu")));
+			try (ChildProcess application = start(broker, properties)) {
+				application.ask("active");
+				figures.append("next start %d ms, ".formatted(figure(application, "cpu")));
 				figures.append("reconnected in %d ms, ".formatted(cost(application, "reconnect")));
 				figures.append("a further route in %d ms, ".formatted(change(application)));
-				figures.append("heap %d MiB, ".formatted(application.ask("heap") >> 20));
-				figures.append("threads %d, ".formatted(application.ask("threads")));
+				figures.append("heap %d MiB, ".formatted(figure(application, "heap") >> 20));
+				figures.append("threads %d, ".formatted(figure(application, "threads")));
 				LockSupport.parkNanos(TimeUnit.SECONDS.toNanos((long) manySessions * SECONDS_BEFORE_REST));
-				long before = application.ask("cpu");
+				long before = figure(application, "cpu");
 				LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(SECONDS_AT_REST));
 				figures.append("at rest %.1f %% of a processor, "
-					.formatted((application.ask("cpu") - before) / 10.0 / SECONDS_AT_REST));
-				System.out.println(figures.append("stopped after %d ms".formatted(application.ask("end"))));
+					.formatted((figure(application, "cpu") - before) / 10.0 / SECONDS_AT_REST));
+				System.out.println(figures.append("stopped after %d ms".formatted(figure(application, "end"))));
 			}
 		}
 	}
 
 	/** The median, when the virtual machine has compiled what it needs. */
-	private static long change(Remote application) {
+	private static long change(ChildProcess application) {
 		return IntStream.range(0, CHANGES)
 			.mapToLong((number) -> cost(application, "welcome guest-" + number))
 			.skip(CHANGES / 2)
@@ -93,14 +94,14 @@ class ScaleTests {
 	/**
 	 * Milliseconds of processor time, which do not depend on what else the machine does.
 	 */
-	private static long cost(Remote application, String question) {
-		long before = application.ask("cpu");
+	private static long cost(ChildProcess application, String question) {
+		long before = figure(application, "cpu");
 		application.ask(question);
-		return application.ask("cpu") - before;
+		return figure(application, "cpu") - before;
 	}
 
-	private Remote start(MosquittoBroker broker, List<String> properties) {
-		return Remote.start(this.folder, "1g", broker.url(), properties.toArray(String[]::new));
+	private ChildProcess start(MosquittoBroker broker, List<String> properties) {
+		return LoadedApplication.start(this.folder, "1g", broker.url(), properties.toArray(String[]::new));
 	}
 
 	private static void retain(MosquittoBroker broker, int routes, int retained) {

@@ -13,11 +13,13 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.gobridge.mqtt.soak.LoadedApplication.figure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,24 +59,24 @@ class SoakTests {
 		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 0").start();
 				TcpTap tap = TcpTap.to(broker.port());
 				TestClient peer = TestClient.connect(broker.port());
-				Remote application = Remote.start(this.folder, "128m", tap.url(),
-						"--gobridge.mqtt.route.retry.max-retries=0", "--gobridge.mqtt.publish.outbox.store=embedded",
-						"--gobridge.mqtt.reconnect.initial-delay=100ms", "--gobridge.mqtt.reconnect.max-delay=1s",
+				ChildProcess application = LoadedApplication.start(this.folder, "128m", tap.url(),
+						"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.publish.outbox.store=embedded",
+						"gobridge.mqtt.reconnect.initial-delay=100ms", "gobridge.mqtt.reconnect.max-delay=1s",
 						// After it, removed filters are forgotten.
-						"--gobridge.mqtt.router.unmatched-grace=3s")) {
+						"gobridge.mqtt.router.unmatched-grace=3s")) {
 			peer.subscribe("answers", 2);
-			application.answer();
+			application.ask("active");
 			int published = work(application, peer, tap);
 			await().atMost(2, TimeUnit.MINUTES).untilAsserted(() -> {
 				application.ask("redrive");
-				assertThat(application.ask("handled")).isEqualTo(published);
+				assertThat(figure(application, "handled")).isEqualTo(published);
 			});
 			await()
 				.untilAsserted(() -> assertThat(peer.messages().stream().map(TestClient.Received::payload).distinct())
 					.hasSize((published + Work.ANSWERED - 1) / Work.ANSWERED));
 			System.out.printf(
 					"soak: %d messages published and handled, %d of them twice after %d reconnects; %d routes came and went%n",
-					published, application.ask("repeated"), this.reconnects, this.guests);
+					published, figure(application, "repeated"), this.reconnects, this.guests);
 		}
 		finally {
 			Files.write(Path.of("target/soak.csv"), Sample.table(this.samples));
@@ -86,7 +88,7 @@ class SoakTests {
 		assertThat(this.samples).extracting(Sample::store).allSatisfy((store) -> assertThat(store).isLessThan(5 << 20));
 	}
 
-	private int work(Remote application, TestClient peer, TcpTap tap) throws Exception {
+	private int work(ChildProcess application, TestClient peer, TcpTap tap) throws Exception {
 		this.begun = System.nanoTime();
 		try (Load load = new Load(peer, RATE)) {
 			long length = (long) (MINUTES * TimeUnit.MINUTES.toMillis(1));
@@ -107,7 +109,7 @@ class SoakTests {
 	}
 
 	/** A route comes, gets its messages, and goes. */
-	private void change(Remote application, TestClient peer) {
+	private void change(ChildProcess application, TestClient peer) {
 		String guest = "guest-" + this.guests++;
 		application.ask("welcome " + guest);
 		for (int i = 0; i < MESSAGES_OF_A_GUEST; i++) {
@@ -118,7 +120,7 @@ class SoakTests {
 	}
 
 	/** Orderly and not, in turn. */
-	private void reconnect(Remote application, TcpTap tap) {
+	private void reconnect(ChildProcess application, TcpTap tap) {
 		if (this.reconnects++ % 2 == 0) {
 			tap.cutAll();
 		}
@@ -127,10 +129,10 @@ class SoakTests {
 		}
 	}
 
-	private void sample(Remote application, Load load) throws IOException {
-		this.samples.add(new Sample(elapsed() / 1000, load.confirmed(), application.ask("handled"),
-				application.ask("heap"), application.ask("threads"), application.ask("files"),
-				Files.size(this.folder.resolve("store/gobridge.store")), application.ask("cpu")));
+	private void sample(ChildProcess application, Load load) throws IOException {
+		this.samples.add(new Sample(elapsed() / 1000, load.confirmed(), figure(application, "handled"),
+				figure(application, "heap"), figure(application, "threads"), figure(application, "files"),
+				Files.size(this.folder.resolve("store/gobridge.store")), figure(application, "cpu")));
 	}
 
 	private long elapsed() {

@@ -11,80 +11,80 @@ import io.gobridge.mqtt.harness.ChildProcess;
  */
 enum BurstEvent {
 
-	LARGE_PAYLOADS((site) -> undisturbed(site, 1_000, 200_000, (id) -> 1)),
+	LARGE_PAYLOADS((bursts) -> undisturbed(bursts, 1_000, 200_000, (id) -> 1)),
 
-	QOS_0((site) -> undisturbed(site, 10_000, 128, (id) -> 0)),
+	QOS_0((bursts) -> undisturbed(bursts, 10_000, 128, (id) -> 0)),
 
-	QOS_0_AND_1((site) -> undisturbed(site, 10_000, 128, (id) -> id % 2)),
+	QOS_0_AND_1((bursts) -> undisturbed(bursts, 10_000, 128, (id) -> id % 2)),
 
-	QOS_0_BEHIND_LARGE_PAYLOADS((site) -> {
-		undisturbed(site, 1_000, 200_000, (id) -> 1);
-		site.burst(1_000, 128, (id) -> 0, false).join();
+	QOS_0_BEHIND_LARGE_PAYLOADS((bursts) -> {
+		undisturbed(bursts, 1_000, 200_000, (id) -> 1);
+		bursts.burst(1_000, 128, (id) -> 0, false).join();
 	}),
 
-	QOS_2((site) -> {
-		site.set("gobridge.mqtt.routes.readings.qos=2");
-		undisturbed(site, 10_000, 128, (id) -> 2);
+	QOS_2((bursts) -> {
+		bursts.set("gobridge.mqtt.routes.readings.qos=2");
+		undisturbed(bursts, 10_000, 128, (id) -> 2);
 	}),
 
-	FULL_DISK((site) -> diskFault(site, "fill", "free", 10_000, 128)),
+	FULL_DISK((bursts) -> diskFault(bursts, "fill", "free", 10_000, 128)),
 
-	FULL_DISK_WITH_LARGE_PAYLOADS((site) -> diskFault(site, "fill", "free", 1_000, 200_000)),
+	FULL_DISK_WITH_LARGE_PAYLOADS((bursts) -> diskFault(bursts, "fill", "free", 1_000, 200_000)),
 
-	HANGING_DISK((site) -> diskFault(site, "hang", "resume", 10_000, 128)),
+	HANGING_DISK((bursts) -> diskFault(bursts, "hang", "resume", 10_000, 128)),
 
-	HANGING_DISK_WITH_LARGE_PAYLOADS((site) -> diskFault(site, "hang", "resume", 1_000, 200_000)),
+	HANGING_DISK_WITH_LARGE_PAYLOADS((bursts) -> diskFault(bursts, "hang", "resume", 1_000, 200_000)),
 
-	KILL((site) -> takeover(site, ChildProcess::kill)),
+	KILL((bursts) -> takeover(bursts, ChildProcess::kill)),
 
-	DEPLOYMENT((site) -> takeover(site, (old) -> old.say("exit"))),
+	DEPLOYMENT((bursts) -> takeover(bursts, ChildProcess::terminate)),
 
-	CUT_CONNECTION((site) -> {
-		TcpTap tap = site.tap();
-		site.start("ACTIVE");
-		duringBurst(site, tap::cutAll);
+	CUT_CONNECTION((bursts) -> {
+		TcpTap tap = bursts.tap();
+		bursts.start("ACTIVE");
+		duringBurst(bursts, tap::cutAll);
 	});
 
-	private final Consumer<BurstSite> steps;
+	private final Consumer<Bursts> steps;
 
-	BurstEvent(Consumer<BurstSite> steps) {
+	BurstEvent(Consumer<Bursts> steps) {
 		this.steps = steps;
 	}
 
-	void run(BurstSite site) {
-		this.steps.accept(site);
+	void run(Bursts bursts) {
+		this.steps.accept(bursts);
 	}
 
-	private static void undisturbed(BurstSite site, int messages, int bytes, IntUnaryOperator qosById) {
-		site.start("ACTIVE");
-		site.burst(messages, bytes, qosById, false).join();
+	private static void undisturbed(Bursts bursts, int messages, int bytes, IntUnaryOperator qosById) {
+		bursts.start("ACTIVE");
+		bursts.burst(messages, bytes, qosById, false).join();
 	}
 
-	private static void diskFault(BurstSite site, String begin, String end, int messages, int bytes) {
-		site.set("faulty-disk=true");
-		ChildProcess process = site.start("ACTIVE");
-		site.ask(process, begin);
-		site.burst(messages, bytes, (id) -> 1, false).join();
-		site.awaitState(process, "DEGRADED");
-		site.ask(process, end);
+	private static void diskFault(Bursts bursts, String begin, String end, int messages, int bytes) {
+		bursts.application.sources(BurstApplication.FaultyDisk.class);
+		ChildProcess process = bursts.start("ACTIVE");
+		process.ask(begin);
+		bursts.burst(messages, bytes, (id) -> 1, false).join();
+		process.awaitAnswer("state", "DEGRADED");
+		process.ask(end);
 	}
 
-	private static void takeover(BurstSite site, Consumer<ChildProcess> end) {
-		ChildProcess old = site.start("ACTIVE");
-		ChildProcess next = site.start("STANDBY");
-		duringBurst(site, () -> end.accept(old));
-		site.awaitState(next, "ACTIVE");
+	private static void takeover(Bursts bursts, Consumer<ChildProcess> end) {
+		ChildProcess old = bursts.start("ACTIVE");
+		ChildProcess next = bursts.start("STANDBY");
+		duringBurst(bursts, () -> end.accept(old));
+		next.awaitAnswer("state", "ACTIVE");
 	}
 
 	/**
 	 * Injects the fault after exactly half of the burst. The point is fixed, since the
 	 * number of lost messages depends on how many follow the fault.
 	 */
-	private static void duringBurst(BurstSite site, Runnable fault) {
-		site.burst(5_000).join();
-		site.awaitFirstRow();
+	private static void duringBurst(Bursts bursts, Runnable fault) {
+		bursts.burst(5_000).join();
+		bursts.awaitFirstRow();
 		fault.run();
-		site.burst(5_000).join();
+		bursts.burst(5_000).join();
 	}
 
 }

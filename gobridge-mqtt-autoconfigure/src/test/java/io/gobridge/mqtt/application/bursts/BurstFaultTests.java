@@ -3,7 +3,7 @@ package io.gobridge.mqtt.application.bursts;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import io.gobridge.mqtt.application.bursts.BurstSite.Tally;
+import io.gobridge.mqtt.application.bursts.Bursts.Tally;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestBroker;
@@ -61,12 +61,12 @@ class BurstFaultTests {
 	}
 
 	private Tally run(BurstEvent event, TestBroker broker, boolean narrow) throws IOException {
-		try (BurstSite site = new BurstSite(broker, this.folder, "resilient")) {
+		try (Bursts bursts = new Bursts(broker, this.folder, "resilient")) {
 			if (narrow) {
-				site.set("gobridge.mqtt.session.receive-maximum=192");
+				bursts.set("gobridge.mqtt.session.receive-maximum=192");
 			}
-			event.run(site);
-			return site.tally();
+			event.run(bursts);
+			return bursts.tally();
 		}
 	}
 

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.application.bursts;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import io.gobridge.mqtt.application.bursts.BurstSite.Tally;
+import io.gobridge.mqtt.application.bursts.Bursts.Tally;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.BrokerMatrix;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -36,17 +36,17 @@ class BurstMatrixTests {
 	@Test
 	void aBurstLosesNothingThatTheBrokerCanQueue() throws IOException {
 		assumeTrue(this.kind.available(), this.kind::skipReason);
-		try (BurstSite site = new BurstSite(startBroker(), this.folder, "resilient")) {
-			site.set("gobridge.mqtt.session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1"));
+		try (Bursts bursts = new Bursts(startBroker(), this.folder, "resilient")) {
+			bursts.set("gobridge.mqtt.session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1"));
 			Integer window = Integer.getInteger("burst.window");
 			if (window != null) {
-				site.set("gobridge.mqtt.session.receive-maximum=" + window);
+				bursts.set("gobridge.mqtt.session.receive-maximum=" + window);
 			}
-			site.start("ACTIVE");
+			bursts.start("ACTIVE");
 			// Moquette gets a smaller burst, since it does not acknowledge 3,000 messages
 			// to their publishers.
-			site.burst((this.kind == BrokerKind.MOQUETTE) ? 300 : 3_000).join();
-			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+			bursts.burst((this.kind == BrokerKind.MOQUETTE) ? 300 : 3_000).join();
+			assertThat(bursts.tally()).isEqualTo(Tally.EXACT);
 		}
 	}
 

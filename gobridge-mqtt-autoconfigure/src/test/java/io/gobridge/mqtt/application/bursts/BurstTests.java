@@ -3,7 +3,7 @@ package io.gobridge.mqtt.application.bursts;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import io.gobridge.mqtt.application.bursts.BurstSite.Tally;
+import io.gobridge.mqtt.application.bursts.Bursts.Tally;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
@@ -41,48 +41,48 @@ class BurstTests {
 	@ParameterizedTest
 	@CsvSource({ "resilient, 30000", "replicated, 3000", "replicated, 30000" })
 	void everyMessageOfABurstBecomesOneRow(String preset, int messages) throws IOException {
-		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
-			site.start("ACTIVE");
-			site.burst(messages).join();
-			site.awaitAllRows();
-			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+		try (Bursts bursts = new Bursts(MosquittoBroker.run(), this.folder, preset)) {
+			bursts.start("ACTIVE");
+			bursts.burst(messages).join();
+			bursts.awaitAllRows();
+			assertThat(bursts.tally()).isEqualTo(Tally.EXACT);
 		}
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "resilient", "replicated" })
 	void everyRetainedMessageOfAFirstSubscriptionBecomesOneRow(String preset) throws IOException {
-		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
-			site.burst(20_000, 128, (id) -> 1, true).join();
-			site.start("ACTIVE");
-			site.awaitAllRows();
-			assertThat(site.tally()).isEqualTo(Tally.EXACT);
+		try (Bursts bursts = new Bursts(MosquittoBroker.run(), this.folder, preset)) {
+			bursts.burst(20_000, 128, (id) -> 1, true).join();
+			bursts.start("ACTIVE");
+			bursts.awaitAllRows();
+			assertThat(bursts.tally()).isEqualTo(Tally.EXACT);
 		}
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "auto", "mosquitto" })
 	void aBurstThatOutrunsTheNetworkIsFetchedAndNotReportedAsDropped(String brokerType) throws IOException {
-		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, "resilient")) {
-			site.set("gobridge.mqtt.session.broker-type=" + brokerType);
-			TcpTap tap = site.tap();
-			site.start("ACTIVE");
+		try (Bursts bursts = new Bursts(MosquittoBroker.run(), this.folder, "resilient")) {
+			bursts.set("gobridge.mqtt.session.broker-type=" + brokerType);
+			TcpTap tap = bursts.tap();
+			bursts.start("ACTIVE");
 			tap.hold(Direction.TO_CLIENT);
-			site.burst(4_000, 10_000, (id) -> 1, false).join();
+			bursts.burst(4_000, 10_000, (id) -> 1, false).join();
 			tap.release(Direction.TO_CLIENT);
-			site.awaitAllRows();
-			assertThat(site.tally()).isEqualTo(Tally.EXACT);
-			assertThat(site.log()).contains("reconnects to fetch").doesNotContain("#broker-dropped");
+			bursts.awaitAllRows();
+			assertThat(bursts.tally()).isEqualTo(Tally.EXACT);
+			assertThat(bursts.log()).contains("reconnects to fetch").doesNotContain("#broker-dropped");
 		}
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "resilient", "replicated" })
 	void aBurstThatIsLargerThanTheHeapCostsNoReconnect(String preset) throws IOException {
-		try (BurstSite site = new BurstSite(MosquittoBroker.run(), this.folder, preset)) {
-			BurstEvent.LARGE_PAYLOADS.run(site);
-			assertThat(site.tally()).isEqualTo(Tally.EXACT);
-			assertThat(site.log()).doesNotContain("no more is taken on this connection");
+		try (Bursts bursts = new Bursts(MosquittoBroker.run(), this.folder, preset)) {
+			BurstEvent.LARGE_PAYLOADS.run(bursts);
+			assertThat(bursts.tally()).isEqualTo(Tally.EXACT);
+			assertThat(bursts.log()).doesNotContain("no more is taken on this connection");
 		}
 	}
 

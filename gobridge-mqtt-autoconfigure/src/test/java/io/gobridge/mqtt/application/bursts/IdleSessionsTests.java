@@ -46,8 +46,7 @@ class IdleSessionsTests {
 
 	private static void awaitOnlyThreadsOfConnections(ChildProcess process, int connections) {
 		ManySessions.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-			process.say("threads");
-			List<String> names = List.of(process.line().split("\t"));
+			List<String> names = List.of(process.ask("threads").split("\t"));
 			List<String> others = names.stream().filter((name) -> !name.matches(".*site-.*-(reader|writer)")).toList();
 			assertThat(others).hasSizeLessThan(SESSIONS).noneMatch((name) -> name.contains("site-"));
 			assertThat(names).hasSize(others.size() + 2 * connections);

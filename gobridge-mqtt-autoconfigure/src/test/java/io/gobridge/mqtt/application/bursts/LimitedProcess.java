@@ -1,7 +1,7 @@
 package io.gobridge.mqtt.application.bursts;
 
-import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +10,13 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,10 +40,8 @@ final class LimitedProcess {
 		this.limit = limit;
 		this.prefix = List.of("prlimit", "--nproc=" + limit, "setpriv", "--reuid=" + this.user, "--regid=" + this.user,
 				"--clear-groups");
-		List<String> trial = new ArrayList<>(this.prefix);
-		trial.addAll(ChildProcess.command(List.of("-XX:-UsePerfData"), "-version"));
 		try {
-			run(trial);
+			run(new ChildJvm().prefix(this.prefix).builder("-version").command());
 		}
 		catch (IOException ex) {
 			abort("A process limit needs root on Linux, util-linux, and a JDK that every user may run: "
@@ -47,19 +50,19 @@ final class LimitedProcess {
 	}
 
 	/**
-	 * Starts a main class, and checks that the limit is in force. The class must first
-	 * print the result of {@link #countStartableThreads()}.
+	 * Starts an application, and checks that the limit is in force.
 	 * @param folder is given to the user, as the working and temporary directory
 	 */
-	ChildProcess start(Path folder, Path log, Class<?> main, String... arguments)
-			throws IOException, InterruptedException {
-		List<String> options = List.of("-Xmx512m", "-XX:-UsePerfData", "-Xlog:disable", "-Xlog:all=warning:stderr",
-				"-Djava.io.tmpdir=" + folder, "-Dprocess-limit=" + this.limit, "-cp", copyClassPath(folder));
+	ChildProcess start(Path folder, Path log, TestApplication application) throws IOException, InterruptedException {
+		ChildJvm jvm = new ChildJvm().heap("512m")
+			.collector("G1")
+			.options("-Djava.io.tmpdir=" + folder, "-Dprocess-limit=" + this.limit)
+			.classPath((entries) -> copy(entries, folder))
+			.prefix(this.prefix)
+			.workingDirectory(folder)
+			.log(log);
 		run(List.of("chown", "-R", Integer.toString(this.user), folder.toString()));
-		List<String> command = new ArrayList<>(List.of("env", "--chdir=" + folder));
-		command.addAll(this.prefix);
-		ChildProcess process = ChildProcess.start(command, options, ProcessBuilder.Redirect.appendTo(log.toFile()),
-				main, arguments);
+		ChildProcess process = application.sources(ThreadCount.class).fork(jvm);
 		try {
 			assertThat(process.line()).as("the threads that the process can start")
 				.asInt()
@@ -73,19 +76,20 @@ final class LimitedProcess {
 	}
 
 	/** The user cannot read the originals, if they are in root's home directory. */
-	private static String copyClassPath(Path folder) throws IOException {
-		List<String> copies = new ArrayList<>();
-		for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-			Path original = Path.of(entry);
-			if (Files.exists(original)) {
-				Path copy = folder.resolve(copies.size() + "-" + original.getFileName());
-				if (!Files.exists(copy)) {
+	private static void copy(List<String> classPath, Path folder) {
+		for (int i = 0; i < classPath.size(); i++) {
+			Path original = Path.of(classPath.get(i));
+			Path copy = folder.resolve(i + "-" + original.getFileName());
+			try {
+				if (Files.exists(original) && !Files.exists(copy)) {
 					FileSystemUtils.copyRecursively(original, copy);
 				}
-				copies.add(copy.toString());
 			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
+			classPath.set(i, copy.toString());
 		}
-		return String.join(File.pathSeparator, copies);
 	}
 
 	private static void run(List<String> command) throws IOException, InterruptedException {
@@ -100,7 +104,7 @@ final class LimitedProcess {
 	 * Runs in the child. Starts threads until one is refused, but no more than the limit,
 	 * and ends them again.
 	 */
-	static int countStartableThreads() throws InterruptedException {
+	private static int countStartableThreads() throws InterruptedException {
 		Semaphore end = new Semaphore(0);
 		List<Thread> threads = new ArrayList<>();
 		try {
@@ -118,6 +122,22 @@ final class LimitedProcess {
 			thread.join();
 		}
 		return threads.size();
+	}
+
+	/** Tells the test the count before the application starts threads of its own. */
+	static class ThreadCount implements BeanFactoryPostProcessor {
+
+		@Override
+		public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+			try {
+				ChildApplication.tell(countStartableThreads());
+			}
+			catch (InterruptedException ex) {
+				Thread.currentThread().interrupt();
+				throw new IllegalStateException(ex);
+			}
+		}
+
 	}
 
 }

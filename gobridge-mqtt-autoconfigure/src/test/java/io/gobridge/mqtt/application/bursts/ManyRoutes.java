@@ -15,11 +15,13 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.postgresql.ds.PGSimpleDataSource;
 
+import org.springframework.boot.WebApplicationType;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,13 +74,15 @@ final class ManyRoutes implements AutoCloseable {
 
 	/** Starts the application, and waits until all its routes are subscribed. */
 	void start(LimitedProcess limited, String preset) throws IOException, InterruptedException {
-		this.process = limited.start(this.folder, this.log, ManyRoutesApplication.class,
-				"--spring.application.name=devices", "--server.address=127.0.0.1", "--server.port=" + this.port,
-				"--management.endpoint.health.show-details=always", "--spring.datasource.username=app",
-				"--spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl(),
-				"--gobridge.mqtt.url=" + this.broker.url(),
-				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
-				"--gobridge.mqtt.jdbc.initialize-schema=always", "--gobridge.mqtt.preset=" + preset);
+		this.process = limited.start(this.folder, this.log,
+				TestApplication.of(ManyRoutesApplication.class)
+					.web(WebApplicationType.SERVLET)
+					.properties("spring.application.name=devices", "server.port=" + this.port,
+							"management.endpoint.health.show-details=always", "spring.datasource.username=app",
+							"spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl(),
+							"gobridge.mqtt.url=" + this.broker.url(),
+							"gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+							"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.preset=" + preset));
 		await().ignoreExceptionsInstanceOf(IOException.class)
 			.until(() -> get("/subscriptions"), Integer.toString(this.devices)::equals);
 		this.peaks.watch(this.process);

@@ -1,14 +1,10 @@
 package io.gobridge.mqtt.application.bursts;
 
-import java.io.IOException;
-import java.io.OutputStream;
-
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -44,15 +40,6 @@ class ManyRoutesApplication {
 				return ServerResponse.ok().body(Integer.toString(confirmed));
 			})
 			.build();
-	}
-
-	public static void main(String... arguments) throws IOException, InterruptedException {
-		System.out.println(LimitedProcess.countStartableThreads());
-		System.setOut(System.err);
-		SpringApplication.run(ManyRoutesApplication.class, arguments);
-		System.in.transferTo(OutputStream.nullOutputStream());
-		// Standard input is closed, so the test has ended without stopping this process.
-		Runtime.getRuntime().halt(1);
 	}
 
 }

@@ -6,14 +6,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 import io.gobridge.mqtt.application.replicas.StreamingPostgreSql;
 import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -69,32 +70,29 @@ final class ManySessions implements AutoCloseable {
 	}
 
 	ChildProcess start(String preset) {
-		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.appendTo(this.log.toFile()), ManySessionsApplication.class, arguments(preset));
+		ChildProcess process = application(preset)
+			.fork(new ChildJvm().heap("512m").collector("G1").options("-XX:+ExitOnOutOfMemoryError").log(this.log));
 		this.processes.add(process);
 		return process;
 	}
 
 	ChildProcess start(LimitedProcess limited, String preset) throws IOException, InterruptedException {
-		ChildProcess process = limited.start(this.folder, this.log, ManySessionsApplication.class, arguments(preset));
+		ChildProcess process = limited.start(this.folder, this.log, application(preset));
 		this.processes.add(process);
 		return process;
 	}
 
-	private String[] arguments(String preset) {
-		return new String[] { "--spring.application.name=sites", "--spring.datasource.username=app",
-				"--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + this.link.port()
-						+ "/postgres?ApplicationName=sites",
-				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
-				"--gobridge.mqtt.jdbc.initialize-schema=always", "--gobridge.mqtt.preset=" + preset };
+	private TestApplication application(String preset) {
+		return TestApplication.of(ManySessionsApplication.class)
+			.properties("spring.application.name=sites", "spring.datasource.username=app",
+					"spring.datasource.url=jdbc:postgresql://127.0.0.1:" + this.link.port()
+							+ "/postgres?ApplicationName=sites",
+					"gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.preset=" + preset);
 	}
 
 	void awaitSessions(ChildProcess process, String state, int sessions) {
-		await().until(() -> {
-			process.say(state);
-			return Integer.valueOf(Objects.requireNonNull(process.line(), "The process has ended"));
-		}, (count) -> count == sessions);
+		await().until(() -> Integer.valueOf(process.ask(state)), (count) -> count == sessions);
 	}
 
 	/**

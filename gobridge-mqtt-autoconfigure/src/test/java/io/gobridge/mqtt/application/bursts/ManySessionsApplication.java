@@ -1,9 +1,5 @@
 package io.gobridge.mqtt.application.bursts;
 
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -13,27 +9,26 @@ import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * The application that {@link ManySessions} runs in child processes. It has a session for
- * each row of a table, with a route that inserts each message. Given the name of a state
- * on standard input, it prints the number of sessions in that state. Given
- * {@code threads}, it prints their names.
+ * each row of a table, with a route that inserts each message. It answers the name of a
+ * state with the number of sessions in it, and {@code threads} with their names.
  */
 @ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
 		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
-class ManySessionsApplication {
+class ManySessionsApplication implements ChildApplication.Answers {
 
 	@Bean
 	MqttTopologyProvider sites(DataSource dataSource) {
@@ -51,33 +46,12 @@ class ManySessionsApplication {
 		});
 	}
 
-	public static void main(String... arguments) throws InterruptedException {
-		PrintStream answers = System.out;
-		System.setOut(System.err);
-		if (System.getProperty("process-limit") != null) {
-			answers.println(LimitedProcess.countStartableThreads());
+	@Override
+	public Object answer(RunningApplication application, String question) {
+		if (question.equals("threads")) {
+			return Thread.getAllStackTraces().keySet().stream().map(Thread::getName).collect(Collectors.joining("\t"));
 		}
-		SessionEngines engines = new SpringApplicationBuilder(ManySessionsApplication.class)
-			.web(WebApplicationType.NONE)
-			.run(arguments)
-			.getBean(SessionEngines.class);
-		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach((command) -> {
-			if (command.equals("exit")) {
-				System.exit(0);
-			}
-			else if (command.equals("threads")) {
-				answers.println(Thread.getAllStackTraces()
-					.keySet()
-					.stream()
-					.map(Thread::getName)
-					.collect(Collectors.joining("\t")));
-			}
-			else {
-				answers.println(engines.all().stream().filter((engine) -> is(engine, command)).count());
-			}
-		});
-		// Standard input is closed, so the test has ended without stopping this process.
-		Runtime.getRuntime().halt(1);
+		return application.bean(SessionEngines.class).all().stream().filter((engine) -> is(engine, question)).count();
 	}
 
 	private static boolean is(SessionEngine engine, String state) {

@@ -108,7 +108,7 @@ class ManySessionsTests {
 			this.sites.awaitSessions(first, "subscribed", working);
 
 			ChildProcess second = follow(working);
-			first.say("exit");
+			first.terminate();
 			this.sites.burst(2_000, 128, working);
 			this.sites.awaitSessions(second, "subscribed", working);
 			this.sites.awaitAllRows();

@@ -71,7 +71,7 @@ class KillTests {
 		try (TestBroker broker = this.kind.start()) {
 			List<KilledProcess> lives = new ArrayList<>();
 			run("client", broker, lives, (number) -> {
-				lives.get(lives.size() - 1).kill();
+				lives.get(lives.size() - 1).process().kill();
 				lives.add(live(broker, number));
 			});
 			if (!this.kind.has(Difference.NEW_PACKET_IDENTIFIER)) {
@@ -127,7 +127,7 @@ class KillTests {
 		finally {
 			publisher.close();
 			report(what, lives, System.nanoTime() - begin);
-			lives.forEach(KilledProcess::close);
+			lives.forEach((life) -> life.process().close());
 		}
 	}
 
@@ -138,7 +138,7 @@ class KillTests {
 			await("message %d of %d".formatted(before + 1, count)).atMost(SILENCE)
 				.pollInterval(Duration.ofMillis(50))
 				.failFast("The publisher has failed", publisher::hasFailed)
-				.failFast("The application has ended", () -> !lives.get(lives.size() - 1).isAlive())
+				.failFast("The application has ended", () -> !lives.get(lives.size() - 1).process().isAlive())
 				.until(() -> distinct(lives) > before);
 		}
 	}

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.application.Engines;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionProtocol;
@@ -21,31 +22,12 @@ import io.gobridge.mqtt.session.SessionProtocol;
  * A process that handles messages and writes down which, to be killed at any time. Every
  * record is one system call, so that what the process has written survives it.
  */
-final class KilledProcess implements AutoCloseable {
-
-	private final Process process;
-
-	private final Path records;
-
-	private KilledProcess(Process process, Path records) {
-		this.process = process;
-		this.records = records;
-	}
+record KilledProcess(ChildProcess process, Path records) {
 
 	static KilledProcess start(String url, String clientId, String topic, SessionProtocol protocol, Path records,
 			Path log) {
-		List<String> command = ChildProcess.command(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")),
-				KilledProcess.class.getName());
-		command.addAll(List.of(url, clientId, topic, records.toString(), protocol.name()));
-		try {
-			Process process = new ProcessBuilder(command).redirectErrorStream(true)
-				.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-				.start();
-			return new KilledProcess(process, records);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		return new KilledProcess(new ChildJvm().log(log)
+			.start(KilledProcess.class, url, clientId, topic, records.toString(), protocol.name()), records);
 	}
 
 	/**
@@ -68,20 +50,6 @@ final class KilledProcess implements AutoCloseable {
 		}
 	}
 
-	boolean isAlive() {
-		return this.process.isAlive();
-	}
-
-	/** SIGKILL. */
-	void kill() {
-		this.process.destroyForcibly().onExit().join();
-	}
-
-	@Override
-	public void close() {
-		kill();
-	}
-
 	/**
 	 * Runs until it is killed.
 	 * @param args address, client id, topic filter, file of the records and protocol
@@ -89,6 +57,7 @@ final class KilledProcess implements AutoCloseable {
 	 */
 	@SuppressWarnings("resource")
 	public static void main(String... args) throws IOException {
+		System.setOut(System.err);
 		FileChannel records = FileChannel.open(Path.of(args[3]), StandardOpenOption.CREATE, StandardOpenOption.WRITE,
 				StandardOpenOption.APPEND);
 		MqttRouteDefinition route = MqttRouteDefinition.builder("record").topic(args[2]).qos(2).handler((delivery) -> {

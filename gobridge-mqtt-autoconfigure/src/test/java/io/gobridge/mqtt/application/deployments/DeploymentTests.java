@@ -13,7 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
@@ -155,31 +157,31 @@ class DeploymentTests {
 		awaitState(next, "STANDBY");
 		switch (trouble) {
 			case BACKLOG, RENAMED_ROUTE -> {
-				ask(old, "lag");
+				old.ask("lag");
 				awaitSpell();
 			}
 			case SLOW_HANDLER -> {
-				ask(old, "hold");
+				old.ask("hold");
 				awaitSpell();
-				ask(old, "await-held");
+				old.ask("await-held");
 			}
 			case DATABASE_DOWN -> {
 				// Stops the database between two inserts. An insert whose answer got lost
 				// would be repeated, and duplicate its row.
-				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> ask(life, "hold"));
+				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> life.ask("hold"));
 				this.database.stop();
-				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> ask(life, "release"));
+				this.lives.stream().filter(ChildProcess::isAlive).forEach((life) -> life.ask("release"));
 				awaitSpell();
 			}
 			case NONE -> awaitSpell();
 		}
 		this.limit += 2 * SPELL;
-		ProcessHandle.of(old.pid()).orElseThrow().destroy();
+		old.terminate();
 		if (trouble == Trouble.SLOW_HANDLER) {
 			awaitSpell();
 			old.say("release");
 		}
-		await().until(() -> !old.isAlive());
+		old.awaitExit();
 		awaitState(next, "ACTIVE", "DEGRADED");
 		if (trouble == Trouble.DATABASE_DOWN) {
 			this.database.startAgain();
@@ -190,34 +192,25 @@ class DeploymentTests {
 	private ChildProcess start(String member) {
 		int life = this.lives.size();
 		boolean released = FIRST != null && member.equals("deployed") && !this.folder.resolve(member).toFile().exists();
-		String classPath = System.getProperty("java.class.path");
+		ChildJvm jvm = new ChildJvm().log(this.folder.resolve("life-" + life + ".log"));
 		if (released) {
 			String current = new File(MqttSession.class.getProtectionDomain().getCodeSource().getLocation().getPath())
 				.getPath();
-			assertThat(classPath).contains(current);
-			classPath = classPath.replace(current, FIRST);
+			jvm.classPath((entries) -> entries.set(entries.indexOf(current), FIRST));
 		}
-		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", classPath),
-				ProcessBuilder.Redirect.to(this.folder.resolve("life-" + life + ".log").toFile()),
-				DeployedApplication.class, "--life=" + life, "--route=" + this.route, "--group=" + this.group,
-				"--spring.application.name=" + member, "--spring.datasource.username=app",
-				"--spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl(),
-				"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.store.path=" + this.folder.resolve(member),
-				released ? "--gobridge.mqtt.inbox.enabled=true" : "--gobridge.mqtt.preset=resilient");
+		ChildProcess process = TestApplication.of(DeployedApplication.class)
+			.properties("life=" + life, "route=" + this.route, "group=" + this.group,
+					"spring.application.name=" + member, "spring.datasource.username=app",
+					"spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl(),
+					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.store.path=" + this.folder.resolve(member),
+					released ? "gobridge.mqtt.inbox.enabled=true" : "gobridge.mqtt.preset=resilient")
+			.fork(jvm);
 		this.lives.add(process);
 		return process;
 	}
 
-	private static String ask(ChildProcess process, String command) {
-		process.say(command);
-		String state = process.line();
-		assertThat(state).as("the answer of process %d", process.pid()).isNotNull();
-		return state;
-	}
-
 	private static void awaitState(ChildProcess process, String... states) {
-		await().until(() -> List.of(states).contains(ask(process, "state")));
+		await().until(() -> List.of(states).contains(process.ask("state")));
 	}
 
 	/** Waits until every member has stored a message that was published from now on. */

@@ -24,6 +24,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.session.SessionState;
@@ -42,9 +43,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,7 +66,7 @@ class KeepReceivingTests {
 
 	private final TestClient device = TestClient.connect(this.broker.port());
 
-	private final List<AnnotationConfigApplicationContext> contexts = new ArrayList<>();
+	private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
 
 	private final Readings readings = new Readings();
 
@@ -87,7 +87,7 @@ class KeepReceivingTests {
 		this.readings.permits.release();
 		this.webServer.open();
 		this.lastPhase.open();
-		this.contexts.forEach(AnnotationConfigApplicationContext::close);
+		this.contexts.forEach(ConfigurableApplicationContext::close);
 		this.device.close();
 		this.broker.close();
 	}
@@ -95,7 +95,7 @@ class KeepReceivingTests {
 	@Test
 	@Tag("smoke")
 	void receivesWhileHandlersAndWebServerDrain(CapturedOutput log) throws Exception {
-		AnnotationConfigApplicationContext old = start();
+		ConfigurableApplicationContext old = start();
 		holdHandler();
 		this.webServer.shut();
 		this.lastPhase.shut();
@@ -125,7 +125,7 @@ class KeepReceivingTests {
 	@CsvSource({ "5, 1", "5, 2", "3.1.1, 1" })
 	void closingUnderLoadDoublesNothing(String protocol, int qos) {
 		String setting = "gobridge.mqtt.session.protocol=" + protocol;
-		AnnotationConfigApplicationContext context = start(setting);
+		ConfigurableApplicationContext context = start(setting);
 		AtomicBoolean publishing = new AtomicBoolean(true);
 		CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
 			while (publishing.get()) {
@@ -148,7 +148,7 @@ class KeepReceivingTests {
 
 	@Test
 	void storesQos0WhileItCloses() {
-		AnnotationConfigApplicationContext old = start();
+		ConfigurableApplicationContext old = start();
 		this.webServer.shut();
 		CompletableFuture<Void> closed = close(old);
 		await().until(this.webServer::isReached);
@@ -161,7 +161,7 @@ class KeepReceivingTests {
 
 	@Test
 	void beginsNoHandlerForLiveQos0() {
-		AnnotationConfigApplicationContext old = start("gobridge.mqtt.inbox.min-qos=1");
+		ConfigurableApplicationContext old = start("gobridge.mqtt.inbox.min-qos=1");
 		this.webServer.shut();
 		close(old);
 		await().until(this.webServer::isReached);
@@ -174,7 +174,7 @@ class KeepReceivingTests {
 	@Test
 	void reconnectsWhileItCloses() {
 		try (TcpTap tap = TcpTap.to(this.broker.port())) {
-			AnnotationConfigApplicationContext old = start("gobridge.mqtt.url=" + tap.url());
+			ConfigurableApplicationContext old = start("gobridge.mqtt.url=" + tap.url());
 			this.webServer.shut();
 			CompletableFuture<Void> closed = close(old);
 			await().until(this.webServer::isReached);
@@ -194,7 +194,7 @@ class KeepReceivingTests {
 	@Test
 	void givesASlowBrokerFiveSecondsToReadTheAcknowledgements() {
 		try (TcpTap tap = TcpTap.to(this.broker.port())) {
-			AnnotationConfigApplicationContext old = start("gobridge.mqtt.url=" + tap.url());
+			ConfigurableApplicationContext old = start("gobridge.mqtt.url=" + tap.url());
 			tap.hold(TcpTap.Direction.TO_BROKER);
 			long begun = System.nanoTime();
 			old.close();
@@ -204,7 +204,7 @@ class KeepReceivingTests {
 
 	@Test
 	void recordsAHandlerThatFinishesWhenItIsInterrupted(CapturedOutput log) {
-		AnnotationConfigApplicationContext old = start("gobridge.mqtt.shutdown.drain-timeout=50ms");
+		ConfigurableApplicationContext old = start("gobridge.mqtt.shutdown.drain-timeout=50ms");
 		this.readings.finishesWhenInterrupted = true;
 		holdHandler();
 		publish(5, 1);
@@ -216,7 +216,7 @@ class KeepReceivingTests {
 
 	@Test
 	void leavesTheMessageOfAnInterruptedHandlerInTheInbox() {
-		AnnotationConfigApplicationContext old = start("gobridge.mqtt.shutdown.drain-timeout=50ms");
+		ConfigurableApplicationContext old = start("gobridge.mqtt.shutdown.drain-timeout=50ms");
 		holdHandler();
 		publish(5, 1);
 		old.close();
@@ -226,7 +226,7 @@ class KeepReceivingTests {
 
 	@Test
 	void sessionsOfOneDirectoryReceiveUntilTheSlowestIsDone() throws Exception {
-		AnnotationConfigApplicationContext old = start("gobridge.mqtt.sessions.other.client-id=other",
+		ConfigurableApplicationContext old = start("gobridge.mqtt.sessions.other.client-id=other",
 				"gobridge.mqtt.sessions.other.url=" + this.broker.url(),
 				"gobridge.mqtt.sessions.other.subscriptions[0].filter=other/#",
 				// A long timeout, so that the stop does not interrupt the blocked handler
@@ -251,7 +251,7 @@ class KeepReceivingTests {
 
 	@Test
 	void aStoppedOrPausedContextKeepsItsStores() throws Exception {
-		AnnotationConfigApplicationContext context = start();
+		ConfigurableApplicationContext context = start();
 		context.stop();
 		assertThat(isLocked()).isTrue();
 		publish(5, 1);
@@ -263,19 +263,19 @@ class KeepReceivingTests {
 		assertThatAllAreHandledOnce(1);
 	}
 
-	private AnnotationConfigApplicationContext start(String... settings) {
-		AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-		this.contexts.add(context);
-		TestPropertyValues
-			.of("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=meters",
+	private ConfigurableApplicationContext start(String... settings) {
+		ConfigurableApplicationContext context = TestApplication.of(Application.class)
+			.properties("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=meters",
 					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.store.path=" + this.store)
-			.and(settings)
-			.applyTo(context);
-		context.register(Application.class);
-		context.registerBean(Readings.class, () -> this.readings);
-		context.registerBean("webServer", PhaseGate.class, () -> this.webServer);
-		context.registerBean("lastPhase", PhaseGate.class, () -> this.lastPhase);
-		context.refresh();
+			.properties(settings)
+			.beans((beans) -> {
+				beans.registerBean(Readings.class, () -> this.readings);
+				beans.registerBean("webServer", PhaseGate.class, () -> this.webServer);
+				beans.registerBean("lastPhase", PhaseGate.class, () -> this.lastPhase);
+			})
+			.start()
+			.context();
+		this.contexts.add(context);
 		this.engines = context.getBean(SessionEngines.class);
 		await().until(() -> this.engines.states().allMatch(SessionState.ACTIVE::equals));
 		return context;
@@ -291,7 +291,7 @@ class KeepReceivingTests {
 		await().until(() -> this.readings.begun.get() == 1);
 	}
 
-	private static CompletableFuture<Void> close(AnnotationConfigApplicationContext context) {
+	private static CompletableFuture<Void> close(ConfigurableApplicationContext context) {
 		return CompletableFuture.runAsync(context::close, (task) -> new Thread(task).start());
 	}
 

@@ -2,11 +2,11 @@ package io.gobridge.mqtt.application.deployments;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
@@ -16,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -32,36 +31,24 @@ class TrainingRunTests {
 
 	@ParameterizedTest
 	@ValueSource(strings = { "none", "resilient", "replicated" })
-	void aTrainingRunCreatesNoFileAndAsksNoProvider(String preset, @TempDir Path image, @TempDir Path logs)
-			throws Exception {
-		List<String> command = ChildProcess.command(List.of("-Dspring.context.exit=onRefresh",
-				"-Djava.io.tmpdir=" + image, "-cp", System.getProperty("java.class.path")), Service.class.getName());
-		command.addAll(List.of("--spring.application.name=trained", "--spring.main.web-application-type=none",
-				"--gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(), "--gobridge.mqtt.preset=" + preset,
-				"--gobridge.mqtt.store.path=" + image.resolve("store"), "--gobridge.mqtt.store.import-from=earlier",
-				"--gobridge.mqtt.publish.outbox.store=" + (preset.equals("replicated") ? "jdbc" : "embedded")));
-		Path log = logs.resolve("log");
-		Process process = new ProcessBuilder(command).directory(image.toFile())
-			.redirectErrorStream(true)
-			.redirectOutput(log.toFile())
-			.start();
-		try {
-			assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
-			assertThat(process.exitValue()).as(Files.readString(log)).isZero();
+	void aTrainingRunCreatesNoFileAndAsksNoProvider(String preset, @TempDir Path image, @TempDir Path logs) {
+		TestApplication application = TestApplication.of(Trained.class)
+			.properties("spring.application.name=trained", "gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free(),
+					"gobridge.mqtt.preset=" + preset, "gobridge.mqtt.store.path=" + image.resolve("store"),
+					"gobridge.mqtt.store.import-from=earlier",
+					"gobridge.mqtt.publish.outbox.store=" + (preset.equals("replicated") ? "jdbc" : "embedded"));
+		ChildJvm jvm = new ChildJvm().options("-Dspring.context.exit=onRefresh", "-Djava.io.tmpdir=" + image)
+			.workingDirectory(image)
+			.log(logs.resolve("log"));
+		try (ChildProcess process = application.fork(jvm)) {
+			assertThat(process.awaitExit()).as(() -> String.join("\n", process.log())).isZero();
 			assertThat(image).isEmptyDirectory();
-		}
-		finally {
-			process.destroyForcibly();
 		}
 	}
 
 	@Configuration(proxyBeanMethods = false)
 	@EnableAutoConfiguration
-	static class Service {
-
-		public static void main(String[] args) {
-			SpringApplication.run(Service.class, args);
-		}
+	static class Trained {
 
 		@Bean
 		SmartInitializingSingleton greeting(MqttOperations mqtt) {

@@ -1,9 +1,7 @@
 package io.gobridge.mqtt.application.failures;
 
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -11,14 +9,17 @@ import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.application.SessionAwait;
+import io.gobridge.mqtt.application.memory.SmallHeap;
+import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -39,8 +40,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -80,37 +81,35 @@ class BrokenMeterTests {
 					create table meter (id text primary key);
 					create table reading (arrival serial, meter text references meter, number int);
 					insert into meter values ('known')""");
-			application(this.broker.url(), this.store.toString()).withBean(DataSource.class, () -> pool(database))
-				.withBean(Readings.class)
-				.run((context) -> {
-					SessionAwait.awaitActive(context.getBean(MqttSession.class));
-					// The pause makes sure that the first good reading is there before
-					// the first bad reading has used up its retries.
-					MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
-					routes.pause("readings").join();
-					publishBoth(meters, 0);
-					await().until(() -> context.getBean(SessionEngines.class).get("default").router().backlog() == 2);
-					routes.resume("readings").join();
-					IntStream.range(1, READINGS).forEach((number) -> publishBoth(meters, number));
-					await().untilAsserted(
-							() -> assertThat(sql.queryForList("select number from reading order by arrival", int.class))
-								.isEqualTo(IntStream.range(0, READINGS).boxed().toList()));
-					await().until(() -> route(context).path("deadLettered").asInt() == READINGS);
-					assertThat(context.getBean(MqttSession.class).state()).isEqualTo(SessionState.ACTIVE);
-					// One call for each reading, plus three retries of the first bad
-					// reading only.
-					assertThat(context.getBean(Readings.class).calls).isEqualTo(2 * READINGS + 3);
-				});
+			try (RunningApplication running = application().sources(Readings.class)
+				.bean(DataSource.class, pool(database))
+				.start()) {
+				ApplicationContext context = running.awaitActive().context();
+				// The pause makes sure that the first good reading is there before
+				// the first bad reading has used up its retries.
+				MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
+				routes.pause("readings").join();
+				publishBoth(meters, 0);
+				await().until(() -> context.getBean(SessionEngines.class).get("default").router().backlog() == 2);
+				routes.resume("readings").join();
+				IntStream.range(1, READINGS).forEach((number) -> publishBoth(meters, number));
+				await().untilAsserted(
+						() -> assertThat(sql.queryForList("select number from reading order by arrival", int.class))
+							.isEqualTo(IntStream.range(0, READINGS).boxed().toList()));
+				await().until(() -> route(context).path("deadLettered").asInt() == READINGS);
+				assertThat(context.getBean(MqttSession.class).state()).isEqualTo(SessionState.ACTIVE);
+				// One call for each reading, plus three retries of the first bad
+				// reading only.
+				assertThat(context.getBean(Readings.class).calls).isEqualTo(2 * READINGS + 3);
+			}
 		}
 	}
 
 	@Test
 	void aFloodFromABrokenMeterFitsASmallHeap() {
-		try (ChildProcess child = ChildProcess.start(List.of(),
-				List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
-						"-Dport=" + this.broker.port(), "-Dstore=" + this.store, "-Disolation.flood=" + FLOOD, "-cp",
-						System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.INHERIT, Flood.class)) {
+		TestApplication application = application().sources(Flood.class);
+		try (ChildProcess child = application.fork(SmallHeap.jvm().options("-Disolation.flood=" + FLOOD))) {
+			child.say(Integer.toString(this.broker.port()));
 			assertThat(child.line()).isEqualTo("passed");
 		}
 	}
@@ -120,14 +119,10 @@ class BrokenMeterTests {
 		meters.publish("meters/known", 1, Integer.toString(number));
 	}
 
-	private static ApplicationContextRunner application(String url, String store) {
-		return TestApplication
-			.runner(MqttMetricsAutoConfiguration.class, MqttEndpointAutoConfiguration.class,
-					EndpointAutoConfiguration.class, MetricsAutoConfiguration.class)
-			.withBean(SimpleMeterRegistry.class)
-			.withPropertyValues("gobridge.mqtt.preset=resilient", "gobridge.mqtt.client-id=meters",
-					"gobridge.mqtt.url=" + url, "gobridge.mqtt.store.path=" + store,
-					"management.endpoints.web.exposure.include=mqtt");
+	private TestApplication application() {
+		return TestApplication.of(Observed.class, SimpleMeterRegistry.class)
+			.mqtt("preset=resilient", "client-id=meters", "url=" + this.broker.url(), "store.path=" + this.store)
+			.properties("management.endpoints.web.exposure.include=mqtt");
 	}
 
 	private static DataSource pool(PostgreSql database) {
@@ -138,6 +133,12 @@ class BrokenMeterTests {
 
 	private static JsonNode route(ApplicationContext context) {
 		return JsonMapper.shared().valueToTree(context.getBean(MqttEndpoint.class).session("default")).at("/routes/0");
+	}
+
+	@ImportAutoConfiguration({ GoBridgeMqttAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
+			MqttEndpointAutoConfiguration.class, EndpointAutoConfiguration.class, MetricsAutoConfiguration.class })
+	static class Observed {
+
 	}
 
 	static class Readings {
@@ -162,21 +163,18 @@ class BrokenMeterTests {
 	 * The application that floods itself with bad readings, in a child process with a
 	 * small heap.
 	 */
-	static class Flood {
+	static class Flood implements ChildApplication.Answers {
 
 		private volatile int good;
 
-		public static void main(String[] args) {
-			PrintStream results = System.out;
-			System.setOut(System.err);
+		@Override
+		public Object answer(RunningApplication application, String port) {
 			Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
-			int port = Integer.parseInt(System.getProperty("port"));
-			application("tcp://127.0.0.1:" + port, System.getProperty("store")).withBean(Flood.class).run((context) -> {
-				SessionAwait.awaitActive(context.getBean(MqttSession.class));
-				context.getBean(Flood.class).send(port);
-				assertShown(context);
-			});
-			results.println("passed");
+			application.awaitActive();
+			send(Integer.parseInt(port));
+			assertShown(application.context());
+			application.close();
+			return "passed";
 		}
 
 		@MqttRoute(id = "readings", topic = "meters/{meter}")

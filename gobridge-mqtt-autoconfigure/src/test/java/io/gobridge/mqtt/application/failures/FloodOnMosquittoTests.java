@@ -24,6 +24,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.RouteRegistration;
@@ -44,12 +45,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -84,7 +81,7 @@ class FloodOnMosquittoTests {
 
 	private final Queue<Integer> handled = new ConcurrentLinkedQueue<>();
 
-	private final List<Instance> instances = new CopyOnWriteArrayList<>();
+	private final List<Flooded> instances = new CopyOnWriteArrayList<>();
 
 	private final Deque<AutoCloseable> resources = new ArrayDeque<>(List.of(this.devices, this.broker));
 
@@ -110,11 +107,11 @@ class FloodOnMosquittoTests {
 	@ParameterizedTest
 	@CsvSource({ "RESILIENT,1", "RESILIENT,10", "REPLICATED,1", "REPLICATED,10" })
 	void noGoodMessageIsLost(Preset preset, int flooders) {
-		Instance first = start(preset, LIMIT).active();
+		Flooded first = start(preset, LIMIT).active();
 		CompletableFuture<Void> flood = CompletableFuture.runAsync(() -> flood(flooders),
 				(task) -> new Thread(task, "devices").start());
 		awaitFlood();
-		Instance second = start(preset, LIMIT);
+		Flooded second = start(preset, LIMIT);
 		first.context.close();
 		second.active();
 		awaitFlood();
@@ -140,7 +137,7 @@ class FloodOnMosquittoTests {
 	@ParameterizedTest
 	@EnumSource(names = { "RESILIENT", "REPLICATED" })
 	void aPayloadClassThatNoMessageFitsLosesNothing(Preset preset) {
-		Instance instance = start(preset, LIMIT).active();
+		Flooded instance = start(preset, LIMIT).active();
 		IntStream.range(0, 500).forEach((i) -> this.devices.publish("meters/" + i % 5, 1, "{\"number\": \"one\"}"));
 		MeterFleet.patiently("every message").until(() -> instance.route.snapshot().failed() == 500);
 		assertThat(instance.dropped()).isZero();
@@ -150,19 +147,19 @@ class FloodOnMosquittoTests {
 	@Test
 	void aFullStoreNamesTheFloodingTopicAndTheLimitToSetEvenAfterARestart() {
 		String small = "gobridge.mqtt.dead-letter.max-records=50";
-		Instance first = start(Preset.RESILIENT, small).active();
+		Flooded first = start(Preset.RESILIENT, small).active();
 		IntStream.range(0, 70).forEach((i) -> this.devices.publish("meters/" + ((i < 45) ? "bad" : i), 1, "{"));
 		awaitFullStore(first, "'meters/bad', with 45 of 50");
 		MeterFleet.patiently("every message").until(() -> first.route.snapshot().deadLettered() == 70);
 		first.context.close();
-		Instance second = start(Preset.RESILIENT, small);
+		Flooded second = start(Preset.RESILIENT, small);
 		awaitFullStore(second, "'meters/bad', with 45 of 50");
 		assertThat(second.describe().path("losses")).isEmpty();
 	}
 
 	@Test
 	void aFullDatabaseNamesTheFloodingTopicAndTheLimitToSet() {
-		Instance instance = start(Preset.REPLICATED).active();
+		Flooded instance = start(Preset.REPLICATED).active();
 		IntStream.range(0, 5).forEach((i) -> this.devices.publish("meters/bad", 1, "{"));
 		MeterFleet.patiently("the store").until(() -> instance.context.getBean(MqttDeadLetters.class).count() == 5);
 		// A trigger raises the error of a full tablespace, since a test cannot afford to
@@ -177,7 +174,7 @@ class FloodOnMosquittoTests {
 		assertThat(instance.describe().path("degraded").toString()).contains("has no space left");
 	}
 
-	private static void awaitFullStore(Instance instance, String topic) {
+	private static void awaitFullStore(Flooded instance, String topic) {
 		MeterFleet.patiently("the problem")
 			.untilAsserted(() -> assertThat(instance.describe().path("degraded").toString()).contains(topic,
 					"set gobridge.mqtt.dead-letter.hourly-limit-per-topic"));
@@ -223,7 +220,7 @@ class FloodOnMosquittoTests {
 		return this.good + this.bad - settled < MeterFleet.BURST;
 	}
 
-	private Instance start(Preset preset, String... properties) {
+	private Flooded start(Preset preset, String... properties) {
 		boolean replicated = preset == Preset.REPLICATED;
 		if (replicated && this.database == null) {
 			PostgreSql server = PostgreSql.start();
@@ -232,12 +229,9 @@ class FloodOnMosquittoTests {
 			this.resources.push(pool);
 			this.database = pool;
 		}
-		ConfigurableApplicationContext context = new SpringApplicationBuilder(MeterFleet.Application.class,
-				JacksonAutoConfiguration.class)
-			.web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
-			.initializers((GenericApplicationContext beans) -> {
+		ConfigurableApplicationContext context = TestApplication
+			.of(MeterFleet.Application.class, JacksonAutoConfiguration.class)
+			.beans((beans) -> {
 				beans.registerBean(Route.class, () -> new Route(this.handled));
 				if (replicated) {
 					beans.getBeanFactory().registerSingleton("dataSource", this.database);
@@ -246,20 +240,22 @@ class FloodOnMosquittoTests {
 			.properties("gobridge.mqtt.dead-letter.max-records=1000", "gobridge.mqtt.inbox.max-size=4MB",
 					"management.endpoints.web.exposure.include=mqtt")
 			.properties(properties)
-			.run("--gobridge.mqtt.preset=" + preset, "--gobridge.mqtt.client-id=flooded",
-					"--gobridge.mqtt.url=" + this.broker.url(),
-					replicated ? "--gobridge.mqtt.jdbc.initialize-schema=always"
-							: "--gobridge.mqtt.store.path=" + this.store);
+			.properties("gobridge.mqtt.preset=" + preset, "gobridge.mqtt.client-id=flooded",
+					"gobridge.mqtt.url=" + this.broker.url(),
+					replicated ? "gobridge.mqtt.jdbc.initialize-schema=always"
+							: "gobridge.mqtt.store.path=" + this.store)
+			.start()
+			.context();
 		this.resources.push(context);
-		Instance instance = new Instance(context, context.getBean(DefaultMqttRouteRegistry.class).find("readings"),
+		Flooded instance = new Flooded(context, context.getBean(DefaultMqttRouteRegistry.class).find("readings"),
 				context.getBean(SessionEngines.class).get("default").parts().losses());
 		this.instances.add(instance);
 		return instance;
 	}
 
-	private record Instance(ConfigurableApplicationContext context, RouteRegistration route, Losses losses) {
+	private record Flooded(ConfigurableApplicationContext context, RouteRegistration route, Losses losses) {
 
-		Instance active() {
+		Flooded active() {
 			SessionAwait.awaitActive(this.context.getBean(MqttSession.class));
 			return this;
 		}

@@ -31,6 +31,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -42,16 +43,12 @@ import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration;
 import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -118,21 +115,21 @@ final class MeterFleet implements AutoCloseable {
 		this.sql = new JdbcTemplate(this.pool);
 		this.readings = new Readings(this.sql);
 		createTables(this.sql);
-		this.application = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
-			.initializers((GenericApplicationContext context) -> {
-				context.registerBean(Readings.class, () -> this.readings);
-				context.registerBean(setup.route());
-				if (replicated) {
-					context.registerBean(DataSource.class, () -> this.pool);
-				}
-			})
-			.properties(setup.properties().toArray(String[]::new))
-			.run("--gobridge.mqtt.preset=" + setup.preset(), "--gobridge.mqtt.client-id=" + name,
-					"--gobridge.mqtt.url=" + broker.url(), replicated ? "--gobridge.mqtt.jdbc.initialize-schema=always"
-							: "--gobridge.mqtt.store.path=" + stores.resolve(name),
-					"--fleet=" + name);
+		this.application = TestApplication.of(Application.class).beans((context) -> {
+			context.registerBean(Readings.class, () -> this.readings);
+			context.registerBean(setup.route());
+			if (replicated) {
+				context.registerBean(DataSource.class, () -> this.pool);
+			}
+		})
+			.properties(setup.properties())
+			.properties("gobridge.mqtt.preset=" + setup.preset(), "gobridge.mqtt.client-id=" + name,
+					"gobridge.mqtt.url=" + broker.url(),
+					replicated ? "gobridge.mqtt.jdbc.initialize-schema=always"
+							: "gobridge.mqtt.store.path=" + stores.resolve(name),
+					"fleet=" + name)
+			.start()
+			.context();
 		this.publisher = new MqttClient("tcp://127.0.0.1:" + broker.port(), name + "-meters", new MemoryPersistence());
 		this.publisher.setTimeToWait(PATIENCE.toMillis());
 	}

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterRun;
 import io.gobridge.mqtt.deadletter.EmbeddedRetryStore;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.retire.RetirementState;
@@ -88,7 +89,7 @@ class StoredWorkKillTests {
 		// By default, the first retry from the store would wait a minute.
 		configure(jdbc, "gobridge.mqtt.route.on-failure=retry-later", "gobridge.mqtt.route.retry.max-retries=0",
 				"gobridge.mqtt.route.retry-later.initial-interval=500ms");
-		List<String> beforeTheKill = killInAHandler();
+		List<String> beforeTheKill = killInAHandler(false);
 		letAMinutePass();
 		nextProcess().run((context) -> {
 			await().untilAsserted(
@@ -100,8 +101,8 @@ class StoredWorkKillTests {
 	@ParameterizedTest(name = "jdbc={0}")
 	@ValueSource(booleans = { false, true })
 	void aBulkRunDoesNotResumeAndTheNextOneHandlesTheRest(boolean jdbc) {
-		configure(jdbc, "redrive=true", "gobridge.mqtt.route.retry.max-retries=0");
-		List<String> beforeTheKill = killInAHandler();
+		configure(jdbc, "gobridge.mqtt.route.retry.max-retries=0");
+		List<String> beforeTheKill = killInAHandler(true);
 		assertThat(beforeTheKill).isEqualTo(JOBS.subList(0, StoredWorkProcess.HANDLED));
 		nextProcess().run((context) -> {
 			SessionAwait.awaitActive(context.getBean(MqttSession.class));
@@ -155,9 +156,12 @@ class StoredWorkKillTests {
 	 * Starts a process, kills it once its handler hangs, and returns the jobs that it had
 	 * handled.
 	 */
-	private List<String> killInAHandler() {
+	private List<String> killInAHandler(boolean redrive) {
 		try (ChildProcess process = start()) {
-			assertThat(process.line()).isEqualTo(StoredWorkProcess.READY);
+			process.awaitAnswer("state", "ACTIVE");
+			if (redrive) {
+				process.say("redrive");
+			}
 			JOBS.forEach((number) -> this.peer.publish("jobs", 1, number));
 			List<String> handled = Stream.generate(process::line).limit(StoredWorkProcess.HANDLED).toList();
 			assertThat(process.line()).isEqualTo(StoredWorkProcess.HANGS);
@@ -171,7 +175,7 @@ class StoredWorkKillTests {
 	private void killAfter(PacketType type, int packets, String... settings) {
 		long target = sent(type) + packets;
 		try (ChildProcess process = start(settings)) {
-			assertThat(process.line()).isEqualTo(StoredWorkProcess.READY);
+			process.awaitAnswer("state", "ACTIVE");
 			await().until(() -> sent(type) >= target);
 		}
 	}
@@ -194,10 +198,10 @@ class StoredWorkKillTests {
 	}
 
 	private ChildProcess start(String... settings) {
-		return ChildProcess.start(List.of(),
-				List.of("-Xmx128m", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.appendTo(this.folder.resolve("process.log").toFile()), StoredWorkProcess.class,
-				concat(this.settings, List.of(settings)).stream().map("--"::concat).toArray(String[]::new));
+		return TestApplication.of(StoredWorkProcess.class)
+			.properties(this.settings)
+			.properties(settings)
+			.fork(new ChildJvm().heap("128m").log(this.folder.resolve("process.log")));
 	}
 
 	private ApplicationContextRunner nextProcess() {

@@ -1,18 +1,17 @@
 package io.gobridge.mqtt.application.inbox;
 
-import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -26,17 +25,19 @@ import org.springframework.context.ConfigurableApplicationContext;
 		GoBridgeMqttAutoConfiguration.class })
 class ExitingApplication {
 
-	private static final PrintStream rows = System.out;
-
 	private final ConfigurableApplicationContext context;
 
 	ExitingApplication(ConfigurableApplicationContext context) {
 		this.context = context;
 	}
 
+	/** Returns after the start, so that closing the context ends the process. */
 	public static void main(String... arguments) {
 		System.setOut(System.err);
-		new SpringApplicationBuilder(ExitingApplication.class).web(WebApplicationType.NONE).run(arguments);
+		TestApplication.of(ExitingApplication.class)
+			.properties(arguments)
+			.customize((builder) -> builder.registerShutdownHook(true))
+			.start();
 	}
 
 	@MqttRoute(id = "single", topic = "single/+")
@@ -56,7 +57,7 @@ class ExitingApplication {
 
 	@MqttRoute(id = "slow", topic = "slow/+")
 	void exitWhenInterrupted(String payload) {
-		rows.println(payload);
+		ChildApplication.tell(payload);
 		try {
 			new CountDownLatch(1).await();
 		}
@@ -70,7 +71,7 @@ class ExitingApplication {
 			case "exit" -> System.exit(1);
 			case "spring-exit" -> System.exit(SpringApplication.exit(this.context));
 			case "close" -> this.context.close();
-			default -> rows.println(payload);
+			default -> ChildApplication.tell(payload);
 		}
 	}
 

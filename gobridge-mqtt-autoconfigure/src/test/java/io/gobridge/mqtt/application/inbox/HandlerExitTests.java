@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
@@ -72,12 +73,12 @@ class HandlerExitTests {
 			"replicated, shared, exit", "replicated, single, spring-exit" })
 	void messageWhoseHandlerEndsTheProcessIsNamedAndGivenUpAfterThreeExits(String preset, String route, String way)
 			throws IOException {
-		subscribe("--gobridge.mqtt.preset=" + preset);
+		subscribe("gobridge.mqtt.preset=" + preset);
 		List<String> good = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
 		this.publisher.publish(route + "/device", 1, way);
 		good.forEach((payload) -> this.publisher.publish(route + "/device", 1, payload));
 		for (int exit = 1; exit <= 3; exit++) {
-			awaitExit();
+			process().awaitExit();
 			assertThat(log()).as("a stop that has waited for the call").doesNotContain("Handlers still run");
 			start();
 			await().until(() -> log().contains(SUSPECTS) || !process().isAlive());
@@ -92,31 +93,31 @@ class HandlerExitTests {
 	void callThatAStopInterruptsIsInnocentEvenIfItThenExits() throws IOException {
 		// The handler never returns, so the default drain timeout would only make the
 		// test longer.
-		subscribe("--gobridge.mqtt.preset=resilient", "--gobridge.mqtt.shutdown.drain-timeout=1s");
+		subscribe("gobridge.mqtt.preset=resilient", "gobridge.mqtt.shutdown.drain-timeout=1s");
 		this.publisher.publish("slow/device", 1, "slow");
 		await().until(() -> this.rows.remove("slow"));
-		ProcessHandle.of(process().pid()).orElseThrow().destroy();
-		awaitExit();
+		process().terminate();
+		process().awaitExit();
 		start();
 		await().until(() -> this.rows.remove("slow"));
 		assertThat(log()).doesNotContain(SUSPECTS);
 
 		await().until(() -> probe("connected"));
 		this.publisher.publish("single/device", 1, "exit");
-		awaitExit();
+		process().awaitExit();
 		start();
-		awaitExit();
+		process().awaitExit();
 		assertThat(log()).contains("1 message was in a handler", "single/device in route 'single'");
 	}
 
 	private void subscribe(String... settings) {
 		PGSimpleDataSource source = (PGSimpleDataSource) this.database.dataSource();
 		this.settings.addAll(List.of(settings));
-		this.settings.addAll(List.of("--spring.application.name=meters", "--gobridge.mqtt.url=" + this.broker.url(),
-				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
-				"--gobridge.mqtt.jdbc.initialize-schema=always", "--spring.datasource.url=" + source.getUrl(),
-				"--spring.datasource.username=" + source.getUser(),
-				"--spring.datasource.password=" + source.getPassword()));
+		this.settings.addAll(List.of("spring.application.name=meters", "gobridge.mqtt.url=" + this.broker.url(),
+				"gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+				"gobridge.mqtt.jdbc.initialize-schema=always", "spring.datasource.url=" + source.getUrl(),
+				"spring.datasource.username=" + source.getUser(),
+				"spring.datasource.password=" + source.getPassword()));
 		start();
 		await().until(() -> probe("subscribed"));
 	}
@@ -128,11 +129,8 @@ class HandlerExitTests {
 	}
 
 	private void start() {
-		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
-						System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(logFile(this.lives.size()).toFile()), ExitingApplication.class,
-				this.settings.toArray(String[]::new));
+		ChildProcess process = new ChildJvm().log(logFile(this.lives.size()))
+			.start(ExitingApplication.class, this.settings.toArray(String[]::new));
 		this.lives.add(process);
 		new Thread(() -> {
 			for (String row = process.line(); row != null; row = process.line()) {
@@ -143,10 +141,6 @@ class HandlerExitTests {
 
 	private ChildProcess process() {
 		return this.lives.get(this.lives.size() - 1);
-	}
-
-	private void awaitExit() {
-		await().until(() -> !process().isAlive());
 	}
 
 	private String log() throws IOException {

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.session.MqttSession;
@@ -34,7 +35,6 @@ import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
@@ -189,14 +189,16 @@ class HangingRedriveTests {
 	private void start(boolean inbox) {
 		this.broker = MosquittoBroker.run();
 		this.device = TestClient.connect(this.broker.port());
-		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.SERVLET)
-			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=redriving",
-					"spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID(), "gobridge.mqtt.client-id=redriving",
-					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.inbox.enabled=" + inbox,
-					"gobridge.mqtt.route.stuck-after=1s", "gobridge.mqtt.route.retry.max-retries=0",
-					"gobridge.mqtt.route.retry-later.initial-interval=100ms",
+		this.context = TestApplication.of(Application.class)
+			.web(WebApplicationType.SERVLET)
+			.properties("spring.application.name=redriving", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID(),
+					"gobridge.mqtt.client-id=redriving", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.inbox.enabled=" + inbox, "gobridge.mqtt.route.stuck-after=1s",
+					"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.route.retry-later.initial-interval=100ms",
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
-			.run("--gobridge.mqtt.store.path=" + this.store);
+			.mqtt("store.path=" + this.store)
+			.start()
+			.context();
 		this.application = this.context.getBean(Application.class);
 		this.letters = this.context.getBean(MqttDeadLetters.class);
 		this.application.jdbc.execute("CREATE TABLE bookings (payload VARCHAR(20))");

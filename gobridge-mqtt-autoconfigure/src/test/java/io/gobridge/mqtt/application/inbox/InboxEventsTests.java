@@ -50,36 +50,38 @@ class InboxEventsTests extends ReadingsFixture {
 
 	@Test
 	void nothingIsLostWhileTheDatabaseIsDown() {
-		survives((site) -> database.stop(), (site) -> database.startAgain());
+		survives((controls) -> database.stop(), (controls) -> database.startAgain());
 	}
 
 	@Test
 	void nothingIsLostWhileTheHandlerIsSlowerThanTheTraffic() {
-		survives((site) -> site.handlers.slow = true, (site) -> site.handlers.slow = false);
+		survives((controls) -> controls.handlers.slow = true, (controls) -> controls.handlers.slow = false);
 	}
 
 	@Test
 	void nothingIsLostWhileTheRouteIsPaused() {
-		survives((site) -> site.routes.pause("readings").join(), (site) -> site.routes.resume("readings").join());
+		survives((controls) -> controls.routes.pause("readings").join(),
+				(controls) -> controls.routes.resume("readings").join());
 	}
 
-	private void survives(Consumer<Site> begin, Consumer<Site> end) {
+	private void survives(Consumer<Controls> begin, Consumer<Controls> end) {
 		connectedTo(broker.url()).withBean(DataSource.class, InboxEventsTests::pool)
 			.withBean(Handlers.class)
 			.withPropertyValues("gobridge.mqtt.inbox.enabled=true")
 			.run((context) -> {
-				Site site = new Site(context.getBean(Handlers.class), context.getBean(MqttRouteRegistry.class));
+				Controls controls = new Controls(context.getBean(Handlers.class),
+						context.getBean(MqttRouteRegistry.class));
 				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
-				begin.accept(site);
+				begin.accept(controls);
 				try {
-					publish(site.handlers);
+					publish(controls.handlers);
 				}
 				finally {
-					end.accept(site);
+					end.accept(controls);
 				}
 				await().until(() -> this.sql.queryForObject("select count(*) from reading where site = ?",
 						Integer.class, this.site) >= READINGS);
-				assertThat(site.routes.routes()).allMatch((route) -> route.failed() == 0);
+				assertThat(controls.routes.routes()).allMatch((route) -> route.failed() == 0);
 			});
 		for (int device = 0; device < DEVICES; device++) {
 			int own = device;
@@ -119,7 +121,7 @@ class InboxEventsTests extends ReadingsFixture {
 		return pool;
 	}
 
-	record Site(Handlers handlers, MqttRouteRegistry routes) {
+	record Controls(Handlers handlers, MqttRouteRegistry routes) {
 	}
 
 	static class Handlers {

@@ -14,10 +14,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.application.memory.SmallHeap;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -122,13 +124,10 @@ class InboxKillTests {
 	}
 
 	private void start() {
-		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC", "-XX:-UsePerfData",
-						"-XX:+DisplayVMOutputToStderr", "-cp", System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(log(this.lives.size()).toFile()), CrashingApplication.class,
-				"--spring.application.name=meters", "--spring.main.keep-alive=true",
-				"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.inbox.enabled=true",
-				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"));
+		ChildProcess process = TestApplication.of(CrashingApplication.class)
+			.properties("spring.application.name=meters", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + this.folder.resolve("store"))
+			.fork(SmallHeap.jvm().collector("Serial").log(log(this.lives.size())));
 		this.lives.add(process);
 		this.ended = CompletableFuture.runAsync(() -> {
 			for (String row = process.line(); row != null; row = process.line()) {

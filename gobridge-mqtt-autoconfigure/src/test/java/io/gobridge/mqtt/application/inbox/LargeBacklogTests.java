@@ -24,11 +24,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.application.HttpAnswer;
+import io.gobridge.mqtt.application.memory.SmallHeap;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.inbox.queue.IntakeCallback;
@@ -47,6 +49,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+
+import org.springframework.boot.WebApplicationType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -177,17 +181,15 @@ class LargeBacklogTests {
 	}
 
 	private void start(String route, String topic) {
-		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC", "-XX:-UsePerfData",
-						"-XX:+DisplayVMOutputToStderr", "-cp", System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(this.folder.resolve("life-" + this.lives.size() + ".log").toFile()),
-				OperatedApplication.class, "--spring.application.name=meters", "--server.port=0",
-				"--server.address=127.0.0.1", "--management.endpoints.web.exposure.include=mqtt",
-				"--management.endpoint.mqtt.show-values=always", "--gobridge.mqtt.url=" + this.broker.url(),
-				"--gobridge.mqtt.inbox.enabled=true", "--gobridge.mqtt.store.path=" + this.folder.resolve("store"),
-				"--waiting.id=" + route, "--waiting.topic=" + topic);
+		ChildProcess process = TestApplication.of(OperatedApplication.class)
+			.web(WebApplicationType.SERVLET)
+			.properties("spring.application.name=meters", "management.endpoints.web.exposure.include=mqtt",
+					"management.endpoint.mqtt.show-values=always", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + this.folder.resolve("store"),
+					"waiting.id=" + route, "waiting.topic=" + topic)
+			.fork(SmallHeap.jvm().collector("Serial").log(this.folder.resolve("life-" + this.lives.size() + ".log")));
 		this.lives.add(process);
-		this.port = Integer.parseInt(process.line());
+		this.port = Integer.parseInt(process.ask("port"));
 		new Thread(() -> {
 			for (String row = process.line(); row != null; row = process.line()) {
 				this.received.add(row);

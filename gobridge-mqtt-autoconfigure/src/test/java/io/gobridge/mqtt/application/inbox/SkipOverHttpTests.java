@@ -10,6 +10,7 @@ import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
@@ -27,7 +28,6 @@ import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -56,13 +56,14 @@ class SkipOverHttpTests {
 	void start(@TempDir Path store) {
 		this.broker = MosquittoBroker.run();
 		this.device = TestClient.connect(this.broker.port());
-		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.SERVLET)
-			.properties("server.port=0", "server.address=127.0.0.1", "spring.application.name=skipping",
-					"spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID(), "gobridge.mqtt.client-id=skipping",
-					"gobridge.mqtt.url=" + this.broker.url(), "gobridge.mqtt.inbox.enabled=true",
-					"gobridge.mqtt.store.path=" + store,
+		this.context = TestApplication.of(Application.class)
+			.web(WebApplicationType.SERVLET)
+			.properties("spring.application.name=skipping", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID(),
+					"gobridge.mqtt.client-id=skipping", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + store,
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
-			.run();
+			.start()
+			.context();
 		this.application = this.context.getBean(Application.class);
 		this.application.jdbc.execute("CREATE TABLE bookings (payload VARCHAR(20))");
 		awaitState(SessionState.ACTIVE);

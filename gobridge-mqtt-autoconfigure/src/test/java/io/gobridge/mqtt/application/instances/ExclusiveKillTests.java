@@ -21,6 +21,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -72,7 +73,7 @@ class ExclusiveKillTests {
 	/** The address is part of what a history belongs to, so there is one for all. */
 	private TcpTap tap;
 
-	private final List<Instance> instances = new ArrayList<>();
+	private final List<Contender> instances = new ArrayList<>();
 
 	private final List<Long> handOvers = new ArrayList<>();
 
@@ -107,7 +108,7 @@ class ExclusiveKillTests {
 
 	@AfterEach
 	void stop() {
-		this.instances.forEach(Instance::close);
+		this.instances.forEach((instance) -> instance.process.close());
 		this.tap.close();
 		this.broker.close();
 		this.database.close();
@@ -115,14 +116,14 @@ class ExclusiveKillTests {
 
 	@Test
 	void noMessageIsLostWhateverHappensToTheLeader() {
-		List.of(new Instance("first"), new Instance("second")).forEach(this::awaitStandby);
+		List.of(new Contender("first"), new Contender("second")).forEach(this::awaitStandby);
 		// What is published before the first SUBSCRIBE is nobody's.
 		await().atMost(ExclusiveProcess.PATIENCE)
-			.until(() -> this.instances.stream().anyMatch((each) -> each.process.log().contains("is ACTIVE")));
+			.until(() -> this.instances.stream().anyMatch((each) -> each.log().contains("is ACTIVE")));
 		try (Publisher publisher = new Publisher()) {
 			for (int time = 0; time < TIMES; time++) {
 				if (time > 0) {
-					awaitStandby(new Instance("replacement-" + time));
+					awaitStandby(new Contender("replacement-" + time));
 				}
 				stopAndWake();
 				kill();
@@ -134,25 +135,24 @@ class ExclusiveKillTests {
 					"leader: %d messages, %d times stopped and killed, lock lives %d s, handed over in %s ms, "
 							+ "%d handled twice%n",
 					publisher.confirmed.size(), TIMES, LIFE, this.handOvers,
-					this.instances.stream().mapToInt((instance) -> instance.process.begun().size()).sum()
-							- handled().size());
+					this.instances.stream().mapToInt((instance) -> instance.begun().size()).sum() - handled().size());
 		}
 	}
 
 	private void stopAndWake() {
-		Instance stopped = leader();
-		stopped.process.pause();
+		Contender stopped = leader();
+		stopped.process.freeze();
 		stopInTransaction();
 		awaitNext(stopped, System.currentTimeMillis());
-		int begun = stopped.process.begun().size();
+		int begun = stopped.begun().size();
 		int connections = this.tap.connectionCount();
 		int changes = stopped.changes();
-		stopped.process.goOn();
+		stopped.process.wake();
 		// Everything that it would do with the session it would do before it says this.
 		await().atMost(Duration.ofSeconds(60)).until(() -> stopped.standsBy() > stopped.stoodBy);
 		stopped.stoodBy = stopped.standsBy();
 		// One may have been about to begin when all threads were stopped.
-		assertThat(stopped.process.begun().size()).isBetween(begun, begun + 1);
+		assertThat(stopped.begun().size()).isBetween(begun, begun + 1);
 		assertThat(this.tap.connectionCount()).isEqualTo(connections);
 		assertThat(stopped.changes()).isEqualTo(changes);
 	}
@@ -175,25 +175,25 @@ class ExclusiveKillTests {
 	}
 
 	private void kill() {
-		Instance killed = leader();
+		Contender killed = leader();
 		long at = System.currentTimeMillis();
 		killed.process.kill();
 		awaitNext(killed, at);
 	}
 
-	private void awaitStandby(Instance instance) {
+	private void awaitStandby(Contender instance) {
 		await().atMost(ExclusiveProcess.PATIENCE)
-			.failFast(() -> assertThat(instance.process.isAlive()).as(instance.process.log()).isTrue())
+			.failFast(() -> assertThat(instance.process.isAlive()).as(instance.log()).isTrue())
 			.until(() -> instance.standsBy() > 0);
 	}
 
 	/** The one that handles messages. */
-	private Instance leader() {
-		Map<Instance, Integer> before = new HashMap<>();
-		this.instances.forEach((instance) -> before.put(instance, instance.process.begun().size()));
+	private Contender leader() {
+		Map<Contender, Integer> before = new HashMap<>();
+		this.instances.forEach((instance) -> before.put(instance, instance.begun().size()));
 		return await().atMost(ExclusiveProcess.PATIENCE)
 			.until(() -> this.instances.stream()
-				.filter((instance) -> instance.process.begun().size() > before.getOrDefault(instance, 0))
+				.filter((instance) -> instance.begun().size() > before.getOrDefault(instance, 0))
 				.findAny(), Optional::isPresent)
 			.orElseThrow();
 	}
@@ -201,11 +201,11 @@ class ExclusiveKillTests {
 	/**
 	 * Waits until another instance handles messages.
 	 */
-	private void awaitNext(Instance before, long since) {
+	private void awaitNext(Contender before, long since) {
 		OptionalLong next = await().atMost(Duration.ofSeconds(LIFE + 60L))
 			.until(() -> this.instances.stream()
 				.filter((instance) -> instance != before)
-				.flatMap((instance) -> instance.process.begun().stream())
+				.flatMap((instance) -> instance.begun().stream())
 				.mapToLong(ExclusiveProcess.Begun::at)
 				.filter((at) -> at > since)
 				.min(), OptionalLong::isPresent);
@@ -214,32 +214,30 @@ class ExclusiveKillTests {
 
 	private Set<Integer> handled() {
 		Set<Integer> handled = new HashSet<>();
-		this.instances
-			.forEach((instance) -> instance.process.begun().forEach((message) -> handled.add(message.number())));
+		this.instances.forEach((instance) -> instance.begun().forEach((message) -> handled.add(message.number())));
 		return handled;
 	}
 
-	private final class Instance {
+	private final class Contender {
 
 		private final String name;
 
-		private final ExclusiveProcess process;
+		private final ChildProcess process;
 
 		/** How often it has said that it stands by. */
 		private int stoodBy = 1;
 
-		Instance(String name) {
+		Contender(String name) {
 			this.name = name;
 			this.process = ExclusiveProcess.start(name, ExclusiveKillTests.this.folder.resolve(name),
-					ExclusiveKillTests.this.dataSource.getUrl(),
-					"--gobridge.mqtt.url=" + ExclusiveKillTests.this.tap.url(), "--gobridge.mqtt.client-id=plant",
-					"--gobridge.mqtt.session.mode=exclusive", "--gobridge.mqtt.exclusive.time-to-live=" + LIFE,
-					"--gobridge.mqtt.ledger.store=jdbc", "--gobridge.mqtt.dead-letter.store=jdbc");
+					ExclusiveKillTests.this.dataSource.getUrl(), "url=" + ExclusiveKillTests.this.tap.url(),
+					"client-id=plant", "session.mode=exclusive", "exclusive.time-to-live=" + LIFE, "ledger.store=jdbc",
+					"dead-letter.store=jdbc");
 			ExclusiveKillTests.this.instances.add(this);
 		}
 
 		int standsBy() {
-			return this.process.log().split("Session 'default' stands by", -1).length - 1;
+			return log().split("Session 'default' stands by", -1).length - 1;
 		}
 
 		int changes() {
@@ -248,8 +246,12 @@ class ExclusiveKillTests {
 			return (changes != null) ? changes : 0;
 		}
 
-		void close() {
-			this.process.close();
+		String log() {
+			return String.join("\n", this.process.log());
+		}
+
+		List<ExclusiveProcess.Begun> begun() {
+			return ExclusiveProcess.begun(ExclusiveKillTests.this.folder.resolve(this.name));
 		}
 
 	}

@@ -11,19 +11,19 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.harness.ChildJvm;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -39,20 +39,14 @@ import org.springframework.transaction.PlatformTransactionManager;
  * handlers have begun with, and when: each record is one system call, so that it survives
  * the process. It may be killed or stopped for a while at any time.
  */
-final class ExclusiveProcess implements AutoCloseable {
+final class ExclusiveProcess {
 
 	/** How long an instance may take to start on a busy machine. */
 	static final Duration PATIENCE = Duration.ofSeconds(120);
 
 	private static final int RECORD = Integer.BYTES + Long.BYTES;
 
-	private final Process process;
-
-	private final Path folder;
-
-	private ExclusiveProcess(Process process, Path folder) {
-		this.process = process;
-		this.folder = folder;
+	private ExclusiveProcess() {
 	}
 
 	/**
@@ -60,29 +54,19 @@ final class ExclusiveProcess implements AutoCloseable {
 	 * @param name names it towards the database
 	 * @param folder where it writes
 	 * @param database the URL of the database
-	 * @param properties the properties of the application
+	 * @param properties the properties below {@code gobridge.mqtt}
 	 */
-	static ExclusiveProcess start(String name, Path folder, String database, String... properties) {
-		List<String> command = new ArrayList<>(
-				List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
-						"-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-						ExclusiveProcess.class.getName(), "--instance.name=" + name, "--instance.folder=" + folder,
-						"--instance.database=" + database));
-		command.addAll(List.of(properties));
-		try {
-			Files.createDirectories(folder);
-			return new ExclusiveProcess(new ProcessBuilder(command).redirectErrorStream(true)
-				.redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()))
-				.start(), folder);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+	static ChildProcess start(String name, Path folder, String database, String... properties) {
+		folder.toFile().mkdirs();
+		return TestApplication.of(SharedSession.class)
+			.properties("instance.name=" + name, "instance.folder=" + folder, "instance.database=" + database)
+			.mqtt(properties)
+			.fork(new ChildJvm().log(folder.resolve("log")));
 	}
 
 	/** What all instances in this folder have begun with so far, in order. */
-	List<Begun> begun() {
-		Path records = this.folder.resolve("records");
+	static List<Begun> begun(Path folder) {
+		Path records = folder.resolve("records");
 		if (!Files.exists(records)) {
 			return List.of();
 		}
@@ -99,72 +83,6 @@ final class ExclusiveProcess implements AutoCloseable {
 		}
 	}
 
-	boolean isAlive() {
-		return this.process.isAlive();
-	}
-
-	String log() {
-		try {
-			return Files.readString(this.folder.resolve("log"), StandardCharsets.UTF_8);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-	}
-
-	/** SIGSTOP: no thread of it runs until {@link #goOn()}. */
-	void pause() {
-		signal("STOP");
-	}
-
-	/** SIGCONT. */
-	void goOn() {
-		signal("CONT");
-	}
-
-	private void signal(String name) {
-		try {
-			int result = new ProcessBuilder("kill", "-" + name, Long.toString(this.process.pid())).start().waitFor();
-			if (result != 0) {
-				throw new IllegalStateException("kill -" + name + " ended with " + result);
-			}
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new IllegalStateException(ex);
-		}
-	}
-
-	/** SIGKILL. */
-	void kill() {
-		this.process.destroyForcibly().onExit().join();
-	}
-
-	/** SIGTERM, as a deployment does. */
-	void end() {
-		this.process.destroy();
-		this.process.onExit().orTimeout(60, TimeUnit.SECONDS).join();
-	}
-
-	@Override
-	public void close() {
-		kill();
-	}
-
-	/**
-	 * Runs until it is killed.
-	 * @param args the properties
-	 */
-	public static void main(String... args) {
-		new SpringApplicationBuilder(Instance.class).web(WebApplicationType.NONE)
-			.properties("spring.main.keep-alive=true", "spring.main.banner-mode=off",
-					"spring.docker.compose.enabled=false")
-			.run(args);
-	}
-
 	/**
 	 * A handler has begun.
 	 *
@@ -179,7 +97,7 @@ final class ExclusiveProcess implements AutoCloseable {
 	 */
 	@Configuration(proxyBeanMethods = false)
 	@ImportAutoConfiguration({ MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
-	static class Instance {
+	static class SharedSession {
 
 		@Bean
 		DataSource dataSource(Environment environment) {

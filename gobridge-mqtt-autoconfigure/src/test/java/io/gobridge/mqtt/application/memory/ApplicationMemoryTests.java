@@ -1,21 +1,20 @@
 package io.gobridge.mqtt.application.memory;
 
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.SessionAwait;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishOutcome;
@@ -55,20 +54,26 @@ class ApplicationMemoryTests {
 	void staysWithinTheHeap(String scenario, @TempDir Path store) {
 		try (MosquittoBroker broker = MosquittoBroker.builder()
 			.acl("topic readwrite in/#", "topic readwrite out")
-			.start();
-				ChildProcess child = ChildProcess.start(List.of(),
-						List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
-								"-Dgobridge.mqtt.url=" + broker.url(), "-Dgobridge.mqtt.store.path=" + store,
-								"-Dscenario=" + scenario, "-cp", System.getProperty("java.class.path")),
-						ProcessBuilder.Redirect.INHERIT, Application.class)) {
-			assertThat(child.line()).isEqualTo("passed");
+			.start(); ChildProcess child = application(scenario, broker.url(), store).fork(SmallHeap.jvm())) {
+			assertThat(child.ask(scenario)).isEqualTo("passed");
 		}
+	}
+
+	private static TestApplication application(String scenario, String url, Path store) {
+		TestApplication application = TestApplication
+			.of(TestApplication.Starter.class, JacksonAutoConfiguration.class, Application.class)
+			.properties("spring.application.name=memory")
+			.mqtt("url=" + url, "store.path=" + store, "route.retry.initial-interval=1h");
+		for (int i = 0; scenario.startsWith("sessions") && i < 10; i++) {
+			application.mqtt("sessions.s" + i + ".url=" + url);
+		}
+		return application;
 	}
 
 	record Page(String text) {
 	}
 
-	static class Application {
+	static class Application implements ChildApplication.Answers {
 
 		private static final int LARGE = 255 << 10;
 
@@ -81,19 +86,13 @@ class ApplicationMemoryTests {
 		@Autowired
 		private ApplicationContext context;
 
-		public static void main(String[] args) {
-			PrintStream results = System.out;
-			System.setOut(System.err);
+		@Override
+		public Object answer(RunningApplication application, String question) {
 			Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
-			String scenario = System.getProperty("scenario");
-			for (int i = 0; scenario.startsWith("sessions") && i < 10; i++) {
-				System.setProperty("gobridge.mqtt.sessions.s" + i + ".url", System.getProperty("gobridge.mqtt.url"));
-			}
-			TestApplication.runner(JacksonAutoConfiguration.class)
-				.withUserConfiguration(Application.class)
-				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.route.retry.initial-interval=1h")
-				.run((context) -> context.getBean(Application.class).run(scenario));
-			results.println("passed");
+			application.awaitActive();
+			run(question);
+			application.close();
+			return "passed";
 		}
 
 		@MqttRoute("in/stream")
@@ -113,7 +112,6 @@ class ApplicationMemoryTests {
 		}
 
 		private void run(String scenario) {
-			engines().all().forEach((engine) -> SessionAwait.awaitActive(engine.session()));
 			switch (scenario) {
 				case "longStream" -> streams(1, 700);
 				case "manyStreams" -> streams(190, 4);

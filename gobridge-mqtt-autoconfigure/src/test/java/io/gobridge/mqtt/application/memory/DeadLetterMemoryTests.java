@@ -1,10 +1,5 @@
 package io.gobridge.mqtt.application.memory;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,24 +8,23 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.application.SessionAwait;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,26 +60,26 @@ class DeadLetterMemoryTests {
 	}
 
 	private List<String> burst(int count, int size) {
-		try (MosquittoBroker broker = MosquittoBroker.run();
-				TestClient device = TestClient.connect(broker.port());
-				ChildProcess child = ChildProcess.start(List.of(),
-						List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
-								"-Dgobridge.mqtt.url=" + broker.url(), "-Dgobridge.mqtt.store.path=" + this.store,
-								"-cp", System.getProperty("java.class.path")),
-						ProcessBuilder.Redirect.INHERIT, Application.class, String.valueOf(count))) {
-			assertThat(child.line()).isEqualTo("subscribed");
+		try (MosquittoBroker broker = MosquittoBroker.run(); TestClient device = TestClient.connect(broker.port())) {
+			TestApplication application = TestApplication.of(TestApplication.Starter.class, Application.class)
+				.properties("spring.application.name=memory")
+				.mqtt("url=" + broker.url(), "store.path=" + this.store, "inbox.enabled=true",
+						"session.max-payload-size=2560KB", "route.retry.max-retries=0");
+			try (RunningApplication subscriber = application.start()) {
+				subscriber.awaitActive();
+			}
 			byte[] payload = new byte[size];
 			for (int i = 0; i < count; i++) {
 				device.publishAsync("images", 1, payload, (message) -> message.contentType("image/png")).join();
 			}
-			child.say("start");
-			return Stream.generate(child::line).takeWhile((line) -> line != null && !line.equals("done")).toList();
+			try (ChildProcess child = application.fork(SmallHeap.jvm())) {
+				child.say(Integer.toString(count));
+				return Stream.generate(child::line).takeWhile((line) -> line != null && !line.equals("done")).toList();
+			}
 		}
 	}
 
-	static class Application {
-
-		private static final PrintStream RESULTS = System.out;
+	static class Application implements ChildApplication.Answers {
 
 		private final AtomicInteger connections = new AtomicInteger();
 
@@ -93,18 +87,11 @@ class DeadLetterMemoryTests {
 
 		private volatile boolean repaired;
 
-		public static void main(String[] args) throws IOException {
-			System.setOut(System.err);
-			ApplicationContextRunner runner = TestApplication.runner()
-				.withUserConfiguration(Application.class)
-				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.inbox.enabled=true",
-						"gobridge.mqtt.session.max-payload-size=2560KB", "gobridge.mqtt.route.retry.max-retries=0");
-			runner.run((context) -> SessionAwait.awaitActive(context.getBean(MqttSession.class)));
-			RESULTS.println("subscribed");
-			new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-			runner.run((context) -> context.getBean(Application.class)
-				.report(context.getBean(MqttDeadLetters.class), Integer.parseInt(args[0])));
-			RESULTS.println("done");
+		@Override
+		public Object answer(RunningApplication application, String count) {
+			report(application.bean(MqttDeadLetters.class), Integer.parseInt(count));
+			application.close();
+			return "done";
 		}
 
 		private void report(MqttDeadLetters letters, int count) {
@@ -113,11 +100,11 @@ class DeadLetterMemoryTests {
 				.stream()
 				.map((metadata) -> describe(letters.find(metadata.id()).orElseThrow()))
 				.collect(Collectors.groupingBy(Function.identity(), Collectors.counting()))
-				.forEach((kind, number) -> RESULTS.println(number + " " + kind));
-			RESULTS.println(this.connections + " connection");
+				.forEach((kind, number) -> ChildApplication.tell(number + " " + kind));
+			ChildApplication.tell(this.connections + " connection");
 			if (this.called) {
 				this.repaired = true;
-				RESULTS.println(letters.redriveAll(DeadLetterFilter.ALL, 1000).join().succeeded() + " redriven");
+				ChildApplication.tell(letters.redriveAll(DeadLetterFilter.ALL, 1000).join().succeeded() + " redriven");
 			}
 		}
 

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.application.memory;
 
 import java.nio.file.Path;
-import java.util.List;
 
 import io.gobridge.mqtt.harness.ChildProcess;
 import org.junit.jupiter.api.AfterAll;
@@ -32,10 +31,7 @@ class InboundMemoryTests {
 	@EnumSource(InboundFlood.Scenario.class)
 	void staysWithinTheHeap(InboundFlood.Scenario scenario, @TempDir Path folder) {
 		if (child == null) {
-			child = ChildProcess.start(List.of(),
-					List.of("-Xmx128m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", "-cp",
-							System.getProperty("java.class.path")),
-					ProcessBuilder.Redirect.INHERIT, InboundFlood.class);
+			child = SmallHeap.jvm().start(InboundFlood.class);
 		}
 		child.say(scenario + " " + folder);
 		String result = child.line();

@@ -1,23 +1,22 @@
 package io.gobridge.mqtt.application.memory;
 
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.gobridge.mqtt.application.SessionAwait;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
+import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.Compressed;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,11 +41,12 @@ class InflationMemoryTests {
 		byte[] bomb = Compressed.gzip(megabyte, 200);
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient device = TestClient.connect(broker.port());
-				ChildProcess child = ChildProcess.start(List.of(),
-						List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-Dgobridge.mqtt.url=" + broker.url(),
-								"-Dgobridge.mqtt.store.path=" + store, "-cp", System.getProperty("java.class.path")),
-						ProcessBuilder.Redirect.INHERIT, Application.class)) {
-			assertThat(child.line()).isEqualTo("ready");
+				ChildProcess child = TestApplication
+					.of(TestApplication.Starter.class, JacksonAutoConfiguration.class, Application.class)
+					.properties("spring.application.name=memory")
+					.mqtt("preset=resilient", "url=" + broker.url(), "store.path=" + store)
+					.fork(SmallHeap.jvm())) {
+			child.awaitAnswer("state", "ACTIVE");
 
 			send(device, "single", bomb);
 			send(device, "single", Compressed.gzip("{\"value\": 21.5}"));
@@ -56,7 +56,7 @@ class InflationMemoryTests {
 			for (int i = 0; i < BATCH; i++) {
 				send(device, "batch", large);
 			}
-			assertThat(child.line()).isEqualTo("CONVERSION_FAILED of " + bomb.length
+			assertThat(child.ask("letters")).isEqualTo("CONVERSION_FAILED of " + bomb.length
 					+ " bytes: The payload inflates to "
 					+ "more than 1048576 bytes. If it is meant to, raise gobridge.mqtt.routes[single].max-inflated-size");
 			assertThat(child.line()).isEqualTo("done");
@@ -71,32 +71,23 @@ class InflationMemoryTests {
 	record Reading(double value) {
 	}
 
-	static class Application {
-
-		private static final PrintStream RESULTS = System.out;
+	static class Application implements ChildApplication.Answers {
 
 		private static final AtomicInteger BATCHED = new AtomicInteger();
 
-		public static void main(String[] args) {
-			System.setOut(System.err);
-			TestApplication.runner(JacksonAutoConfiguration.class)
-				.withUserConfiguration(Application.class)
-				.withPropertyValues("spring.application.name=memory", "gobridge.mqtt.preset=resilient")
-				.run((context) -> {
-					SessionAwait.awaitActive(context.getBean(MqttSession.class));
-					RESULTS.println("ready");
-					MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
-					await().atMost(Duration.ofMinutes(2)).until(() -> BATCHED.get() == BATCH && letters.count() > 0);
-					letters.list(DeadLetterFilter.ALL, null, 10)
-						.forEach((letter) -> RESULTS.println(letter.code() + " of " + letter.payloadSize() + " bytes: "
-								+ letter.exceptionMessage()));
-					RESULTS.println("done");
-				});
+		@Override
+		public Object answer(RunningApplication application, String question) {
+			MqttDeadLetters letters = application.bean(MqttDeadLetters.class);
+			await().atMost(Duration.ofMinutes(2)).until(() -> BATCHED.get() == BATCH && letters.count() > 0);
+			letters.list(DeadLetterFilter.ALL, null, 10)
+				.forEach((letter) -> ChildApplication
+					.tell(letter.code() + " of " + letter.payloadSize() + " bytes: " + letter.exceptionMessage()));
+			return "done";
 		}
 
 		@MqttRoute(id = "single", topic = "single", contentEncoding = "gzip")
 		void single(Reading reading) {
-			RESULTS.println(reading);
+			ChildApplication.tell(reading);
 		}
 
 		@MqttRoute(id = "batch", topic = "batch", contentEncoding = "gzip", batchSize = "" + BATCH, batchTimeout = "5s")

@@ -1,13 +1,13 @@
 package io.gobridge.mqtt.application.memory;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.Tag;
@@ -76,21 +76,14 @@ class OutboundMemoryTests {
 	}
 
 	private String run(String scenario, String url, String... properties) {
-		List<String> arguments = new ArrayList<>(
-				List.of(scenario, "gobridge.mqtt.url=" + url, "gobridge.mqtt.store.path=" + this.store));
-		arguments.addAll(List.of(properties));
-		List<String> options = List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-cp",
-				System.getProperty("java.class.path"));
-		try (ChildProcess process = ChildProcess.start(List.of(), options, ProcessBuilder.Redirect.INHERIT,
-				SmallHeapPublisher.class, arguments.toArray(String[]::new))) {
-			String last = "no output";
-			for (String line = process.line(); line != null; line = process.line()) {
-				if (line.startsWith(SmallHeapPublisher.RESULT)) {
-					return line.substring(SmallHeapPublisher.RESULT.length());
-				}
-				last = line;
-			}
-			return last;
+		boolean jdbc = List.of(properties).contains("gobridge.mqtt.publish.outbox.store=jdbc");
+		Class<?> starter = jdbc ? TestApplication.StarterWithDatabase.class : TestApplication.Starter.class;
+		try (ChildProcess process = TestApplication.of(starter, SmallHeapPublisher.class)
+			.properties("spring.application.name=small-heap")
+			.mqtt("auto-startup=false", "url=" + url, "store.path=" + this.store)
+			.properties(properties)
+			.fork(SmallHeap.jvm())) {
+			return process.ask(scenario);
 		}
 	}
 

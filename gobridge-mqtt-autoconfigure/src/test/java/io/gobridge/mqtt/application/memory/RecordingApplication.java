@@ -1,44 +1,39 @@
 package io.gobridge.mqtt.application.memory;
 
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
-import org.springframework.context.ApplicationContext;
 
 /**
- * The child process of {@link RecordingMemoryTests}. It registers many routes and prints
- * its port. On each line of input, it clears the record of recent messages and topics,
- * and prints how many bytes of heap that has freed.
+ * The child process of {@link RecordingMemoryTests}. On {@code register}, it registers
+ * many routes. On {@code forget}, it clears the record of recent messages and topics, and
+ * answers how many bytes of heap that has freed.
  */
 @EnableAutoConfiguration(
 		exclude = { DataSourceAutoConfiguration.class, TomcatReactiveWebServerAutoConfiguration.class })
-class RecordingApplication {
+class RecordingApplication implements ChildApplication.Answers {
 
 	static final int ROUTES = 1000;
 
-	public static void main(String... arguments) {
-		PrintStream reports = System.out;
-		System.setOut(System.err);
-		ApplicationContext context = new SpringApplicationBuilder(RecordingApplication.class)
-			.web(WebApplicationType.SERVLET)
-			.run(arguments);
-		MqttRouteRegistry routes = context.getBean(MqttRouteRegistry.class);
+	@Override
+	public Object answer(RunningApplication application, String question) {
+		if (question.equals("forget")) {
+			long before = liveBytes();
+			application.engine().router().traffic().stop();
+			return before - liveBytes();
+		}
+		MqttRouteRegistry routes = application.bean(MqttRouteRegistry.class);
 		CompletableFuture
 			.allOf(IntStream.range(0, ROUTES)
 				.mapToObj((number) -> routes.register(MqttRouteDefinition.builder("site" + number)
@@ -47,12 +42,7 @@ class RecordingApplication {
 					.build()))
 				.toArray(CompletableFuture[]::new))
 			.join();
-		reports.println(context.getEnvironment().getRequiredProperty("local.server.port"));
-		new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().forEach((line) -> {
-			long before = liveBytes();
-			context.getBean(SessionEngines.class).get("default").router().traffic().stop();
-			reports.println(before - liveBytes());
-		});
+		return "done";
 	}
 
 	private static long liveBytes() {

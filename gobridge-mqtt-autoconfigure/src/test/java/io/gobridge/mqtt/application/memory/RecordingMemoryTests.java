@@ -2,14 +2,15 @@ package io.gobridge.mqtt.application.memory;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+
+import org.springframework.boot.WebApplicationType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -65,25 +68,22 @@ class RecordingMemoryTests {
 		assertThat(get("site0/recent").at("/messages/0/payload").asString()).hasSize(1024);
 		await().atMost(Duration.ofMinutes(1))
 			.until(() -> get("site999/recent").at("/messages/0/outcome").asString().matches("HANDLED|DROPPED"));
-		this.application.say("forget");
-		long recorded = Long.parseLong(this.application.line());
+		long recorded = Long.parseLong(this.application.ask("forget"));
 		System.out.printf("recording: %d bytes, %d topics of each route%n", recorded, topics.path("matching").asInt());
 		assertThat(recorded).isBetween(8L << 20, 16L << 20);
 	}
 
 	private void start() {
-		this.application = ChildProcess.start(List.of(),
-				List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC", "-XX:-UsePerfData",
-						// Compacts fully each time, so that the measured heap includes no
-						// garbage.
-						"-XX:MarkSweepAlwaysCompactCount=1", "-XX:+DisplayVMOutputToStderr", "-cp",
-						System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(this.folder.resolve("application.log").toFile()), RecordingApplication.class,
-				"--spring.application.name=sites", "--server.port=0", "--server.address=127.0.0.1",
-				"--management.endpoints.web.exposure.include=mqtt", "--management.endpoint.mqtt.show-values=always",
-				"--gobridge.mqtt.url=" + this.broker.url(),
-				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"));
-		this.port = Integer.parseInt(this.application.line());
+		// Compacts fully each time, so that the measured heap includes no garbage.
+		ChildJvm jvm = SmallHeap.jvm().collector("Serial").options("-XX:MarkSweepAlwaysCompactCount=1");
+		this.application = TestApplication.of(RecordingApplication.class)
+			.web(WebApplicationType.SERVLET)
+			.properties("spring.application.name=sites", "management.endpoints.web.exposure.include=mqtt",
+					"management.endpoint.mqtt.show-values=always", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.store.path=" + this.folder.resolve("store"))
+			.fork(jvm.log(this.folder.resolve("application.log")));
+		this.application.ask("register");
+		this.port = Integer.parseInt(this.application.ask("port"));
 	}
 
 	private JsonNode get(String path) {

@@ -2,12 +2,11 @@ package io.gobridge.mqtt.application.memory;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
-import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -16,45 +15,25 @@ import io.gobridge.mqtt.publish.PublishStatistics;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.jdbc.autoconfigure.JdbcClientAutoConfiguration;
-import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-
 import static org.awaitility.Awaitility.await;
 
 /**
  * The child process of {@link OutboundMemoryTests}, which publishes more data than fits
- * on its heap. Its arguments are a scenario's name, followed by properties.
+ * on its heap. Each question names a scenario.
  */
-final class SmallHeapPublisher {
+final class SmallHeapPublisher implements ChildApplication.Answers {
 
-	static final String RESULT = "result: ";
-
-	private SmallHeapPublisher() {
-	}
-
-	public static void main(String[] args) {
-		ApplicationContextRunner runner = TestApplication.runner()
-			.withPropertyValues("spring.application.name=small-heap", "gobridge.mqtt.auto-startup=false")
-			.withPropertyValues(Arrays.copyOfRange(args, 1, args.length));
-		if (Arrays.asList(args).contains("gobridge.mqtt.publish.outbox.store=jdbc")) {
-			runner = runner.withConfiguration(
-					AutoConfigurations.of(MqttJdbcAutoConfiguration.class, DataSourceAutoConfiguration.class,
-							JdbcTemplateAutoConfiguration.class, JdbcClientAutoConfiguration.class));
-		}
-		runner.run((context) -> {
-			MqttTemplate mqtt = context.getBean(MqttTemplate.class);
-			MqttSession session = context.getBean(MqttSession.class);
-			System.out.println(RESULT + switch (args[0]) {
-				case "backlog" -> backlog(mqtt, session);
-				case "burst" -> burst(mqtt);
-				case "overflow" -> overflow(mqtt, session);
-				case "requests" -> requests(mqtt, session);
-				default -> throw new IllegalArgumentException(args[0]);
-			});
-		});
+	@Override
+	public Object answer(RunningApplication application, String question) {
+		MqttTemplate mqtt = application.template();
+		MqttSession session = application.bean(MqttSession.class);
+		return switch (question) {
+			case "backlog" -> backlog(mqtt, session);
+			case "burst" -> burst(mqtt);
+			case "overflow" -> overflow(mqtt, session);
+			case "requests" -> requests(mqtt, session);
+			default -> throw new IllegalArgumentException(question);
+		};
 	}
 
 	private static void connect(MqttSession session) {

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.gobridge.mqtt.application.publishing.RemoteService.DURABLE;
-import static io.gobridge.mqtt.application.publishing.RemoteService.ORDINARY;
-import static io.gobridge.mqtt.application.publishing.RemoteService.eventually;
+import static io.gobridge.mqtt.application.publishing.BadLink.DURABLE;
+import static io.gobridge.mqtt.application.publishing.BadLink.ORDINARY;
+import static io.gobridge.mqtt.application.publishing.BadLink.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -50,7 +50,7 @@ class BadLinkTests {
 
 	private static final int LARGE_PAYLOAD = 4_000_000;
 
-	private RemoteService service;
+	private BadLink remote;
 
 	private final String preset;
 
@@ -63,30 +63,30 @@ class BadLinkTests {
 
 	@BeforeEach
 	void create(TestInfo test) {
-		this.service = new RemoteService(test.getDisplayName() + " with " + this.preset);
+		this.remote = new BadLink(test.getDisplayName() + " with " + this.preset);
 	}
 
 	@AfterEach
 	void close() {
-		this.service.close();
+		this.remote.close();
 	}
 
 	@Test
 	void allPublishesArriveAfterAPauseOf25Seconds() {
-		this.service.start(this.preset, this.store);
-		this.service.every(Duration.ofSeconds(1).dividedBy(30), this.service::publishOrdinary);
-		eventually().until(() -> this.service.ordinaryCount() >= 5 * 30);
-		this.service.link.stall();
-		eventually().until(() -> this.service.ordinaryCount() >= 30 * 30);
-		this.service.link.resume();
+		this.remote.start(this.preset, this.store);
+		this.remote.every(Duration.ofSeconds(1).dividedBy(30), this.remote::publishOrdinary);
+		eventually().until(() -> this.remote.ordinaryCount() >= 5 * 30);
+		this.remote.link.stall();
+		eventually().until(() -> this.remote.ordinaryCount() >= 30 * 30);
+		this.remote.link.resume();
 		long resumed = System.nanoTime();
-		eventually().until(() -> this.service.arrived(ORDINARY) >= 30 * 30);
+		eventually().until(() -> this.remote.arrived(ORDINARY) >= 30 * 30);
 		System.out.printf("Caught up after %d ms%n", Duration.ofNanos(System.nanoTime() - resumed).toMillis());
-		assertThat(this.service.mqtt()).extracting("messages", InstanceOfAssertFactories.type(OutboundMessages.class))
+		assertThat(this.remote.mqtt()).extracting("messages", InstanceOfAssertFactories.type(OutboundMessages.class))
 			.extracting(OutboundMessages::rateLimit)
 			.isEqualTo(Integer.MAX_VALUE);
-		eventually().until(() -> this.service.ordinaryCount() >= 70 * 30);
-		this.service.finish();
+		eventually().until(() -> this.remote.ordinaryCount() >= 70 * 30);
+		this.remote.finish();
 		assertAllArrived();
 	}
 
@@ -94,14 +94,14 @@ class BadLinkTests {
 	void largeIncomingPayloadsCauseNoReconnectFailureOrCopy() {
 		startOnSlowLink("gobridge.mqtt.session.max-payload-size=5MB");
 		for (String topic : List.of("in/1", "in/2")) {
-			this.service.receiver.publish(topic, 1, new byte[LARGE_PAYLOAD]);
-			eventually().until(() -> this.service.handled.contains(topic) || this.service.newConnections() > 0);
-			assertThat(this.service.newConnections()).isZero();
+			this.remote.receiver.publish(topic, 1, new byte[LARGE_PAYLOAD]);
+			eventually().until(() -> this.remote.handled.contains(topic) || this.remote.newConnections() > 0);
+			assertThat(this.remote.newConnections()).isZero();
 			// A payload takes 16 s, so the next one comes about 25 s after it.
-			int made = this.service.ordinaryCount();
-			eventually().until(() -> this.service.ordinaryCount() >= made + 9);
+			int made = this.remote.ordinaryCount();
+			eventually().until(() -> this.remote.ordinaryCount() >= made + 9);
 		}
-		this.service.finish();
+		this.remote.finish();
 		assertAllArrived();
 		assertNoCopies();
 	}
@@ -110,11 +110,11 @@ class BadLinkTests {
 	void anUploadThatOutlastsTheKeepAliveIntervalKeepsItsConnection() {
 		// Linux buffers up to 4 MB. Those take 16 s on this link, in which the session
 		// sees no progress, and it allows only 15 s.
-		this.service.limitSendBuffer(256_000);
+		this.remote.limitSendBuffer(256_000);
 		startOnSlowLink();
-		this.service.mqtt().publishDurably("out/image", new byte[4 * LARGE_PAYLOAD]);
-		eventually().until(() -> !this.service.received("out/image").isEmpty() || this.service.newConnections() > 0);
-		assertThat(this.service.newConnections()).isZero();
+		this.remote.mqtt().publishDurably("out/image", new byte[4 * LARGE_PAYLOAD]);
+		eventually().until(() -> !this.remote.received("out/image").isEmpty() || this.remote.newConnections() > 0);
+		assertThat(this.remote.newConnections()).isZero();
 	}
 
 	@Test
@@ -126,7 +126,7 @@ class BadLinkTests {
 			assertAllArrived();
 		}
 		else {
-			assertThat(this.service.failures()).anySatisfy((failure) -> assertThat(failure)
+			assertThat(this.remote.failures()).anySatisfy((failure) -> assertThat(failure)
 				.contains("Incoming data is ahead", "gobridge.mqtt.publish.own-connection=true"));
 		}
 	}
@@ -135,10 +135,10 @@ class BadLinkTests {
 	void cutsDuringABacklogMakeNoDeadLetter() {
 		startOnSlowLink();
 		// Often enough that a publish meets more than five cuts behind the backlog.
-		this.service.every(Duration.ofSeconds(10), this.service.link::cutAll);
+		this.remote.every(Duration.ofSeconds(10), this.remote.link::cutAll);
 		receiveBacklog();
-		assertThat(this.service.deadLetters()).isZero();
-		assertThat(this.service.arrived(DURABLE)).isEqualTo(this.service.durableCount());
+		assertThat(this.remote.deadLetters()).isZero();
+		assertThat(this.remote.arrived(DURABLE)).isEqualTo(this.remote.durableCount());
 	}
 
 	@Test
@@ -146,30 +146,30 @@ class BadLinkTests {
 		// Mosquitto disconnects for a topic with too many levels. Over MQTT 5 it reports
 		// a violation, after which the reconnects would take minutes.
 		startOnSlowLink("gobridge.mqtt.session.protocol=3.1.1");
-		this.service.mqtt().publishDurably("level/".repeat(300), "");
-		eventually().until(() -> this.service.deadLetters() > 0);
-		this.service.finish();
-		assertThat(this.service.deadLetters()).isOne();
-		assertThat(this.service.arrived(DURABLE)).isEqualTo(this.service.durableCount());
+		this.remote.mqtt().publishDurably("level/".repeat(300), "");
+		eventually().until(() -> this.remote.deadLetters() > 0);
+		this.remote.finish();
+		assertThat(this.remote.deadLetters()).isOne();
+		assertThat(this.remote.arrived(DURABLE)).isEqualTo(this.remote.durableCount());
 	}
 
 	@Test
 	void aQos2PublishArrivesAlthoughTheSecondConnectionIsCutBeforeItsPubrel() {
-		this.service.start(this.preset, this.store, "gobridge.mqtt.publish.own-connection=true");
-		TcpTap link = this.service.link;
+		this.remote.start(this.preset, this.store, "gobridge.mqtt.publish.own-connection=true");
+		TcpTap link = this.remote.link;
 		link.hold(TcpTap.Direction.TO_CLIENT);
-		CompletableFuture<PublishResult> result = this.service.mqtt()
+		CompletableFuture<PublishResult> result = this.remote.mqtt()
 			.publish("out/once", "", PublishOptions.builder().qos(2).timeout(Duration.ofMinutes(2)).build());
-		this.service.publishOrdinary();
-		eventually().until(() -> this.service.arrived(ORDINARY) == 1);
+		this.remote.publishOrdinary();
+		eventually().until(() -> this.remote.arrived(ORDINARY) == 1);
 		link.drop(TcpTap.Direction.TO_BROKER);
 		link.release(TcpTap.Direction.TO_CLIENT);
-		eventually().until(() -> this.service.newConnections() > 0);
+		eventually().until(() -> this.remote.newConnections() > 0);
 		link.resume();
 		link.cutAll();
 		assertThat(result).succeedsWithin(Duration.ofMinutes(2));
-		this.service.finish();
-		assertThat(this.service.received("out/once")).hasSize(1);
+		this.remote.finish();
+		assertThat(this.remote.received("out/once")).hasSize(1);
 	}
 
 	@Test
@@ -184,34 +184,34 @@ class BadLinkTests {
 	}
 
 	private void startOnSlowLink(String... keys) {
-		this.service.start(this.preset, this.store, keys);
-		this.service.link.slow(256_000, Duration.ofMillis(150));
-		this.service.every(Duration.ofSeconds(1), this.service::publishOrdinary);
-		this.service.every(Duration.ofSeconds(1), this.service::publishDurable);
+		this.remote.start(this.preset, this.store, keys);
+		this.remote.link.slow(256_000, Duration.ofMillis(150));
+		this.remote.every(Duration.ofSeconds(1), this.remote::publishOrdinary);
+		this.remote.every(Duration.ofSeconds(1), this.remote::publishDurable);
 	}
 
 	private void receiveBacklog() {
 		String payload = "x".repeat(1000);
-		try (Fleet fleet = Fleet.connect(this.service.broker.port(), 50)) {
+		try (Fleet fleet = Fleet.connect(this.remote.broker.port(), 50)) {
 			fleet
 				.burst(BACKLOG / 50,
 						(device, number) -> new Fleet.Message("in/" + device + "/" + number, 1, false, payload))
 				.join();
 		}
-		eventually().failFast("a publish became a dead letter", () -> this.service.deadLetters() > 0)
-			.untilAsserted(() -> assertThat(this.service.handled.size()).isEqualTo(BACKLOG));
-		this.service.finish();
+		eventually().failFast("a publish became a dead letter", () -> this.remote.deadLetters() > 0)
+			.untilAsserted(() -> assertThat(this.remote.handled.size()).isEqualTo(BACKLOG));
+		this.remote.finish();
 	}
 
 	private void assertAllArrived() {
-		assertThat(this.service.failures()).isEmpty();
-		assertThat(this.service.arrived(ORDINARY)).isEqualTo(this.service.ordinaryCount());
+		assertThat(this.remote.failures()).isEmpty();
+		assertThat(this.remote.arrived(ORDINARY)).isEqualTo(this.remote.ordinaryCount());
 	}
 
 	private void assertNoCopies() {
-		assertThat(this.service.newConnections()).isZero();
-		assertThat(this.service.received(ORDINARY)).doesNotHaveDuplicates();
-		assertThat(this.service.received(DURABLE)).doesNotHaveDuplicates().hasSize(this.service.durableCount());
+		assertThat(this.remote.newConnections()).isZero();
+		assertThat(this.remote.received(ORDINARY)).doesNotHaveDuplicates();
+		assertThat(this.remote.received(DURABLE)).doesNotHaveDuplicates().hasSize(this.remote.durableCount());
 	}
 
 }

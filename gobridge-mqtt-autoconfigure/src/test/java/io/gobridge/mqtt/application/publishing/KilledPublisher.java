@@ -17,6 +17,8 @@ import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.OutboxStorage;
+import io.gobridge.mqtt.harness.ChildJvm;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -32,7 +34,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * be killed at any time. Every record is one system call, so that what the process has
  * written survives it. A later process goes on behind the last number.
  */
-final class KilledPublisher implements AutoCloseable {
+final class KilledPublisher {
 
 	/** Each number is on one of so many topics. */
 	static final int TOPICS = 4;
@@ -45,10 +47,7 @@ final class KilledPublisher implements AutoCloseable {
 
 	private static final int UNDER_WAY = 500;
 
-	private final Process process;
-
-	private KilledPublisher(Process process) {
-		this.process = process;
+	private KilledPublisher() {
 	}
 
 	/**
@@ -60,21 +59,11 @@ final class KilledPublisher implements AutoCloseable {
 	 * @param numbers how many numbers are to be given out, those of earlier processes
 	 * included
 	 */
-	static KilledPublisher start(String url, String name, Path store, @Nullable String database, int numbers) {
-		String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-		try {
-			Files.createDirectories(store);
-			Process process = new ProcessBuilder(java, "-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp",
-					System.getProperty("java.class.path"), KilledPublisher.class.getName(), url, name, store.toString(),
-					(database != null) ? database : "", Integer.toString(numbers))
-				.redirectErrorStream(true)
-				.redirectOutput(ProcessBuilder.Redirect.appendTo(store.resolve("log").toFile()))
-				.start();
-			return new KilledPublisher(process);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+	static ChildProcess start(String url, String name, Path store, @Nullable String database, int numbers)
+			throws IOException {
+		return new ChildJvm().log(Files.createDirectories(store).resolve("log"))
+			.start(KilledPublisher.class, url, name, store.toString(), (database != null) ? database : "",
+					Integer.toString(numbers));
 	}
 
 	/**
@@ -108,20 +97,6 @@ final class KilledPublisher implements AutoCloseable {
 		}
 	}
 
-	boolean isAlive() {
-		return this.process.isAlive();
-	}
-
-	/** SIGKILL. */
-	void kill() {
-		this.process.destroyForcibly().onExit().join();
-	}
-
-	@Override
-	public void close() {
-		kill();
-	}
-
 	/**
 	 * Runs until it is killed.
 	 * @param args see {@link #start}
@@ -129,6 +104,7 @@ final class KilledPublisher implements AutoCloseable {
 	 */
 	@SuppressWarnings("resource")
 	public static void main(String... args) throws IOException {
+		System.setOut(System.err);
 		Path store = Path.of(args[2]);
 		FileChannel given = append(store.resolve("given"));
 		FileChannel stored = append(store.resolve("stored"));

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -70,7 +71,7 @@ class OutboxKillTests {
 	private void killInTurn(int port, Runnable restart) throws IOException {
 		Path store = this.folder.resolve("store");
 		TestClient consumer = consume(port);
-		KilledPublisher publisher = publisher(port, store);
+		ChildProcess publisher = publisher(port, store);
 		try {
 			for (int kill = 1; kill <= KILLS; kill++) {
 				int share = MESSAGES * kill / (KILLS + 1);
@@ -111,8 +112,8 @@ class OutboxKillTests {
 			Path one = this.folder.resolve("one");
 			Path two = this.folder.resolve("two");
 			TestClient consumer = consume(broker.port());
-			try (KilledPublisher killed = KilledPublisher.start(broker.url(), "one", one, url, Integer.MAX_VALUE);
-					KilledPublisher other = KilledPublisher.start(broker.url(), "two", two, url, SECOND)) {
+			try (ChildProcess killed = KilledPublisher.start(broker.url(), "one", one, url, Integer.MAX_VALUE);
+					ChildProcess other = KilledPublisher.start(broker.url(), "two", two, url, SECOND)) {
 				await().atMost(Duration.ofSeconds(600)).until(() -> consumer.count() >= MESSAGES / 4);
 				// All messages so far may be from the other instance.
 				await().atMost(Duration.ofSeconds(600)).until(() -> !KilledPublisher.rolledBack(one).isEmpty());
@@ -148,7 +149,7 @@ class OutboxKillTests {
 		return consumer;
 	}
 
-	private static KilledPublisher publisher(int port, Path store) {
+	private static ChildProcess publisher(int port, Path store) throws IOException {
 		return KilledPublisher.start("mqtt://127.0.0.1:" + port, "killed", store, null, MESSAGES);
 	}
 

@@ -3,7 +3,6 @@ package io.gobridge.mqtt.application.publishing;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -15,6 +14,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -28,13 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -71,27 +67,25 @@ class RepeatedPublishTests {
 
 	/** Starts an application, and sends it a message. */
 	private void handle(String setting, Supplier<CompletionStage<?>> handler) {
-		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
-			.initializers((GenericApplicationContext beans) -> {
-				beans.registerBean(DataSource.class, database::dataSource);
-				if (setting.startsWith("routes.returning.")) {
-					beans.registerBean(Returning.class, () -> new Returning(handler));
-				}
-				else if (setting.startsWith("routes.manual.")) {
-					beans.registerBean(Manual.class, () -> new Manual(handler));
-				}
-				else {
-					beans.registerBean(Plain.class, () -> new Plain(handler));
-				}
-			})
+		this.context = TestApplication.of(Application.class).beans((beans) -> {
+			beans.registerBean(DataSource.class, database::dataSource);
+			if (setting.startsWith("routes.returning.")) {
+				beans.registerBean(Returning.class, () -> new Returning(handler));
+			}
+			else if (setting.startsWith("routes.manual.")) {
+				beans.registerBean(Manual.class, () -> new Manual(handler));
+			}
+			else {
+				beans.registerBean(Plain.class, () -> new Plain(handler));
+			}
+		})
 			.properties("spring.application.name=repeating-" + applications.incrementAndGet(),
 					"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.preset=replicated",
 					"gobridge.mqtt.jdbc.initialize-schema=always", "gobridge.mqtt.publish.outbox.store=jdbc",
 					"gobridge.mqtt.keep-jvm-alive=never")
-			.properties(Stream.of(setting.split(" ")).map((key) -> "gobridge.mqtt." + key).toArray(String[]::new))
-			.run();
+			.mqtt(setting.split(" "))
+			.start()
+			.context();
 		this.mqtt = this.context.getBean(MqttOperations.class);
 		SessionAwait.awaitActive(this.context.getBean(MqttSession.class));
 		this.client.subscribe("out", 1);

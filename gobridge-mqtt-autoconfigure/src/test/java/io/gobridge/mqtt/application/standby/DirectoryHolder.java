@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +24,7 @@ final class DirectoryHolder implements AutoCloseable {
 	private final ChildProcess process;
 
 	private DirectoryHolder(Path directory) {
-		this.process = ChildProcess.start(DirectoryHolder.class, directory.toString());
+		this.process = new ChildJvm().start(DirectoryHolder.class, directory.toString());
 	}
 
 	static DirectoryHolder of(Path directory) {

@@ -1,12 +1,6 @@
 package io.gobridge.mqtt.application.standby;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -16,21 +10,18 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ApplicationContext;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The process that holds the lock of the store directory is killed, and a standby takes
@@ -48,36 +39,31 @@ class KilledHolderTests {
 		try (HiveMqBroker broker = HiveMqBroker.run();
 				TestClient device = TestClient.connect(broker.port());
 				ChildProcess holder = start(broker)) {
-			awaitAnswer(holder, "state", "ACTIVE");
+			holder.awaitAnswer("state", "ACTIVE");
 			try (ChildProcess standby = start(broker)) {
-				awaitAnswer(standby, "state", "STANDBY");
+				standby.awaitAnswer("state", "STANDBY");
 				numbers(0, 200).forEach((number) -> device.publish("readings", 1, number));
 				// HiveMQ has at most 50 messages in flight. So once the marker arrives,
 				// most readings are acknowledged and exist only in the inbox.
 				device.publish("marker", 1, "marker");
-				awaitAnswer(holder, "marked", "true");
+				holder.awaitAnswer("marked", "true");
 				holder.kill();
 				numbers(200, 300).forEach((number) -> device.publish("readings", 1, number));
-				awaitAnswer(standby, "release", "ACTIVE");
-				awaitAnswer(standby, "readings", numbers(0, 300).toString());
+				standby.awaitAnswer("release", "ACTIVE");
+				standby.awaitAnswer("readings", numbers(0, 300).toString());
 			}
 		}
 	}
 
 	private ChildProcess start(HiveMqBroker broker) {
-		return ChildProcess.start(Service.class, "--spring.application.name=meters", "--gobridge.mqtt.preset=resilient",
-				"--gobridge.mqtt.url=" + broker.url(), "--gobridge.mqtt.store.path=" + this.store);
+		return TestApplication.of(HeldReadings.class)
+			.properties("spring.application.name=meters", "gobridge.mqtt.preset=resilient",
+					"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.store.path=" + this.store)
+			.fork(new ChildJvm().heap("128m"));
 	}
 
 	private static List<String> numbers(int from, int to) {
 		return IntStream.range(from, to).mapToObj(Integer::toString).toList();
-	}
-
-	private static void awaitAnswer(ChildProcess process, String command, String answer) {
-		Awaitility.await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
-			process.say(command);
-			assertThat(process.line()).isEqualTo(answer);
-		});
 	}
 
 	/**
@@ -85,7 +71,7 @@ class KilledHolderTests {
 	 * readings blocks until the command {@code release}.
 	 */
 	@ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
-	static class Service {
+	static class HeldReadings implements ChildApplication.Answers {
 
 		private final CountDownLatch released = new CountDownLatch(1);
 
@@ -97,29 +83,15 @@ class KilledHolderTests {
 
 		private volatile boolean marked;
 
-		public static void main(String... arguments) throws IOException {
-			PrintStream answers = System.out;
-			System.setOut(System.err);
-			ApplicationContext context = new SpringApplicationBuilder(Service.class).web(WebApplicationType.NONE)
-				.run(arguments);
-			Service service = context.getBean(Service.class);
-			BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-			for (String command = commands.readLine(); command != null; command = commands.readLine()) {
-				answers.println(service.answer(command, context.getBean(MqttSession.class)));
-			}
-			// Standard input is closed, so the test has ended without stopping this
-			// process.
-			Runtime.getRuntime().halt(1);
-		}
-
-		private Object answer(String command, MqttSession session) {
+		@Override
+		public Object answer(RunningApplication application, String command) {
 			if (command.equals("release")) {
 				this.released.countDown();
 			}
 			return switch (command) {
 				case "marked" -> this.marked;
 				case "readings" -> this.readings;
-				default -> session.state();
+				default -> application.session().state();
 			};
 		}
 

@@ -1,13 +1,11 @@
 package io.gobridge.mqtt.application.standby;
 
-import java.io.PrintStream;
-
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /**
  * The child process of {@link StandbyKillTests}. It prints each payload that it handles,
@@ -16,16 +14,15 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 @ImportAutoConfiguration(GoBridgeMqttAutoConfiguration.class)
 class SpareApplication {
 
-	private static final PrintStream rows = System.out;
-
+	/** Returns after the start, since a standby must keep its process alive itself. */
 	public static void main(String... arguments) {
 		System.setOut(System.err);
-		new SpringApplicationBuilder(SpareApplication.class).web(WebApplicationType.NONE).run(arguments);
+		TestApplication.of(SpareApplication.class).properties(arguments).start();
 	}
 
 	@MqttRoute(id = "readings", topic = "readings")
 	void store(int number) {
-		rows.println(number);
+		ChildApplication.tell(number);
 	}
 
 }

@@ -31,7 +31,7 @@ import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
-import static io.gobridge.mqtt.application.standby.Instance.await;
+import static io.gobridge.mqtt.application.standby.StoreContender.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -75,8 +75,8 @@ class StandbyDatabaseTests {
 	void jdbcOutboxStoresAtOnceAndTheActiveInstanceSends() {
 		String[] settings = { "ledger.store=jdbc", "publish.outbox.store=jdbc" };
 		try (TestClient peer = TestClient.connect(broker.port());
-				Instance active = start(settings).reach(SessionState.ACTIVE);
-				Instance standby = start(settings).reach(SessionState.STANDBY)) {
+				StoreContender active = start(settings).awaitState(SessionState.ACTIVE);
+				StoreContender standby = start(settings).awaitState(SessionState.STANDBY)) {
 			peer.subscribe(this.id, 1);
 			standby.engine().template().publishDurably(this.id, "1").stored().join();
 			await().until(() -> peer.count() == 1);
@@ -89,8 +89,8 @@ class StandbyDatabaseTests {
 	void inboxReceivesAfterATakeoverWithTheDatabaseDown() {
 		try (DirectoryHolder holder = DirectoryHolder.of(this.store);
 				TestClient peer = TestClient.connect(broker.port());
-				Instance standby = start("publish.outbox.store=jdbc").route(this.id, true)) {
-			standby.reach(SessionState.STANDBY);
+				StoreContender standby = start("publish.outbox.store=jdbc").route(this.id, true)) {
+			standby.awaitState(SessionState.STANDBY);
 			database.stop();
 			try {
 				holder.kill();
@@ -107,25 +107,25 @@ class StandbyDatabaseTests {
 	@Test
 	void jdbcLedgerThatIsDownDelaysOnlyTheConnection() {
 		try (DirectoryHolder holder = DirectoryHolder.of(this.store);
-				Instance standby = start("ledger.store=jdbc").reach(SessionState.STANDBY)) {
+				StoreContender standby = start("ledger.store=jdbc").awaitState(SessionState.STANDBY)) {
 			database.stop();
 			try {
 				holder.kill();
-				standby.reach(SessionState.CONNECTING);
+				standby.awaitState(SessionState.CONNECTING);
 				await().until(() -> standby.engine().session().snapshot().lastError() != null);
 				assertThat(DirectoryHolder.canLock(this.store)).isFalse();
 			}
 			finally {
 				database.startAgain();
 			}
-			standby.reach(SessionState.ACTIVE);
+			standby.awaitState(SessionState.ACTIVE);
 		}
 	}
 
 	@Test
 	void exclusiveSessionIsElectedByItsOwnLock() {
-		try (DirectoryHolder holder = DirectoryHolder.of(this.store); Instance leader = start(EXCLUSIVE)) {
-			leader.reach(SessionState.ACTIVE);
+		try (DirectoryHolder holder = DirectoryHolder.of(this.store); StoreContender leader = start(EXCLUSIVE)) {
+			leader.awaitState(SessionState.ACTIVE);
 			holder.kill();
 			assertThat(DirectoryHolder.canLock(this.store)).isTrue();
 		}
@@ -137,21 +137,21 @@ class StandbyDatabaseTests {
 				"sessions.x.client-id=" + this.id + "-x", "sessions.x.dead-letter.store=jdbc"));
 		List.of(EXCLUSIVE).forEach((setting) -> settings.add("sessions.x." + setting));
 		try (DirectoryHolder holder = DirectoryHolder.of(this.store);
-				Instance standby = start(settings.toArray(String[]::new)).reach(SessionState.STANDBY)) {
-			standby.context.stop();
-			standby.context.start();
-			standby.reach(SessionState.STANDBY);
+				StoreContender standby = start(settings.toArray(String[]::new)).awaitState(SessionState.STANDBY)) {
+			standby.context().stop();
+			standby.context().start();
+			standby.awaitState(SessionState.STANDBY);
 			assertThat(broker.log()).doesNotContain(this.id);
 			holder.kill();
-			standby.reach(SessionState.ACTIVE);
+			standby.awaitState(SessionState.ACTIVE);
 		}
 	}
 
-	private Instance start(String... settings) {
+	private StoreContender start(String... settings) {
 		List<String> all = new ArrayList<>(List.of("preset=resilient", "url=" + broker.url(), "client-id=" + this.id,
 				"store.path=" + this.store, "dead-letter.store=jdbc"));
 		all.addAll(List.of(settings));
-		return new Instance(all.stream().map("gobridge.mqtt."::concat).toList(), Database.class);
+		return new StoreContender(all.stream().map("gobridge.mqtt."::concat).toList(), Database.class);
 	}
 
 	@ImportAutoConfiguration(MqttJdbcAutoConfiguration.class)

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.gobridge.mqtt.application.standby.Instance.await;
+import static io.gobridge.mqtt.application.standby.StoreContender.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -108,12 +109,10 @@ class StandbyKillTests {
 
 	private Life start() {
 		Path log = this.folder.resolve("life-" + this.started++ + ".log");
-		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
-						System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(log.toFile()), SpareApplication.class, "--spring.application.name=meters",
-				"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.preset=resilient",
-				"--gobridge.mqtt.store.path=" + this.folder.resolve("store"));
+		ChildProcess process = new ChildJvm().heap("128m")
+			.log(log)
+			.start(SpareApplication.class, "spring.application.name=meters", "gobridge.mqtt.url=" + this.broker.url(),
+					"gobridge.mqtt.preset=resilient", "gobridge.mqtt.store.path=" + this.folder.resolve("store"));
 		new Thread(() -> {
 			for (String row = process.line(); row != null; row = process.line()) {
 				this.rows.incrementAndGet();

@@ -61,7 +61,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-import static io.gobridge.mqtt.application.standby.Instance.await;
+import static io.gobridge.mqtt.application.standby.StoreContender.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -110,7 +110,7 @@ class StandbyTests {
 			"inbox.enabled=false" })
 	void standbyIsHealthyAndTouchesOnlyTheLock(String setting, CapturedOutput output) throws IOException {
 		DirectoryHolder holder = hold(this.store);
-		Instance standby = start(setting).route(this.id, true).reach(SessionState.STANDBY);
+		StoreContender standby = start(setting).route(this.id, true).awaitState(SessionState.STANDBY);
 		assertThat(standby.health().getStatus()).isEqualTo(Status.UP);
 		assertThat(standby.health().getDetails().get("standby")).asString().contains("process " + holder.pid());
 		assertThat(standby.engine().isConsuming()).isTrue();
@@ -122,7 +122,7 @@ class StandbyTests {
 		}
 		assertThat(broker.log()).doesNotContain(this.id);
 		holder.kill();
-		standby.reach(SessionState.ACTIVE);
+		standby.awaitState(SessionState.ACTIVE);
 		publish("1");
 		await().until(() -> standby.handled.contains("1"));
 		assertThat(standby.bean(MqttDeadLetters.class).count()).isZero();
@@ -135,12 +135,12 @@ class StandbyTests {
 		assertThat(DirectoryHolder.canLock(this.store)).isFalse();
 	}
 
-	private static MqttEndpoint endpoint(Instance instance) {
+	private static MqttEndpoint endpoint(StoreContender instance) {
 		return FixedSessions.endpoint(instance.bean(SessionEngines.class).parts(), instance.bean(Retirements.class),
 				Show.NEVER);
 	}
 
-	private static void assertStoreIsUnavailable(Instance standby) {
+	private static void assertStoreIsUnavailable(StoreContender standby) {
 		MqttDeadLetters deadLetters = standby.bean(MqttDeadLetters.class);
 		assertThatExceptionOfType(StoreException.class).isThrownBy(deadLetters::count)
 			.withMessageContaining("this instance stands by");
@@ -164,8 +164,8 @@ class StandbyTests {
 	@Test
 	@Tag("smoke")
 	void secondContextContinuesWithTheBacklogOfTheFirst() {
-		Instance first = leaveBacklog(start());
-		Instance second = start().route(this.id, true).reach(SessionState.STANDBY);
+		StoreContender first = leaveBacklog(start());
+		StoreContender second = start().route(this.id, true).awaitState(SessionState.STANDBY);
 		assertStoreIsUnavailable(second);
 		assertThat(first.bean(MqttDeadLetters.class).count()).isZero();
 		first.close();
@@ -174,23 +174,23 @@ class StandbyTests {
 
 	@Test
 	void pausedContextLetsAnotherRunAndThenStandsBy() {
-		Instance first = start().reach(SessionState.ACTIVE);
-		first.context.pause();
-		Instance second = start().reach(SessionState.ACTIVE);
-		first.context.restart();
-		first.reach(SessionState.STANDBY);
-		second.context.pause();
-		first.reach(SessionState.ACTIVE);
+		StoreContender first = start().awaitState(SessionState.ACTIVE);
+		first.context().pause();
+		StoreContender second = start().awaitState(SessionState.ACTIVE);
+		first.context().restart();
+		first.awaitState(SessionState.STANDBY);
+		second.context().pause();
+		first.awaitState(SessionState.ACTIVE);
 	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "default", "renamed" })
 	void processThatLocksOnlyAnInboxIsWaitedFor(String session) {
 		DirectoryHolder holder = hold(this.store.resolve("inbox").resolve(session));
-		Instance standby = start().reach(SessionState.STANDBY);
+		StoreContender standby = start().awaitState(SessionState.STANDBY);
 		assertThat(this.store.resolve("gobridge.store")).doesNotExist();
 		holder.kill();
-		standby.reach(SessionState.ACTIVE);
+		standby.awaitState(SessionState.ACTIVE);
 	}
 
 	@ParameterizedTest
@@ -204,7 +204,7 @@ class StandbyTests {
 
 	@Test
 	void strangerInThisProcessFailsTheStart() {
-		start("store.on-locked=fail").reach(SessionState.ACTIVE);
+		start("store.on-locked=fail").awaitState(SessionState.ACTIVE);
 		assertThatThrownBy(() -> start("client-id=other")).rootCause()
 			.hasMessageContainingAll("another context of this process", this.id);
 	}
@@ -212,9 +212,9 @@ class StandbyTests {
 	@Test
 	void strangerThatArrivesLaterFailsTheStandby() {
 		DirectoryHolder holder = hold(this.store).signAs("meters", this.id);
-		Instance standby = start().reach(SessionState.STANDBY);
+		StoreContender standby = start().awaitState(SessionState.STANDBY);
 		holder.signAs("billing", "billing").kill();
-		standby.reach(SessionState.FAILED);
+		standby.awaitState(SessionState.FAILED);
 		assertThat(standby.health().getStatus()).isEqualTo(Status.DOWN);
 		assertThat(standby.engine().session().snapshot().lastError()).contains("application 'billing'");
 		assertThat(this.store.resolve("gobridge.store")).doesNotExist();
@@ -231,16 +231,16 @@ class StandbyTests {
 	@Test
 	void randomClientIdentifierIsNoStranger() {
 		String[] settings = { "session.mode=ephemeral", "client-id-suffix=random" };
-		Instance first = start(settings).reach(SessionState.ACTIVE);
-		Instance second = start(settings).reach(SessionState.STANDBY);
+		StoreContender first = start(settings).awaitState(SessionState.ACTIVE);
+		StoreContender second = start(settings).awaitState(SessionState.STANDBY);
 		first.close();
-		second.reach(SessionState.ACTIVE);
+		second.awaitState(SessionState.ACTIVE);
 	}
 
 	@Test
 	void sessionThatKeepsNothingInTheDirectoryDoesNotWait() {
 		hold(this.store);
-		start("session.mode=ephemeral", "inbox.enabled=false").reach(SessionState.ACTIVE);
+		start("session.mode=ephemeral", "inbox.enabled=false").awaitState(SessionState.ACTIVE);
 	}
 
 	@Test
@@ -248,7 +248,9 @@ class StandbyTests {
 		DirectoryHolder holder = hold(this.store);
 		TestClient peer = keep(TestClient.connect(broker.port()));
 		peer.subscribe(this.id + "/#", 1);
-		MqttTemplate template = start("publish.outbox.store=embedded").reach(SessionState.STANDBY).engine().template();
+		MqttTemplate template = start("publish.outbox.store=embedded").awaitState(SessionState.STANDBY)
+			.engine()
+			.template();
 		DurablePublish late = template.publishDurably(this.id + "/durable", "late",
 				PublishOptions.builder().timeout(Duration.ofMillis(50)).build());
 		assertThatThrownBy(late.stored()::join).cause().isInstanceOfSatisfying(MqttPublishException.class, (ex) -> {
@@ -280,12 +282,12 @@ class StandbyTests {
 	@Test
 	void durablePublishTimesOutAfterARestartOfTheStandby() {
 		hold(this.store);
-		Instance standby = start("publish.outbox.store=embedded").reach(SessionState.STANDBY);
+		StoreContender standby = start("publish.outbox.store=embedded").awaitState(SessionState.STANDBY);
 		MqttTemplate template = standby.engine().template();
 		PublishOptions brief = PublishOptions.builder().timeout(Duration.ofMillis(500)).build();
 		CompletableFuture<?> before = template.publishDurably(this.id, "1", brief).stored();
-		standby.context.stop();
-		standby.context.start();
+		standby.context().stop();
+		standby.context().start();
 		CompletableFuture<?> after = template.publishDurably(this.id, "2", brief).stored();
 		await().atMost(Duration.ofSeconds(30))
 			.until(() -> before.isCompletedExceptionally() && after.isCompletedExceptionally());
@@ -294,7 +296,8 @@ class StandbyTests {
 	@Test
 	void metersShowTheStandbyAndThenTheInbox() {
 		DirectoryHolder holder = hold(this.store);
-		Instance standby = start("publish.outbox.store=embedded").route(this.id, true).reach(SessionState.STANDBY);
+		StoreContender standby = start("publish.outbox.store=embedded").route(this.id, true)
+			.awaitState(SessionState.STANDBY);
 		MeterRegistry meters = new SimpleMeterRegistry();
 		FixedSessions.meters(standby.bean(SessionEngines.class).parts(), SessionClock.SYSTEM).bindTo(meters);
 		assertThat(meters.get("gobridge.mqtt.session.state").tag("state", "standby").gauge().value()).isOne();
@@ -307,7 +310,8 @@ class StandbyTests {
 	@Test
 	void standbyThatIsClosedFailsItsPublishesAndNeverTakesOver() {
 		DirectoryHolder holder = hold(this.store);
-		Instance standby = start("publish.outbox.store=embedded").route(this.id, true).reach(SessionState.STANDBY);
+		StoreContender standby = start("publish.outbox.store=embedded").route(this.id, true)
+			.awaitState(SessionState.STANDBY);
 		CompletableFuture<?> plain = standby.engine().template().publish(this.id, "1", PATIENT);
 		CompletableFuture<?> durable = standby.engine().template().publishDurably(this.id, "2", PATIENT).stored();
 		standby.close();
@@ -324,63 +328,63 @@ class StandbyTests {
 	@Test
 	void sessionThatIsStartedByHandWaitsOnlyWhileItIsStarted() {
 		DirectoryHolder holder = hold(this.store);
-		Instance standby = start("auto-startup=false").reach(SessionState.STOPPED);
+		StoreContender standby = start("auto-startup=false").awaitState(SessionState.STOPPED);
 		standby.engine().session().start().join();
-		standby.reach(SessionState.STANDBY).engine().session().stop().join();
+		standby.awaitState(SessionState.STANDBY).engine().session().stop().join();
 		holder.kill();
 		DirectoryHolder next = hold(this.store);
 		standby.engine().session().start().join();
-		standby.reach(SessionState.STANDBY);
+		standby.awaitState(SessionState.STANDBY);
 		next.kill();
-		standby.reach(SessionState.ACTIVE).engine().session().stop().join();
+		standby.awaitState(SessionState.ACTIVE).engine().session().stop().join();
 		assertThat(DirectoryHolder.canLock(this.store)).as("a stopped session keeps its directory").isFalse();
 		standby.engine().session().start().join();
-		standby.reach(SessionState.ACTIVE);
+		standby.awaitState(SessionState.ACTIVE);
 	}
 
 	@Test
 	void sessionsOfADirectoryTakeOverTogetherWhateverTheirSettings() {
 		DirectoryHolder holder = hold(this.store).signAs("meters", this.id);
-		Instance standby = start("sessions.b.url=" + broker.url(), "sessions.b.client-id=" + this.id + "-b",
+		StoreContender standby = start("sessions.b.url=" + broker.url(), "sessions.b.client-id=" + this.id + "-b",
 				"sessions.b.store.on-locked=fail", "sessions.c.url=" + broker.url(),
 				"sessions.c.client-id=" + this.id + "-c", "sessions.c.store.path=" + this.store.resolve("own"));
 		SessionEngines engines = standby.bean(SessionEngines.class);
-		await().until(() -> engines.states().toList(),
+		await().until(() -> Stream.of("default", "b", "c").map((name) -> engines.session(name).state()).toList(),
 				List.of(SessionState.STANDBY, SessionState.STANDBY, SessionState.ACTIVE)::equals);
 		holder.kill();
-		standby.reach(SessionState.ACTIVE);
+		standby.awaitState(SessionState.ACTIVE);
 	}
 
 	@Test
 	void failureToOpenFailsAllSessionsAndFreesTheLocks() throws IOException {
 		DirectoryHolder holder = hold(this.store);
-		Instance standby = start("sessions.b.url=" + broker.url(), "sessions.b.client-id=" + this.id + "-b")
+		StoreContender standby = start("sessions.b.url=" + broker.url(), "sessions.b.client-id=" + this.id + "-b")
 			.route(this.id, true)
-			.reach(SessionState.STANDBY);
+			.awaitState(SessionState.STANDBY);
 		ApplicationAvailabilityBean availability = new ApplicationAvailabilityBean();
-		standby.context.addApplicationListener(availability);
-		AvailabilityChangeEvent.publish(standby.context, ReadinessState.ACCEPTING_TRAFFIC);
+		standby.context().addApplicationListener(availability);
+		AvailabilityChangeEvent.publish(standby.context(), ReadinessState.ACCEPTING_TRAFFIC);
 		assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
 		Path obstacle = Files.createFile(Files.createDirectory(this.store.resolve("inbox")).resolve("b"));
 		holder.kill();
-		standby.reach(SessionState.FAILED);
+		standby.awaitState(SessionState.FAILED);
 		assertThat(standby.engine().session().snapshot().lastError()).contains("a file where the directory should be");
 		assertThat(DirectoryHolder.canLock(this.store)).isTrue();
 		assertThat(DirectoryHolder.canLock(this.store.resolve("inbox/default"))).isTrue();
 		assertThat(broker.log()).doesNotContain(this.id);
 		await().until(() -> availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC);
 		Files.delete(obstacle);
-		standby.context.stop();
-		standby.context.start();
-		standby.reach(SessionState.ACTIVE);
+		standby.context().stop();
+		standby.context().start();
+		standby.awaitState(SessionState.ACTIVE);
 	}
 
 	@Test
 	void discardIsContinuedAfterTheTakeover(CapturedOutput output) {
 		// With a small Receive Maximum, the route loads few messages, so most of the
 		// backlog is only on disk.
-		Instance first = leaveBacklog(start("session.receive-maximum=10"));
-		Instance second = start().route(this.id, true).reach(SessionState.STANDBY);
+		StoreContender first = leaveBacklog(start("session.receive-maximum=10"));
+		StoreContender second = start().route(this.id, true).awaitState(SessionState.STANDBY);
 		Router router = first.engine().router();
 		try (TestClient publisher = TestClient.connect(broker.port())) {
 			IntStream.range(1, 100).forEach((number) -> publisher.publish(this.id, 1, "backlog"));
@@ -420,12 +424,12 @@ class StandbyTests {
 
 	@Test
 	void importTakesEffectAtTheTakeover() {
-		Instance old = leaveBacklog(start());
-		Instance renamed = keep(new Instance(List.of("spring.application.name=meters", "gobridge.mqtt.preset=resilient",
-				"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.sessions.plant.url=" + broker.url(),
-				"gobridge.mqtt.sessions.plant.client-id=" + this.id,
+		StoreContender old = leaveBacklog(start());
+		StoreContender renamed = keep(new StoreContender(List.of("spring.application.name=meters",
+				"gobridge.mqtt.preset=resilient", "gobridge.mqtt.store.path=" + this.store,
+				"gobridge.mqtt.sessions.plant.url=" + broker.url(), "gobridge.mqtt.sessions.plant.client-id=" + this.id,
 				"gobridge.mqtt.sessions.plant.store.import-from=meters/default")));
-		renamed.route(this.id, true).reach(SessionState.STANDBY);
+		renamed.route(this.id, true).awaitState(SessionState.STANDBY);
 		assertThat(this.store.resolve("inbox/plant")).doesNotExist();
 		old.close();
 		await().until(() -> renamed.handled.contains("backlog"));
@@ -434,8 +438,8 @@ class StandbyTests {
 	@Test
 	void retirementWaitsForTheTakeover() {
 		DirectoryHolder holder = hold(this.store);
-		Instance standby = start("retired[0].client-id=" + this.id + "-old", "retired[0].discard-messages=true")
-			.reach(SessionState.STANDBY);
+		StoreContender standby = start("retired[0].client-id=" + this.id + "-old", "retired[0].discard-messages=true")
+			.awaitState(SessionState.STANDBY);
 		Retirements retirements = standby.bean(Retirements.class);
 		assertThat(retirements.request("default", this.id + "-old", retirements.statuses().get(0).broker())).isTrue();
 		RetirementState before = retirements.statuses().get(0).state();
@@ -444,8 +448,8 @@ class StandbyTests {
 		await().until(() -> broker.log().contains(this.id + "-old"));
 	}
 
-	private Instance leaveBacklog(Instance instance) {
-		instance.route(this.id, false).reach(SessionState.ACTIVE);
+	private StoreContender leaveBacklog(StoreContender instance) {
+		instance.route(this.id, false).awaitState(SessionState.ACTIVE);
 		await().until(() -> instance.health().getDetails().get("subscriptionsActive").equals(1L));
 		publish("backlog");
 		await().until(() -> instance.engine().router().inbox().routes().containsKey("route"));
@@ -462,13 +466,13 @@ class StandbyTests {
 		return keep(DirectoryHolder.of(directory));
 	}
 
-	private Instance start(String... settings) {
+	private StoreContender start(String... settings) {
 		List<String> properties = new ArrayList<>(List.of("spring.application.name=meters"));
 		Stream
 			.concat(Stream.of("preset=resilient", "url=" + broker.url(), "client-id=" + this.id,
 					"store.path=" + this.store), Stream.of(settings))
 			.forEach((setting) -> properties.add("gobridge.mqtt." + setting));
-		return keep(new Instance(properties));
+		return keep(new StoreContender(properties));
 	}
 
 	private <T extends AutoCloseable> T keep(T resource) {

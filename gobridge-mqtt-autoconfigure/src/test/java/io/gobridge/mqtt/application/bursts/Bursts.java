@@ -10,10 +10,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntUnaryOperator;
 
+import io.gobridge.mqtt.application.memory.SmallHeap;
 import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.awaitility.Awaitility;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -27,18 +29,17 @@ import static org.assertj.core.api.Assertions.assertThat;
  * the processes of a {@link BurstApplication}, each with a heap of 128 MB. A marker is an
  * extra message with a negative id, whose row is not counted.
  */
-final class BurstSite implements AutoCloseable {
+final class Bursts implements AutoCloseable {
 
 	private static final int DEVICES = 100;
+
+	final TestApplication application = TestApplication.of(BurstApplication.class);
 
 	private final PostgreSql database = PostgreSql.shared();
 
 	private final JdbcTemplate sql = new JdbcTemplate(this.database.dataSource());
 
 	private final List<ChildProcess> processes = new ArrayList<>();
-
-	private final List<String> options = new ArrayList<>(
-			List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path")));
 
 	private final TestBroker broker;
 
@@ -53,8 +54,8 @@ final class BurstSite implements AutoCloseable {
 	private int marker;
 
 	/** Takes ownership of the broker, which {@link #close()} closes. */
-	BurstSite(TestBroker broker, Path parent, String preset) throws IOException {
-		Path folder = Files.createTempDirectory(parent, "site");
+	Bursts(TestBroker broker, Path parent, String preset) throws IOException {
+		Path folder = Files.createTempDirectory(parent, "bursts");
 		this.broker = broker;
 		this.fleet = Fleet.connect(broker.port(), DEVICES);
 		this.tap = TcpTap.unrecorded(broker.port());
@@ -71,7 +72,7 @@ final class BurstSite implements AutoCloseable {
 
 	/** Sets a property of the processes that start from now on. */
 	void set(String property) {
-		this.options.add("-D" + property);
+		this.application.properties(property);
 	}
 
 	/**
@@ -84,22 +85,9 @@ final class BurstSite implements AutoCloseable {
 	}
 
 	ChildProcess start(String expectedState) {
-		ChildProcess process = ChildProcess.start(List.of(), this.options,
-				ProcessBuilder.Redirect.appendTo(this.log.toFile()), BurstApplication.class);
+		ChildProcess process = this.application.fork(SmallHeap.jvm().log(this.log));
 		this.processes.add(process);
-		awaitState(process, expectedState);
-		return process;
-	}
-
-	void awaitState(ChildProcess process, String state) {
-		await(() -> ask(process, "state").equals(state));
-	}
-
-	String ask(ChildProcess process, String command) {
-		process.say(command);
-		String state = process.line();
-		assertThat(state).as("the answer of process %d", process.pid()).isNotNull();
-		return state;
+		return process.awaitAnswer("state", expectedState);
 	}
 
 	/** Sends messages of 128 bytes at QoS 1. */

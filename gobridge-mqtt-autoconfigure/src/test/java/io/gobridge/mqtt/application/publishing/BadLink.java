@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.application.publishing;
 
-import javax.net.SocketFactory;
-
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,28 +12,24 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
+import javax.net.SocketFactory;
+
 import com.zaxxer.hikari.HikariDataSource;
-import io.gobridge.mqtt.application.SessionAwait;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.engine.SessionEngine;
-import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.router.support.RouterStatistics;
-import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.awaitility.core.ConditionFactory;
-
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
@@ -44,7 +38,7 @@ import static org.mockito.Mockito.mock;
  * An application that reaches Mosquitto over a link that a test can slow, pause and cut.
  * Its devices, and the receiver of its publishes, have good links.
  */
-final class RemoteService implements AutoCloseable {
+final class BadLink implements AutoCloseable {
 
 	static final String ORDINARY = "out/ordinary";
 
@@ -68,15 +62,17 @@ final class RemoteService implements AutoCloseable {
 
 	private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(3);
 
-	private final PostgreSql database = PostgreSql.start();
-
-	private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+	private final TestApplication description = TestApplication.of(TestApplication.Starter.class);
 
 	private final String name;
 
+	private PostgreSql database;
+
+	private RunningApplication application;
+
 	private int connectionsAtStart;
 
-	RemoteService(String name) {
+	BadLink(String name) {
 		this.name = name;
 	}
 
@@ -87,29 +83,29 @@ final class RemoteService implements AutoCloseable {
 			socket.setSendBufferSize(bytes);
 			return socket;
 		});
-		this.context.registerBean(MqttConnectionOptionsCustomizer.class,
-				() -> (session, options) -> options.setSocketFactory(sockets));
+		this.description.bean(MqttConnectionOptionsCustomizer.class,
+				(session, options) -> options.setSocketFactory(sockets));
 	}
 
 	/** Starts the application, and waits until it can receive and publish. */
 	void start(String preset, Path store, String... keys) {
 		boolean replicated = preset.equals("replicated");
-		TestPropertyValues
-			.of("spring.application.name=remote", "gobridge.mqtt.preset=" + preset,
+		this.description
+			.properties("spring.application.name=remote", "gobridge.mqtt.preset=" + preset,
 					"gobridge.mqtt.url=" + this.link.url(), "gobridge.mqtt.store.path=" + store,
 					"gobridge.mqtt.jdbc.initialize-schema=always",
 					"gobridge.mqtt.publish.outbox.store=" + (replicated ? "jdbc" : "embedded"))
-			.and(keys)
-			.applyTo(this.context);
+			.properties(keys);
 		if (replicated) {
-			this.context.registerBean(HikariDataSource.class, this::pool);
-			this.context.register(MqttJdbcAutoConfiguration.class);
+			this.database = PostgreSql.start();
+			this.description.bean(HikariDataSource.class, pool()).sources(MqttJdbcAutoConfiguration.class);
 		}
-		this.context.registerBean(Handler.class, () -> new Handler(this.handled));
-		this.context.register(GoBridgeMqttAutoConfiguration.class);
-		this.context.refresh();
+		// Tests run side by side, but Spring Boot configures logging for the whole JVM.
+		synchronized (BadLink.class) {
+			this.application = this.description.bean(Handler.class, new Handler(this.handled)).start();
+		}
 		this.receiver.subscribe("out/#", 1);
-		SessionAwait.awaitActive(this.context.getBean(MqttSession.class));
+		this.application.awaitActive();
 		mqtt().publish("started", "").join();
 		this.connectionsAtStart = this.link.connectionCount();
 	}
@@ -121,7 +117,7 @@ final class RemoteService implements AutoCloseable {
 	}
 
 	MqttTemplate mqtt() {
-		return this.context.getBean(MqttTemplate.class);
+		return this.application.template();
 	}
 
 	int newConnections() {
@@ -155,7 +151,7 @@ final class RemoteService implements AutoCloseable {
 		eventually().until(this.timer::isTerminated);
 		this.durable.forEach((publish) -> publish.stored().join());
 		eventually().until(() -> this.ordinary.stream().allMatch(CompletableFuture::isDone)
-				&& engine().countStoredWork().outboxRecords() == 0);
+				&& this.application.engine().countStoredWork().outboxRecords() == 0);
 		this.receiver.publish("out/end", 1, "");
 		eventually().until(() -> !received("out/end").isEmpty());
 		System.out.printf(
@@ -187,13 +183,10 @@ final class RemoteService implements AutoCloseable {
 	}
 
 	long deadLetters() {
-		return engine().router()
+		return this.application.engine()
+			.router()
 			.statistics()
 			.deadLetterCount(RouterStatistics.NO_ROUTE, RouterStatistics.DeadLetterOutcome.WRITTEN);
-	}
-
-	private SessionEngine engine() {
-		return this.context.getBean(SessionEngines.class).all().iterator().next();
 	}
 
 	static ConditionFactory eventually() {
@@ -203,8 +196,11 @@ final class RemoteService implements AutoCloseable {
 	@Override
 	public void close() {
 		this.timer.shutdownNow();
-		try (this.database; this.broker; this.link; this.receiver) {
-			this.context.close();
+		PostgreSql server = this.database;
+		try (server; this.broker; this.link; this.receiver) {
+			if (this.application != null) {
+				this.application.close();
+			}
 		}
 	}
 
