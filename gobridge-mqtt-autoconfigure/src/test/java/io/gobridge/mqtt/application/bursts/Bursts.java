@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntUnaryOperator;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.application.memory.SmallHeap;
 import io.gobridge.mqtt.broker.Fleet;
 import io.gobridge.mqtt.broker.TcpTap;
@@ -37,7 +38,10 @@ final class Bursts implements AutoCloseable {
 
 	private final PostgreSql database = PostgreSql.shared();
 
-	private final JdbcTemplate sql = new JdbcTemplate(this.database.dataSource());
+	/** A new connection for each poll would cost PostgreSQL a process. */
+	private final HikariDataSource pool = new HikariDataSource();
+
+	private final JdbcTemplate sql = new JdbcTemplate(this.pool);
 
 	private final List<ChildProcess> processes = new ArrayList<>();
 
@@ -60,7 +64,9 @@ final class Bursts implements AutoCloseable {
 		this.fleet = Fleet.connect(broker.port(), DEVICES);
 		this.tap = TcpTap.unrecorded(broker.port());
 		this.log = Files.createFile(folder.resolve("log"));
-		this.sql.execute("create table reading (id int)");
+		this.pool.setDataSource(this.database.dataSource());
+		this.pool.setMaximumPoolSize(1);
+		this.sql.execute("create table reading (id int); create index markers on reading (id) where id < 0");
 		set("spring.application.name=bursts");
 		set("spring.datasource.username=app");
 		set("spring.datasource.url=" + ((PGSimpleDataSource) this.database.dataSource()).getUrl());
@@ -68,6 +74,11 @@ final class Bursts implements AutoCloseable {
 		set("gobridge.mqtt.store.path=" + Files.createDirectory(folder.resolve("store")));
 		set("gobridge.mqtt.jdbc.initialize-schema=always");
 		set("gobridge.mqtt.preset=" + preset);
+	}
+
+	/** Spares the handler a sync for each row. The engine's own stores still sync. */
+	void skipSyncOfRows() {
+		this.sql.execute("alter table reading set unlogged");
 	}
 
 	/** Sets a property of the processes that start from now on. */
@@ -179,6 +190,7 @@ final class Bursts implements AutoCloseable {
 		this.fleet.close();
 		this.tap.close();
 		this.broker.close();
+		this.pool.close();
 		this.database.close();
 	}
 

@@ -93,10 +93,12 @@ class BrokenMeterTests {
 				await().until(() -> context.getBean(SessionEngines.class).get("default").router().backlog() == 2);
 				routes.resume("readings").join();
 				IntStream.range(1, READINGS).forEach((number) -> publishBoth(meters, number));
-				await().untilAsserted(
-						() -> assertThat(sql.queryForList("select number from reading order by arrival", int.class))
-							.isEqualTo(IntStream.range(0, READINGS).boxed().toList()));
-				await().until(() -> route(context).path("deadLettered").asInt() == READINGS);
+				await().pollInterval(Duration.ofMillis(100))
+					.untilAsserted(
+							() -> assertThat(sql.queryForList("select number from reading order by arrival", int.class))
+								.isEqualTo(IntStream.range(0, READINGS).boxed().toList()));
+				await().pollInterval(Duration.ofMillis(100))
+					.until(() -> route(context).path("deadLettered").asInt() == READINGS);
 				assertThat(context.getBean(MqttSession.class).state()).isEqualTo(SessionState.ACTIVE);
 				// One call for each reading, plus three retries of the first bad
 				// reading only.

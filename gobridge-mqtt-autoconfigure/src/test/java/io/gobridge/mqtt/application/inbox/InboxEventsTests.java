@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.application.inbox;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -79,8 +80,9 @@ class InboxEventsTests extends ReadingsFixture {
 				finally {
 					end.accept(controls);
 				}
-				await().until(() -> this.sql.queryForObject("select count(*) from reading where site = ?",
-						Integer.class, this.site) >= READINGS);
+				await().pollInterval(Duration.ofMillis(100))
+					.until(() -> this.sql.queryForObject("select count(*) from reading where site = ?", Integer.class,
+							this.site) >= READINGS);
 				assertThat(controls.routes.routes()).allMatch((route) -> route.failed() == 0);
 			});
 		for (int device = 0; device < DEVICES; device++) {

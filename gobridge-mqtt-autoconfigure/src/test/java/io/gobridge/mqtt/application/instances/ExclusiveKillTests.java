@@ -118,7 +118,8 @@ class ExclusiveKillTests {
 	void noMessageIsLostWhateverHappensToTheLeader() {
 		List.of(new Contender("first"), new Contender("second")).forEach(this::awaitStandby);
 		// What is published before the first SUBSCRIBE is nobody's.
-		await().atMost(ExclusiveProcess.PATIENCE)
+		await().pollInterval(Duration.ofMillis(100))
+			.atMost(ExclusiveProcess.PATIENCE)
 			.until(() -> this.instances.stream().anyMatch((each) -> each.log().contains("is ACTIVE")));
 		try (Publisher publisher = new Publisher()) {
 			for (int time = 0; time < TIMES; time++) {
@@ -129,7 +130,8 @@ class ExclusiveKillTests {
 				kill();
 			}
 			publisher.end();
-			await().atMost(Duration.ofSeconds(300))
+			await().pollInterval(Duration.ofMillis(100))
+				.atMost(Duration.ofSeconds(300))
 				.untilAsserted(() -> assertThat(handled()).containsAll(publisher.confirmed));
 			System.out.printf(
 					"leader: %d messages, %d times stopped and killed, lock lives %d s, handed over in %s ms, "
@@ -149,7 +151,9 @@ class ExclusiveKillTests {
 		int changes = stopped.changes();
 		stopped.process.wake();
 		// Everything that it would do with the session it would do before it says this.
-		await().atMost(Duration.ofSeconds(60)).until(() -> stopped.standsBy() > stopped.stoodBy);
+		await().pollInterval(Duration.ofMillis(100))
+			.atMost(Duration.ofSeconds(60))
+			.until(() -> stopped.standsBy() > stopped.stoodBy);
 		stopped.stoodBy = stopped.standsBy();
 		// One may have been about to begin when all threads were stopped.
 		assertThat(stopped.begun().size()).isBetween(begun, begun + 1);
@@ -182,7 +186,8 @@ class ExclusiveKillTests {
 	}
 
 	private void awaitStandby(Contender instance) {
-		await().atMost(ExclusiveProcess.PATIENCE)
+		await().pollInterval(Duration.ofMillis(100))
+			.atMost(ExclusiveProcess.PATIENCE)
 			.failFast(() -> assertThat(instance.process.isAlive()).as(instance.log()).isTrue())
 			.until(() -> instance.standsBy() > 0);
 	}
@@ -191,7 +196,8 @@ class ExclusiveKillTests {
 	private Contender leader() {
 		Map<Contender, Integer> before = new HashMap<>();
 		this.instances.forEach((instance) -> before.put(instance, instance.begun().size()));
-		return await().atMost(ExclusiveProcess.PATIENCE)
+		return await().pollInterval(Duration.ofMillis(100))
+			.atMost(ExclusiveProcess.PATIENCE)
 			.until(() -> this.instances.stream()
 				.filter((instance) -> instance.begun().size() > before.getOrDefault(instance, 0))
 				.findAny(), Optional::isPresent)
@@ -202,7 +208,8 @@ class ExclusiveKillTests {
 	 * Waits until another instance handles messages.
 	 */
 	private void awaitNext(Contender before, long since) {
-		OptionalLong next = await().atMost(Duration.ofSeconds(LIFE + 60L))
+		OptionalLong next = await().pollInterval(Duration.ofMillis(100))
+			.atMost(Duration.ofSeconds(LIFE + 60L))
 			.until(() -> this.instances.stream()
 				.filter((instance) -> instance != before)
 				.flatMap((instance) -> instance.begun().stream())

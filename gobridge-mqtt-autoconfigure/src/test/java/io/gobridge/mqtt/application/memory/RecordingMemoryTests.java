@@ -60,13 +60,15 @@ class RecordingMemoryTests {
 				.toArray(byte[][]::new));
 		}
 
-		JsonNode topics = await().atMost(Duration.ofMinutes(5))
+		JsonNode topics = await().pollInterval(Duration.ofMillis(100))
+			.atMost(Duration.ofMinutes(5))
 			.until(() -> get("site999/topics"),
 					(page) -> page.path("matching").asInt() + page.path("unlisted").asInt() == TOPICS_PER_ROUTE);
 		assertThat(topics.path("full").asBoolean()).isTrue();
 		assertThat(topics.at("/topics/0/topic").asString()).isEqualTo("sites/999/devices/000000/reading");
 		assertThat(get("site0/recent").at("/messages/0/payload").asString()).hasSize(1024);
-		await().atMost(Duration.ofMinutes(1))
+		await().pollInterval(Duration.ofMillis(100))
+			.atMost(Duration.ofMinutes(1))
 			.until(() -> get("site999/recent").at("/messages/0/outcome").asString().matches("HANDLED|DROPPED"));
 		long recorded = Long.parseLong(this.application.ask("forget"));
 		System.out.printf("recording: %d bytes, %d topics of each route%n", recorded, topics.path("matching").asInt());
@@ -81,6 +83,8 @@ class RecordingMemoryTests {
 			.properties("spring.application.name=sites", "management.endpoints.web.exposure.include=mqtt",
 					"management.endpoint.mqtt.show-values=always", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.store.path=" + this.folder.resolve("store"))
+			// An observation costs more than its message, and adds nothing to the record.
+			.properties("management.observations.enable.all=false")
 			.fork(jvm.log(this.folder.resolve("application.log")));
 		this.application.ask("register");
 		this.port = Integer.parseInt(this.application.ask("port"));
