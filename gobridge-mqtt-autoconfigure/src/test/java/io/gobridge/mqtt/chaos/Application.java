@@ -1,9 +1,6 @@
 package io.gobridge.mqtt.chaos;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +29,8 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -44,10 +43,8 @@ import io.gobridge.mqtt.router.support.RouteBacklog;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -62,32 +59,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration({ MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class,
 		MqttEndpointAutoConfiguration.class })
-class Application {
+class Application implements ChildApplication.Answers {
 
-	/** Tells answers from what the virtual machine says. */
-	static final String PROMPT = "> ";
-
-	/**
-	 * Runs until it is killed, or told to end.
-	 * @param args the properties
-	 * @throws IOException if there is no input
-	 */
-	public static void main(String... args) throws IOException {
-		PrintStream answers = System.out;
-		System.setOut(System.err);
+	Application() throws IOException {
 		loadClasses();
-		ConfigurableApplicationContext context = new SpringApplicationBuilder(Application.class)
-			.web(WebApplicationType.NONE)
-			.properties("spring.main.banner-mode=off", "spring.docker.compose.enabled=false",
-					"management.endpoints.web.exposure.include=mqtt")
-			.run(args);
-		answers.println(PROMPT + "started");
-		BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-		for (String line = input.readLine(); line != null; line = input.readLine()) {
-			answers.println(PROMPT + answer(context, line));
-		}
-		// The test has ended, however it did.
-		Runtime.getRuntime().halt(0);
 	}
 
 	/**
@@ -122,7 +97,9 @@ class Application {
 		return "out/" + number % 4;
 	}
 
-	private static String answer(ConfigurableApplicationContext context, String question) {
+	@Override
+	public Object answer(RunningApplication application, String question) {
+		ConfigurableApplicationContext context = application.context();
 		String[] words = question.split(" ");
 		try {
 			return switch (words[0]) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.application.replicas.ClassPaths;
+import io.gobridge.mqtt.application.replicas.EngineVersion;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.chaos.replicated.Round;
@@ -103,11 +103,11 @@ class ChaosTests {
 	@EnabledIfSystemProperty(named = "chaos.replicated", matches = "true")
 	Stream<DynamicTest> replicasKeepTheirPromises() {
 		String schedule = System.getProperty("chaos.schedule");
-		String classPath = (System.getProperty("test.release") != null) ? ClassPaths.ofRelease() : ClassPaths.BUILD;
+		EngineVersion engine = EngineVersion.chosen();
 		Totals totals = new Totals();
 		return LongStream.range(SEED, SEED + Integer.getInteger("chaos.rounds", 1))
 			.mapToObj((seed) -> (schedule != null) ? Round.ofSchedule(schedule) : Round.ofSeed(seed, providesRoutes()))
-			.map((round) -> DynamicTest.dynamicTest("round", () -> round.running(classPath, classPath).run(totals)))
+			.map((round) -> DynamicTest.dynamicTest("round", () -> round.running(engine, engine).run(totals)))
 			.onClose(() -> System.out.println("chaos: in all " + totals));
 	}
 

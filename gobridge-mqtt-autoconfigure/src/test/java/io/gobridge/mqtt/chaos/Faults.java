@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 
 import io.gobridge.mqtt.broker.TcpTap.Direction;
+import io.gobridge.mqtt.harness.Commands;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.jspecify.annotations.Nullable;
 
@@ -73,8 +74,8 @@ final class Faults {
 			add("a standby takes over from a deployed application", () -> world.handOver(true));
 			add("a standby takes over from a killed application", () -> world.handOver(false));
 		}
-		add("the application is suspended", () -> during(() -> world.application().signal("STOP"),
-				() -> world.application().signal("CONT"), 500, 3_000 * World.KEEP_ALIVE_SECONDS));
+		add("the application is suspended", () -> during(() -> world.application().freeze(),
+				() -> world.application().wake(), 500, 3_000 * World.KEEP_ALIVE_SECONDS));
 		add("no file descriptors are left", () -> {
 			during(() -> limit("10"), () -> limit("1024"), 2_000, 6_000);
 		});
@@ -123,7 +124,7 @@ final class Faults {
 	}
 
 	private void limit(String files) {
-		Child.run("prlimit", "--pid=" + this.world.application().pid(), "--nofile=" + files + ":");
+		Commands.run("prlimit", "--pid=" + this.world.application().pid(), "--nofile=" + files + ":");
 		this.world.tap.cutAll();
 	}
 

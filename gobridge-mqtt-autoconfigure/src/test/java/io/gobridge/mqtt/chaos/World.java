@@ -26,6 +26,10 @@ import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TcpTap.Direction;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
+import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.Commands;
+import io.gobridge.mqtt.harness.TestApplication;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +81,7 @@ public final class World implements AutoCloseable {
 	 */
 	private final Map<Integer, Boolean> exactlyOnce = new HashMap<>();
 
-	private @Nullable Child application;
+	private @Nullable ChildProcess application;
 
 	private @Nullable String guest;
 
@@ -123,10 +127,10 @@ public final class World implements AutoCloseable {
 	private static boolean mount(Path disk) {
 		try {
 			Files.createDirectories(disk);
-			Child.run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString());
+			Commands.run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString());
 			return true;
 		}
-		catch (IllegalStateException ex) {
+		catch (AssertionError ex) {
 			System.out.println("chaos: no full disk is tried, as none can be mounted: " + ex.getMessage());
 			return false;
 		}
@@ -152,45 +156,59 @@ public final class World implements AutoCloseable {
 		}
 	}
 
-	private Child startApplication(String... further) {
+	private ChildProcess startApplication(String... further) {
 		// The inbox and the broker may both have what the last process had stored.
 		this.exactlyOnce.put(handled().size(), !this.inbox);
 		List<String> prefix = this.clock ? List.of("/usr/bin/env", "LD_PRELOAD=" + FAKETIME,
 				"FAKETIME_TIMESTAMP_FILE=" + this.folder.resolve("clock"), "FAKETIME_CACHE_DURATION=1",
 				// Only the time of day jumps, and waits stay as they are.
 				"FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0") : List.of();
-		List<String> properties = new ArrayList<>(List.of("--chaos.handled=" + this.folder.resolve("handled"),
-				"--chaos.given=" + this.folder.resolve("given"), "--chaos.stored=" + this.folder.resolve("stored"),
-				"--gobridge.mqtt.url=" + this.tap.url(), "--gobridge.mqtt.client-id=chaos",
-				"--gobridge.mqtt.session.protocol=" + this.protocol, "--gobridge.mqtt.store.path=" + store(),
-				"--gobridge.mqtt.dead-letter.max-records=1000000", "--gobridge.mqtt." + this.mode.property,
+		List<String> properties = new ArrayList<>(List.of("chaos.handled=" + this.folder.resolve("handled"),
+				"chaos.given=" + this.folder.resolve("given"), "chaos.stored=" + this.folder.resolve("stored"),
+				"gobridge.mqtt.url=" + this.tap.url(), "gobridge.mqtt.client-id=chaos",
+				"gobridge.mqtt.session.protocol=" + this.protocol, "gobridge.mqtt.store.path=" + store(),
+				"gobridge.mqtt.dead-letter.max-records=1000000", "gobridge.mqtt." + this.mode.property,
 				// Small segments, so that they are sealed, compacted and deleted.
-				"--gobridge.mqtt.inbox.max-size=1MB", "--gobridge.mqtt.session.keep-alive=" + KEEP_ALIVE_SECONDS + "s",
-				"--gobridge.mqtt.session.connect-timeout=5s", "--gobridge.mqtt.reconnect.initial-delay=100ms",
-				"--gobridge.mqtt.reconnect.max-delay=2s", "--gobridge.mqtt.router.unmatched-grace=5s",
-				"--gobridge.mqtt.route.retry.max-retries=1", "--gobridge.mqtt.route.retry.initial-interval=20ms",
-				"--gobridge.mqtt.route.retry-later.initial-interval=1s", "--gobridge.mqtt.publish.timeout=5s"));
+				"gobridge.mqtt.inbox.max-size=1MB", "gobridge.mqtt.session.keep-alive=" + KEEP_ALIVE_SECONDS + "s",
+				"gobridge.mqtt.session.connect-timeout=5s", "gobridge.mqtt.reconnect.initial-delay=100ms",
+				"gobridge.mqtt.reconnect.max-delay=2s", "gobridge.mqtt.router.unmatched-grace=5s",
+				"gobridge.mqtt.route.retry.max-retries=1", "gobridge.mqtt.route.retry.initial-interval=20ms",
+				"gobridge.mqtt.route.retry-later.initial-interval=1s", "gobridge.mqtt.publish.timeout=5s"));
 		if (this.kind == BrokerKind.ARTEMIS) {
 			// Once a window was full, it may keep the rest of a backlog until the next
 			// connection (docs/brokers.md).
-			properties.add("--gobridge.mqtt.session.receive-maximum=20000");
+			properties.add("gobridge.mqtt.session.receive-maximum=20000");
 		}
 		if (this.broker instanceof MosquittoBroker) {
-			properties.add("--gobridge.mqtt.session.broker-type=mosquitto");
+			properties.add("gobridge.mqtt.session.broker-type=mosquitto");
 		}
 		String store = "embedded";
 		if (this.database != null) {
 			store = "jdbc";
-			properties.add("--chaos.database=" + this.database);
+			properties.add("chaos.database=" + this.database);
 		}
-		properties.addAll(List.of("--gobridge.mqtt.ledger.store=" + store, "--gobridge.mqtt.dead-letter.store=" + store,
-				"--gobridge.mqtt.publish.outbox.store=" + store));
+		properties.addAll(List.of("gobridge.mqtt.ledger.store=" + store, "gobridge.mqtt.dead-letter.store=" + store,
+				"gobridge.mqtt.publish.outbox.store=" + store));
 		properties.addAll(List.of(further));
-		return Child.start(prefix, "192m", this.folder.resolve("application.log"), Application.class,
-				properties.toArray(String[]::new));
+		ChildProcess process = TestApplication.of(Application.class)
+			.properties("management.endpoints.web.exposure.include=mqtt")
+			.properties(properties)
+			.fork(new ChildJvm().prefix(prefix)
+				.heap("192m")
+				.collector("G1")
+				.options("-Dio.netty.noUnsafe=false")
+				.log(this.folder.resolve("application.log")));
+		try {
+			process.ask("started");
+			return process;
+		}
+		catch (RuntimeException ex) {
+			process.kill();
+			throw ex;
+		}
 	}
 
-	Child application() {
+	ChildProcess application() {
 		return Objects.requireNonNull(this.application, "Not started");
 	}
 
@@ -216,9 +234,9 @@ public final class World implements AutoCloseable {
 	 * @param orderly whether that is told to end, or killed
 	 */
 	void handOver(boolean orderly) {
-		Child former = application();
+		ChildProcess former = application();
 		try (former) {
-			this.application = startApplication("--chaos.quiet=true");
+			this.application = startApplication("chaos.quiet=true");
 			String status = application().ask("status");
 			if (!status.startsWith("SessionDescription[state=STANDBY,")) {
 				throw new AssertionError("The second process is no standby: " + status);
@@ -457,7 +475,7 @@ public final class World implements AutoCloseable {
 		this.tap.noise().write(this.folder.resolve("packets"));
 		this.broker.close();
 		if (this.disk) {
-			Child.run("umount", store().toString());
+			Commands.run("umount", store().toString());
 		}
 	}
 

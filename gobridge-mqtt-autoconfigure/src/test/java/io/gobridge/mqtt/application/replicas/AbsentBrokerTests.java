@@ -37,11 +37,11 @@ class AbsentBrokerTests {
 	@TempDir
 	Path directory;
 
-	private Site site;
+	private FleetReadings site;
 
 	@BeforeEach
 	void createDatabase() {
-		this.site = new Site(DatabaseKind.H2.create(), this.directory);
+		this.site = new FleetReadings(DatabaseKind.H2.create(), this.directory);
 	}
 
 	@AfterEach
@@ -63,16 +63,16 @@ class AbsentBrokerTests {
 	void aDeploymentGoesAheadWhileTheBrokerOfOneSessionIsDown() {
 		MosquittoBroker down = this.site.open(MosquittoBroker.builder().persistent().start());
 		String[] others = others(this.site.open(MosquittoBroker.run()).url());
-		Replica old = this.site.replica(down.url(), others).awaitLeading();
-		await().until(() -> old.context.getBean(SessionEngines.class).states().allMatch(SessionState.ACTIVE::equals));
+		FleetReplica old = this.site.replica(down.url(), others).awaitLeading();
+		await().until(() -> old.bean(SessionEngines.class).states().allMatch(SessionState.ACTIVE::equals));
 		down.stop();
-		Replica next = this.site.replica(down.url(), others);
-		await().until(() -> !next.context.getBean(SessionEngines.class).isUnproven() && next.isReady());
+		FleetReplica next = this.site.replica(down.url(), others);
+		await().until(() -> !next.bean(SessionEngines.class).isUnproven() && next.isReady());
 		old.close();
 		await().until(() -> next.session.state() == SessionState.CONNECTING);
 		next.close();
 
-		Replica alone = this.site.replica(down.url(), others);
+		FleetReplica alone = this.site.replica(down.url(), others);
 		await().until(() -> alone.session.state() == SessionState.CONNECTING && alone.isReady());
 		down.start();
 		this.site.open(TestClient.connect(down.port())).publish("readings/1", 1, "1");
@@ -86,7 +86,7 @@ class AbsentBrokerTests {
 		this.site.replica(tap.url()).awaitLeading();
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
 		tap.refuse();
-		Replica next = this.site.replica(tap.url());
+		FleetReplica next = this.site.replica(tap.url());
 		next.awaitUnready();
 		tap.cutAll();
 		await().until(next::isReady);
@@ -95,7 +95,7 @@ class AbsentBrokerTests {
 	@Test
 	void sessionsWithASilentBrokerStartSideBySide() {
 		ScriptedBroker silent = this.site.open(ScriptedBroker.run());
-		CompletableFuture<Replica> started = CompletableFuture
+		CompletableFuture<FleetReplica> started = CompletableFuture
 			.supplyAsync(() -> this.site.replica(silent.url(), others(silent.url(), "session.connect-timeout=10m")));
 		try {
 			IntStream.rangeClosed(0, OTHERS.size()).forEach((session) -> silent.accept(PATIENCE));
@@ -109,10 +109,10 @@ class AbsentBrokerTests {
 	@Test
 	void aStartByHandThatWaitsForTheBrokerEndsWithAStopOfTheContext() {
 		ScriptedBroker silent = this.site.open(ScriptedBroker.run());
-		Replica replica = this.site.replica(silent.url(), "auto-startup=false", "session.connect-timeout=10m");
+		FleetReplica replica = this.site.replica(silent.url(), "auto-startup=false", "session.connect-timeout=10m");
 		CompletableFuture<Void> started = replica.session.start();
 		silent.accept(PATIENCE);
-		replica.context.stop();
+		replica.context().stop();
 		assertThat(started).succeedsWithin(PATIENCE);
 		assertThat(replica.session.state()).isEqualTo(SessionState.STOPPED);
 	}

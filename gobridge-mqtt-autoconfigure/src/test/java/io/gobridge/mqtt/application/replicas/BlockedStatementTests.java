@@ -92,10 +92,10 @@ class BlockedStatementTests {
 			assumeTrue(PostgreSql.isInstalled() && PgBouncer.isInstalled(), "PostgreSQL or PgBouncer is not installed");
 			PostgreSql postgreSql = PostgreSql.start();
 			SERVERS.push(postgreSql);
-			PgBouncer bouncer = new PgBouncer(Service.port(postgreSql), folder);
+			PgBouncer bouncer = new PgBouncer(Metering.port(postgreSql), folder);
 			SERVERS.push(bouncer);
 			direct = postgreSql.dataSource();
-			url = Service.url(server.equals("pgbouncer") ? bouncer.port : Service.port(postgreSql))
+			url = Metering.url(server.equals("pgbouncer") ? bouncer.port : Metering.port(postgreSql))
 					+ "?user=app&prepareThreshold=0&socketTimeout=3";
 		}
 		new JdbcTemplate(direct).batchUpdate("CREATE TABLE counter (n INT)", "INSERT INTO counter VALUES (0)");

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.WriteBlock;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -42,10 +43,10 @@ class BlockedWritesEventTests {
 	@Test
 	void theSynchronousStandbyStallsAndIsPromotedWhenThePrimaryIsLost() {
 		try (StreamingPostgreSql database = new StreamingPostgreSql();
-				Service service = new Service("blocked-standby", MosquittoBroker.run(), database)) {
+				Metering service = new Metering("blocked-standby", MosquittoBroker.run(), database)) {
 			database.catchUp();
 			WriteBlock.nameStandby(service.plain.jdbc(), "*");
-			Machine leader = start(service, database.url() + "?socketTimeout=30");
+			ChildProcess leader = start(service, database.url() + "?socketTimeout=30");
 			try (Event event = Event.beginWithWaitingDevices("stalled standby", service)) {
 				database.holdReplication();
 				endure("stalled standby", service, event, "SELECT 1");
@@ -56,8 +57,9 @@ class BlockedWritesEventTests {
 				// With a synchronous standby, the leader must not have had to restore any
 				// message from its memory.
 				assertThat(leader.log()).noneMatch((line) -> line.contains(Failover.WARNING));
-				for (Machine machine : service.running()) {
-					assertThat(machine.losses(Failover.LOSS) + machine.losses("LEASE_WENT_BACK")).isZero();
+				for (ChildProcess process : service.running()) {
+					assertThat(Metering.losses(process, Failover.LOSS) + Metering.losses(process, "LEASE_WENT_BACK"))
+						.isZero();
 				}
 			}
 		}
@@ -70,8 +72,8 @@ class BlockedWritesEventTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "GOBRIDGE_INBOX", "plain" })
 	void aTableOfPostgreSqlIsLocked(String table) {
-		try (Service service = new Service("blocked-table", MosquittoBroker.run())) {
-			start(service, Service.url(Service.port(service.database)) + "?socketTimeout=30");
+		try (Metering service = new Metering("blocked-table", MosquittoBroker.run())) {
+			start(service, Metering.url(Metering.port(service.database)) + "?socketTimeout=30");
 			try (Event event = Event.beginWithWaitingDevices("locked " + table, service)) {
 				endure("locked " + table, service, event, "LOCK TABLE " + table);
 				event.assertNothingLost();
@@ -85,7 +87,7 @@ class BlockedWritesEventTests {
 		assumeTrue(MariaDb.isInstalled(), "MariaDB is not installed");
 		try (MariaDb server = MariaDb.startWith();
 				RestoredMariaDb database = new RestoredMariaDb(server);
-				Service service = new Service("blocked-mariadb", MosquittoBroker.run(), database)) {
+				Metering service = new Metering("blocked-mariadb", MosquittoBroker.run(), database)) {
 			start(service, database.url() + "&socketTimeout=30000");
 			try (Event event = Event.beginWithWaitingDevices(lock, service)) {
 				endure(lock, service, event, lock);
@@ -104,7 +106,7 @@ class BlockedWritesEventTests {
 				"MariaDB is not installed, and MySQL would need a plugin");
 		try (MariaDb server = MariaDb.startWith("--log-bin", "--rpl-semi-sync-master-timeout=" + BLOCKED.toMillis());
 				RestoredMariaDb database = new RestoredMariaDb(server);
-				Service service = new Service("blocked-semi-sync", MosquittoBroker.run(), database)) {
+				Metering service = new Metering("blocked-semi-sync", MosquittoBroker.run(), database)) {
 			start(service, database.url() + "&socketTimeout=30000");
 			try (Event event = Event.beginWithWaitingDevices("semi-sync", service)) {
 				// Ends the traffic first, so that the commit that times out is not a
@@ -117,7 +119,7 @@ class BlockedWritesEventTests {
 		}
 	}
 
-	private static void assertNothingLostOnMariaDb(Service service, Event event) {
+	private static void assertNothingLostOnMariaDb(Metering service, Event event) {
 		event.devices.finish();
 		int end = event.devices.next();
 		event.awaitTraffic(service.plain, service.deduplicated);
@@ -126,15 +128,15 @@ class BlockedWritesEventTests {
 		assertThat(service.deduplicated.doubled(0, end)).isZero();
 	}
 
-	private static Machine start(Service service, String url) {
+	private static ChildProcess start(Metering service, String url) {
 		service.connectTo(url);
 		for (int i = 0; i < REPLICAS; i++) {
-			service.start(ONLY, "--gobridge.mqtt.publish.outbox.store=jdbc");
+			service.start(ONLY, "gobridge.mqtt.publish.outbox.store=jdbc");
 		}
 		return service.scaleTo(REPLICAS, ONLY);
 	}
 
-	private static void endure(String name, Service service, Event event, String lock) {
+	private static void endure(String name, Metering service, Event event, String lock) {
 		try (WriteBlock block = WriteBlock.byLock(service.plain.jdbc().getDataSource(), lock)) {
 			int before = block.connections().size();
 			AtomicInteger most = new AtomicInteger(before);

@@ -17,7 +17,6 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -64,13 +63,13 @@ class BrokerVerdictTests {
 	@TempDir
 	Path directory;
 
-	private Site site;
+	private FleetReadings site;
 
 	private ScriptedBroker server;
 
 	@BeforeEach
 	void begin() {
-		this.site = new Site(DatabaseKind.H2.create(), this.directory);
+		this.site = new FleetReadings(DatabaseKind.H2.create(), this.directory);
 		this.server = this.site.open(ScriptedBroker.run());
 	}
 
@@ -112,11 +111,11 @@ class BrokerVerdictTests {
 			.toList();
 	}
 
-	private Replica replica(String... keys) {
+	private FleetReplica replica(String... keys) {
 		return this.site.replica(this.server.url(), keys);
 	}
 
-	private void stop(Replica leader) {
+	private void stop(FleetReplica leader) {
 		List<ScriptedConnection> old = connections(BrokerVerdictTests::isSession);
 		long number = leaseNumber();
 		CompletableFuture<Void> closed = CompletableFuture.runAsync(leader::close);
@@ -129,7 +128,7 @@ class BrokerVerdictTests {
 		return this.site.sql.queryForObject("SELECT LEASE_NUMBER FROM GOBRIDGE_SESSION_LEASE", Long.class);
 	}
 
-	private static void assertPublishes(Replica replica) {
+	private static void assertPublishes(FleetReplica replica) {
 		await().ignoreExceptions()
 			.until(() -> replica.template().publish("commands", "works").thenApply((sent) -> true).join());
 	}
@@ -137,7 +136,7 @@ class BrokerVerdictTests {
 	@Test
 	void aWrongPasswordDoesNotDisplaceALeaderThatStalls() {
 		refuse(BAD_PASSWORD, (connect) -> "wrong".equals(connect.username()));
-		Replica leader = replica().awaitLeading();
+		FleetReplica leader = replica().awaitLeading();
 		this.site.awaitRecord(VERDICT, "COEXISTS");
 		replica("username=wrong").awaitUnready();
 		leader.link.cut(true);
@@ -174,7 +173,7 @@ class BrokerVerdictTests {
 			}
 			return Optional.empty();
 		});
-		Replica leader = replica();
+		FleetReplica leader = replica();
 		this.site.awaitRecord(VERDICT, "SAME_CLIENT");
 		assertPublishes(leader);
 		assertThat(connections(BrokerVerdictTests::isSession)).hasSize(3);
@@ -183,9 +182,9 @@ class BrokerVerdictTests {
 	@Test
 	void theNextLeadersCorrectionReachesTheStandby() {
 		refuse(QUOTA_EXCEEDED, (connect) -> !isSession(connect) && "first".equals(connect.username()));
-		Replica first = replica("username=first").awaitLeading();
+		FleetReplica first = replica("username=first").awaitLeading();
 		this.site.awaitRecord(VERDICT, "REFUSED");
-		List<Replica> others = List.of(replica("publish.timeout=1s"), replica("publish.timeout=1s"));
+		List<FleetReplica> others = List.of(replica("publish.timeout=1s"), replica("publish.timeout=1s"));
 		stop(first);
 		this.site.awaitRecord(VERDICT, "COEXISTS");
 		others.forEach(BrokerVerdictTests::assertPublishes);
@@ -197,7 +196,7 @@ class BrokerVerdictTests {
 		refuse(QUOTA_EXCEEDED, (connect) -> !isSession(connect) && full.get());
 		replica().awaitLeading();
 		this.site.awaitRecord(VERDICT, "REFUSED");
-		Replica standby = replica("publish.timeout=1s").awaitStandby();
+		FleetReplica standby = replica("publish.timeout=1s").awaitStandby();
 		full.set(false);
 		this.site.awaitRecord(VERDICT, "COEXISTS");
 		assertPublishes(standby);
@@ -208,7 +207,7 @@ class BrokerVerdictTests {
 	void aBrokerThatBeginsToRefuseOtherIdentifiersGetsALeaderAgain() {
 		AtomicBoolean strict = new AtomicBoolean();
 		refuse(IDENTIFIER_NOT_VALID, (connect) -> !isSession(connect) && strict.get());
-		Replica leader = replica("publish.timeout=1s").awaitLeading();
+		FleetReplica leader = replica("publish.timeout=1s").awaitLeading();
 		this.site.awaitRecord(VERDICT, "COEXISTS");
 		strict.set(true);
 		connections((connect) -> !isSession(connect)).forEach(ScriptedConnection::close);
@@ -231,12 +230,12 @@ class BrokerVerdictTests {
 	@Test
 	void aLeaderThatNeverReachesTheBrokerLetsAWorkingReplicaLead() {
 		refuse(SERVER_UNAVAILABLE, (connect) -> "cut-off".equals(connect.username()));
-		Replica first = replica().awaitLeading();
+		FleetReplica first = replica().awaitLeading();
 		this.site.awaitRecord(VERDICT, "COEXISTS");
-		Replica cutOff = replica("username=cut-off");
+		FleetReplica cutOff = replica("username=cut-off");
 		stop(first);
 		await().until(() -> cutOff.session.state() == SessionState.CONNECTING);
-		Replica restarted = replica();
+		FleetReplica restarted = replica();
 		await().until(() -> restarted.session.state() == SessionState.ACTIVE);
 		cutOff.awaitStandby();
 	}
@@ -244,7 +243,7 @@ class BrokerVerdictTests {
 	@Test
 	void aBrokerThatHangsUpOnOtherIdentifiersGetsALeader(CapturedOutput output) {
 		hangUpOn((connect) -> !isSession(connect));
-		Replica leader = replica();
+		FleetReplica leader = replica();
 		this.site.awaitRecord(VERDICT, "REFUSED");
 		assertPublishes(leader);
 		await().until(() -> leader.isReady() && leader.problems().isEmpty());
@@ -263,9 +262,9 @@ class BrokerVerdictTests {
 			}
 			return !isSession(connect);
 		});
-		Replica first = replica("username=first").awaitLeading();
+		FleetReplica first = replica("username=first").awaitLeading();
 		this.site.awaitRecord(VERDICT, "REFUSED");
-		Replica second = replica("username=second").awaitStandby();
+		FleetReplica second = replica("username=second").awaitStandby();
 		await().until(() -> first.isReady() && second.isReady() && second.problems().isEmpty());
 		List<Map.Entry<String, String>> expected = List.of(Map.entry("first", List.of(name(first)).toString()),
 				Map.entry("second", List.of(name(second)).toString()));
@@ -280,7 +279,7 @@ class BrokerVerdictTests {
 		refuse(UNSPECIFIED_ERROR, (connect) -> "wrong".equals(connect.username()));
 		replica().awaitLeading();
 		this.site.awaitRecord(VERDICT, "COEXISTS");
-		Replica standby = replica("username=wrong");
+		FleetReplica standby = replica("username=wrong");
 		standby.awaitUnready();
 		await().untilAsserted(() -> assertThat(standby.session.snapshot().degradations()).map(Degradation::remedy)
 			.anyMatch((remedy) -> remedy.contains("check the credentials"))
@@ -288,14 +287,14 @@ class BrokerVerdictTests {
 		assertThat(connections(BrokerVerdictTests::isSession)).hasSize(1);
 	}
 
-	private static String name(Replica replica) {
-		return replica.context.getBean(SessionEngines.class).parts().get(0).replica().name();
+	private static String name(FleetReplica replica) {
+		return replica.engine().parts().replica().name();
 	}
 
 	@Test
 	void aLeaderThatWasNeverAcceptedIsNotReady() {
 		hangUpOn((connect) -> true);
-		Replica replica = replica();
+		FleetReplica replica = replica();
 		await().during(Duration.ofSeconds(1))
 			.until(() -> replica.session.state() == SessionState.CONNECTING && !replica.isReady());
 	}
@@ -303,7 +302,7 @@ class BrokerVerdictTests {
 	@Test
 	void theSecondConnectionReturnsWhileTheSessionReadsNothing() {
 		answer((packet) -> Optional.empty());
-		Replica leader = replica("publish.timeout=1s").awaitLeading();
+		FleetReplica leader = replica("publish.timeout=1s").awaitLeading();
 		this.site.awaitRecord(VERDICT, "COEXISTS");
 		// Silences the session's connection. To the client, that is the same as answers
 		// that are stuck behind unread messages.

@@ -10,20 +10,15 @@ import javax.sql.DataSource;
 
 import com.sun.net.httpserver.HttpServer;
 import io.gobridge.mqtt.actuate.MqttSessionParts;
-import io.gobridge.mqtt.application.replicas.MachineApplication.Reading;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
+import io.gobridge.mqtt.application.replicas.MeteringApplication.Reading;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
@@ -34,17 +29,10 @@ import org.springframework.transaction.annotation.Transactional;
  * pool.
  */
 @EnableTransactionManagement
-@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, DataSourceAutoConfiguration.class,
-		DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class,
-		GoBridgeMqttAutoConfiguration.class })
-class BusyApplication {
+@Import(BusyApplication.Readings.class)
+class BusyApplication implements ChildApplication.Answers {
 
 	static final int LANES = 5;
-
-	public static void main(String... arguments) throws IOException {
-		Questions.serve(new SpringApplicationBuilder(BusyApplication.class, Readings.class), arguments,
-				BusyApplication::answer);
-	}
 
 	@Bean
 	MqttTopologyProvider customers(DataSource dataSource, Readings readings) {
@@ -76,13 +64,14 @@ class BusyApplication {
 		return server;
 	}
 
-	private static Object answer(ApplicationContext context, String question) {
-		SessionEngines engines = context.getBean(SessionEngines.class);
+	@Override
+	public Object answer(RunningApplication application, String question) {
+		SessionEngines engines = application.bean(SessionEngines.class);
 		return switch (question) {
-			case "port" -> context.getBean(HttpServer.class).getAddress().getPort();
+			case "page port" -> application.bean(HttpServer.class).getAddress().getPort();
 			case "subscribed" -> engines.parts().stream().filter(BusyApplication::isSubscribed).count();
 			case "backlog" -> engines.parts().stream().mapToLong((parts) -> parts.router().backlog()).sum();
-			case "problems" -> engines.parts()
+			case "all problems" -> engines.parts()
 				.stream()
 				.flatMap((parts) -> parts.session().snapshot().degradations().stream())
 				.map((problem) -> problem.reason().name())

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.harness.ChildProcess;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
@@ -40,7 +41,7 @@ final class BusyService {
 
 	private final TcpTap brokerLink;
 
-	private final Service service;
+	private final Metering service;
 
 	private final PageVisitor visitor;
 
@@ -52,17 +53,16 @@ final class BusyService {
 		MosquittoBroker broker = test.open(MosquittoBroker.builder().persistent().start());
 		this.brokerLink = test.open(TcpTap.unrecorded(broker.port()));
 		ReceivedCommands commands = new ReceivedCommands(broker.port(), CUSTOMERS);
-		this.service = test.open(new Service("busy-" + preset, broker, this.database, commands.table));
+		this.service = test.open(new Metering("busy-" + preset, broker, this.database, commands.table));
 		test.open(commands);
 		this.service.application = BusyApplication.class;
 		this.service.configuresBroker = false;
-		this.service.classPath = (System.getProperty("test.release") != null) ? ClassPaths.ofRelease()
-				: ClassPaths.BUILD;
+		this.service.engine = EngineVersion.chosen();
 		this.service.connectTo(this.requests.url("postgres") + "&socketTimeout=30");
 		this.service.deduplicated.jdbc()
 			.execute("create table customer as select id, '%s' as url from generate_series(0, %d) as id"
 				.formatted(this.brokerLink.url(), CUSTOMERS - 1));
-		Machine leader = start();
+		ChildProcess leader = start();
 		await("the subscriptions of " + leader).until(() -> sessionsOf(leader) == CUSTOMERS);
 		start();
 		this.visitor = test.open(new PageVisitor(leader));
@@ -72,16 +72,16 @@ final class BusyService {
 	}
 
 	/** Starts a process, and returns once it answers. */
-	private Machine start() {
-		Machine machine = this.service.start(Service.ONLY, "--gobridge.mqtt.preset=" + this.preset,
-				"--gobridge.mqtt.publish.outbox.store=jdbc",
-				"--gobridge.mqtt.store.path=" + this.service.logs.resolve("store"));
-		machine.ask("port");
-		return machine;
+	private ChildProcess start() {
+		ChildProcess process = this.service.start(Metering.ONLY, "gobridge.mqtt.preset=" + this.preset,
+				"gobridge.mqtt.publish.outbox.store=jdbc",
+				"gobridge.mqtt.store.path=" + this.service.logs.resolve("store"));
+		process.ask("started");
+		return process;
 	}
 
-	private static int sessionsOf(Machine machine) {
-		return Integer.parseInt(machine.ask("subscribed"));
+	private static int sessionsOf(ChildProcess process) {
+		return Integer.parseInt(process.ask("subscribed"));
 	}
 
 	/** Causes a fault, and returns when it has passed. */
@@ -142,13 +142,13 @@ final class BusyService {
 		return new Load(end - first, backlog, outbox, this.visitor.failures() - failedPages,
 				this.requests.openConnections(), this.brokerLink.openConnections(),
 				requests.stream().map((statements) -> String.join("; ", statements)).toList(), askAll("threads"),
-				askAll("problems"));
+				askAll("all problems"));
 	}
 
 	private List<String> askAll(String question) {
 		return this.service.running()
 			.stream()
-			.flatMap((machine) -> Stream.of(machine.ask(question).split("\t")))
+			.flatMap((process) -> Stream.of(process.ask(question).split("\t")))
 			.filter((part) -> !part.isEmpty())
 			.toList();
 	}

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.application.replicas;
 
-import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,40 +10,30 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.topology.MqttTopology;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
-import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
-import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * An application that a {@link Machine} runs, with a session and a route for each
- * {@link Customer} in a table. It answers commands on its standard input, and runs any
- * other line as SQL that edits the table.
+ * An application with a session and a route for each {@link Customer} in a table. It
+ * answers questions, and runs any other line as SQL that edits the table.
  */
-@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
-		DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
-		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
-class CustomerApplication {
+@Import(CustomerApplication.Sessions.class)
+class CustomerApplication implements ChildApplication.Answers {
 
 	static final String TABLE = "create table customer (name text primary key, url text, account text, "
 			+ "password text, deduplicate boolean, outage boolean default false)";
@@ -53,11 +42,6 @@ class CustomerApplication {
 	private static final int BACKLOG = 30;
 
 	private final List<Object> availability = new CopyOnWriteArrayList<>();
-
-	public static void main(String... arguments) throws IOException {
-		Questions.serve(new SpringApplicationBuilder(CustomerApplication.class, Sessions.class), arguments,
-				CustomerApplication::answer);
-	}
 
 	/**
 	 * Whether the handler publishes a receipt for a reading. Routes with de-duplication
@@ -72,9 +56,10 @@ class CustomerApplication {
 		this.availability.add(event.getState());
 	}
 
-	private static Object answer(ApplicationContext context, String question) {
+	@Override
+	public Object answer(RunningApplication application, String question) {
 		if (question.startsWith("publish ")) {
-			return context.getBean(MqttTopologyManager.class)
+			return application.bean(MqttTopologyManager.class)
 				.template(question.split(" ")[1])
 				.publish("ping", "")
 				.handle((result, failure) -> failure == null)
@@ -82,28 +67,26 @@ class CustomerApplication {
 				.join();
 		}
 		return switch (question) {
-			case "readiness" -> context.getBean(ApplicationAvailability.class).getReadinessState();
-			case "availability changes" -> context.getBean(CustomerApplication.class).availability;
-			case "forget refusals" -> context.getBean(CustomerApplication.class).availability
-				.removeIf(ReadinessState.REFUSING_TRAFFIC::equals);
-			case "sessions" -> names(context, (parts) -> true);
-			case "subscribed" -> names(context,
+			case "availability changes" -> this.availability;
+			case "forget refusals" -> this.availability.removeIf(ReadinessState.REFUSING_TRAFFIC::equals);
+			case "sessions" -> names(application, (parts) -> true);
+			case "subscribed" -> names(application,
 					(parts) -> parts.session().snapshot().connAck() != null && parts.reconciler()
 						.snapshot()
 						.subscriptions()
 						.stream()
 						.anyMatch((status) -> status.grantedQos() != null));
-			case "backlogged" -> names(context, (parts) -> parts.router().backlog() >= BACKLOG);
-			case "with losses" -> names(context, (parts) -> !parts.losses().all().isEmpty());
-			case "dead letters" -> context.getBean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 100).size();
-			case "failed answers" -> context.getBean(Sessions.class).failedAnswers;
-			case "mend" -> context.getBean(Sessions.class).failing = false;
-			default -> Questions.edit(context, question);
+			case "backlogged" -> names(application, (parts) -> parts.router().backlog() >= BACKLOG);
+			case "with losses" -> names(application, (parts) -> !parts.losses().all().isEmpty());
+			case "dead letters" -> application.bean(MqttDeadLetters.class).list(DeadLetterFilter.ALL, null, 100).size();
+			case "failed answers" -> application.bean(Sessions.class).failedAnswers;
+			case "mend" -> application.bean(Sessions.class).failing = false;
+			default -> PlantApplication.edit(application, question);
 		};
 	}
 
-	private static String names(ApplicationContext context, Predicate<MqttSessionParts> condition) {
-		return context.getBean(SessionEngines.class)
+	private static String names(RunningApplication application, Predicate<MqttSessionParts> condition) {
+		return application.bean(SessionEngines.class)
 			.parts()
 			.stream()
 			.filter(condition)

@@ -129,7 +129,7 @@ final class Devices implements AutoCloseable {
 	 * copy: at QoS 1, a crash before the acknowledgement makes the broker send a second.
 	 */
 	synchronized void sendFatal() {
-		sendReading(COUNT - 1, MachineApplication.FATAL, 0);
+		sendReading(COUNT - 1, MeteringApplication.FATAL, 0);
 	}
 
 	/** Publishes a message of the given size on the topic {@code marks}. */

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
+import io.gobridge.mqtt.harness.ChildProcess;
+
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 /**
- * Publishes readings while a test disturbs a {@link Service}, such as with a kill or an
+ * Publishes readings while a test disturbs a {@link Metering}, such as with a kill or an
  * outage, and afterwards checks for missing, duplicate and reordered rows. The service
  * has two routes for the readings: a plain route, and a route with de-duplication.
  */
@@ -21,7 +23,7 @@ final class Event implements AutoCloseable {
 
 	private final String name;
 
-	private final Service service;
+	private final Metering service;
 
 	private final int first;
 
@@ -31,12 +33,12 @@ final class Event implements AutoCloseable {
 
 	private final boolean waiting;
 
-	private Event(String name, Service service, int qos0Devices, boolean waiting) {
+	private Event(String name, Metering service, int qos0Devices, boolean waiting) {
 		this(name, service, waiting, (event) -> new Devices(service.broker.port(), event.first, qos0Devices,
 				() -> waiting ? event.first + event.handled() + Devices.WITHIN_QUEUE : Integer.MAX_VALUE));
 	}
 
-	private Event(String name, Service service, boolean waiting, Function<Event, Devices> devices) {
+	private Event(String name, Metering service, boolean waiting, Function<Event, Devices> devices) {
 		this.name = name;
 		this.service = service;
 		this.first = service.nextReading;
@@ -52,11 +54,11 @@ final class Event implements AutoCloseable {
 	}
 
 	/** Starts the devices, and returns once their readings are being handled. */
-	static Event begin(String name, Service service) {
+	static Event begin(String name, Metering service) {
 		return new Event(name, service, 0, !EventSize.FULL);
 	}
 
-	static Event beginWithQos0(String name, Service service) {
+	static Event beginWithQos0(String name, Metering service) {
 		return new Event(name, service, Devices.COUNT / 2, !EventSize.FULL);
 	}
 
@@ -65,12 +67,12 @@ final class Event implements AutoCloseable {
 	 * {@link EventSize}. For interruptions that would overflow the broker's queue on any
 	 * machine.
 	 */
-	static Event beginWithWaitingDevices(String name, Service service) {
+	static Event beginWithWaitingDevices(String name, Metering service) {
 		return new Event(name, service, 0, true);
 	}
 
 	/** Begins the first event of a service, with devices that already publish. */
-	static Event beginWith(Devices devices, String name, Service service) {
+	static Event beginWith(Devices devices, String name, Metering service) {
 		return new Event(name, service, false, (event) -> devices);
 	}
 
@@ -88,7 +90,7 @@ final class Event implements AutoCloseable {
 		this.devices.send(sources);
 		for (ReadingTable table : tables) {
 			await("new rows in " + table.name() + ", logs in " + this.service.logs)
-				.failFast("No machine is running. Logs in " + this.service.logs, () -> this.service.running().isEmpty())
+				.failFast("No process is running. Logs in " + this.service.logs, () -> this.service.running().isEmpty())
 				.until(() -> hasAll(table, from, sources));
 		}
 	}
@@ -118,12 +120,12 @@ final class Event implements AutoCloseable {
 	 * Like {@link #exceedQueue()}, but in portions, and waits until the leader has stored
 	 * each in its inbox.
 	 */
-	void exceedQueueInto(Machine leader) {
+	void exceedQueueInto(ChildProcess leader) {
 		for (int i = 0; this.waiting && i < 4; i++) {
-			leader.awaitMark(this.devices.mark());
+			leader.awaitAnswer("mark", this.devices.mark());
 			this.devices.send(Devices.WITHIN_QUEUE / 2);
 		}
-		leader.awaitMark(this.devices.mark());
+		leader.awaitAnswer("mark", this.devices.mark());
 	}
 
 	void assertNothingLostOrDoubled() {

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Set;
 
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.ChildProcess;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
@@ -25,7 +26,7 @@ final class Failover implements AutoCloseable {
 
 	private static final int LARGE = 128 * 1024;
 
-	final Machine leader;
+	final ChildProcess leader;
 
 	final Event event;
 
@@ -33,7 +34,7 @@ final class Failover implements AutoCloseable {
 
 	private final String name;
 
-	private final Service service;
+	private final Metering service;
 
 	private final ReplicatedDatabase database;
 
@@ -62,7 +63,7 @@ final class Failover implements AutoCloseable {
 	 * Scales the service and starts the devices. Returns once their readings are being
 	 * handled.
 	 */
-	Failover(String name, Service service, ReplicatedDatabase database, int replicas) {
+	Failover(String name, Metering service, ReplicatedDatabase database, int replicas) {
 		this.name = name;
 		this.service = service;
 		this.database = database;
@@ -72,7 +73,7 @@ final class Failover implements AutoCloseable {
 		this.event = Event.begin(name, service);
 		this.devices = this.event.devices;
 		this.earlierLines = this.leader.log().size();
-		this.earlierLosses = this.leader.losses(LOSS);
+		this.earlierLosses = Metering.losses(this.leader, LOSS);
 		this.brokerConnections = brokerConnections();
 	}
 
@@ -94,7 +95,7 @@ final class Failover implements AutoCloseable {
 		// an unhandled message.
 		synchronized (this.devices) {
 			this.devices.sendLarge(LARGE);
-			this.leader.awaitMark(this.devices.mark());
+			this.leader.awaitAnswer("mark", this.devices.mark());
 			await("the deletion of the file").until(() -> this.service.plain.jdbc()
 				.queryForObject("select coalesce(max(length(content)), 0) from GOBRIDGE_INBOX", Long.class) < LARGE);
 		}
@@ -107,7 +108,7 @@ final class Failover implements AutoCloseable {
 	 */
 	void lagWithBacklog(Duration atFullSize) {
 		awaitSafe();
-		this.leader.pause("deduplicated");
+		this.leader.ask("pause deduplicated");
 		lagFromNow(atFullSize);
 	}
 
@@ -170,7 +171,7 @@ final class Failover implements AutoCloseable {
 	void assertSameBrokerConnection() {
 		assertThat(brokerConnections()).as("connections that the broker has accepted")
 			.isEqualTo(this.brokerConnections);
-		assertThat(this.leader.leads()).as("the same leader, logs in %s", this.service.logs).isTrue();
+		assertThat(Metering.leads(this.leader)).as("the same leader, logs in %s", this.service.logs).isTrue();
 	}
 
 	private long brokerConnections() {
@@ -185,13 +186,13 @@ final class Failover implements AutoCloseable {
 	 * to read them from the database.
 	 */
 	void deployWithBacklog() {
-		this.leader.pause("plain");
+		this.leader.ask("pause plain");
 		this.devices.continueFor(Duration.ofSeconds(20));
 		this.devices.send(100);
-		this.leader.awaitMark(this.devices.mark());
+		this.leader.awaitAnswer("mark", this.devices.mark());
 		this.service.scaleTo(2, ONLY);
 		this.service.stop(List.of(this.leader));
-		List.of("plain", "deduplicated").forEach(this.service.awaitLeader(ONLY)::resume);
+		List.of("resume plain", "resume deduplicated").forEach(this.service.awaitLeader(ONLY)::ask);
 	}
 
 	/** Waits until both routes have stored all readings below this number. */
@@ -202,7 +203,7 @@ final class Failover implements AutoCloseable {
 
 	/** How many messages the leader has reported as lost in this event. */
 	long reported() {
-		return this.leader.losses(LOSS) - this.earlierLosses;
+		return Metering.losses(this.leader, LOSS) - this.earlierLosses;
 	}
 
 	void assertWarnings(int count) {

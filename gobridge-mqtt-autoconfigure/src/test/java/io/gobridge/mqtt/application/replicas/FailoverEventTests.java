@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,7 +22,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -43,12 +44,12 @@ class FailoverEventTests {
 
 	private static StreamingPostgreSql database;
 
-	private static Service service;
+	private static Metering service;
 
 	@BeforeAll
 	static void start() {
 		database = new StreamingPostgreSql();
-		service = new Service("failover", MosquittoBroker.run(), database);
+		service = new Metering("failover", MosquittoBroker.run(), database);
 	}
 
 	@AfterAll
@@ -143,17 +144,17 @@ class FailoverEventTests {
 		try (Failover failover = new Failover("pause and dead letter", service, database, 1)) {
 			int letters = service.deadLetters().size();
 			failover.lag(SHORT_LAG);
-			failover.leader.pause("deduplicated");
+			failover.leader.ask("pause deduplicated");
 			failover.devices.sendUnreadable();
 			await("the dead letter").until(() -> service.deadLetters().size() > letters);
 			failover.promote();
 			assertThat(service.deadLetters()).hasSize(letters);
 			failover.recover();
-			assertThat(failover.leader.hasPaused("deduplicated")).as("paused at the leader").isTrue();
+			assertThat(failover.leader.ask("state deduplicated")).as("paused at the leader").isEqualTo("PAUSED");
 			service.replace(List.of(failover.leader));
-			Machine successor = service.awaitLeader(ONLY);
-			assertThat(successor.hasPaused("deduplicated")).as("paused at its successor").isTrue();
-			successor.resume("deduplicated");
+			ChildProcess successor = service.awaitLeader(ONLY);
+			assertThat(successor.ask("state deduplicated")).as("paused at its successor").isEqualTo("PAUSED");
+			successor.ask("resume deduplicated");
 			failover.assertNothingLost("plain CONVERSION_FAILED", "deduplicated CONVERSION_FAILED");
 		}
 	}
@@ -173,7 +174,7 @@ class FailoverEventTests {
 			finally {
 				failover.leader.wake();
 			}
-			failover.leader.awaitStandby();
+			failover.leader.awaitAnswer("state", "STANDBY");
 			int missing = failover.assertOnlyTheLostSecondsAreMissing();
 			await("the report of " + failover.leader).until(() -> failover.reported() > 0);
 			assertThat(failover.reported()).isGreaterThanOrEqualTo(missing);
@@ -212,7 +213,7 @@ class FailoverEventTests {
 	@Order(9)
 	void aLagBeyondTheFailoverBufferIsReportedWithTheExactLoss() {
 		service.stop(service.running());
-		service.start(ONLY, "--gobridge.mqtt.inbox.failover-buffer=4KB");
+		service.start(ONLY, "gobridge.mqtt.inbox.failover-buffer=4KB");
 		try (Failover failover = new Failover("lag beyond the bound", service, database, 1)) {
 			failover.lagWithBacklog(LONG_LAG);
 			failover.handleMore();

@@ -9,7 +9,6 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.Losses;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,8 +39,8 @@ abstract class FailoverFixture extends ResourceFixture {
 		return new DriverManagerDataSource(this.database.url(), "app", "");
 	}
 
-	Replica replica(String url, String... keys) {
-		return open(new Replica(url, new DatabaseLink(dataSource()), this.directory, this.handled,
+	FleetReplica replica(String url, String... keys) {
+		return open(new FleetReplica(url, new DatabaseLink(dataSource()), this.directory, this.handled,
 				Stream.concat(Stream.of("jdbc.initialize-schema=always"), Stream.of(keys)).toArray(String[]::new)));
 	}
 
@@ -51,8 +50,8 @@ abstract class FailoverFixture extends ResourceFixture {
 		this.database.reconnect();
 	}
 
-	static Losses losses(Replica replica) {
-		return replica.context.getBean(SessionEngines.class).parts().get(0).losses();
+	static Losses losses(FleetReplica replica) {
+		return replica.engine().parts().losses();
 	}
 
 }

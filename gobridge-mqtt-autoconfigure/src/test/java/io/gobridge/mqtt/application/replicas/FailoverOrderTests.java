@@ -57,7 +57,7 @@ class FailoverOrderTests extends FailoverFixture {
 
 	@Test
 	void aCallThatWaitedForAConnectionDoesNotOvertakeTheLostSeconds() {
-		Replica leader = replica(this.broker.url(), "routes.readings.deduplicate-by=payload").awaitLeading();
+		FleetReplica leader = replica(this.broker.url(), "routes.readings.deduplicate-by=payload").awaitLeading();
 		this.database.lag();
 		this.client.publish("readings/1", 1, "1");
 		await().until(() -> this.sql.queryForObject("SELECT COUNT(*) FROM GOBRIDGE_MESSAGE_KEY", Integer.class) == 1);

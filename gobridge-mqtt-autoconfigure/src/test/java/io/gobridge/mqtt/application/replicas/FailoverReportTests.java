@@ -29,9 +29,9 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class FailoverReportTests extends FailoverFixture {
 
-	private Replica leader;
+	private FleetReplica leader;
 
-	private Replica standby;
+	private FleetReplica standby;
 
 	@BeforeEach
 	void start() {

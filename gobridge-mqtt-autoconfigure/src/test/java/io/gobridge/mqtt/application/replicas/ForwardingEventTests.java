@@ -1,10 +1,8 @@
 package io.gobridge.mqtt.application.replicas;
 
-import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
@@ -16,7 +14,9 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,22 +55,33 @@ class ForwardingEventTests extends ResourceFixture {
 	@TempDir
 	Path directory;
 
-	private Instance start(String url) {
-		Path log = this.directory.resolve("replica-" + openedCount() + ".log");
-		ChildProcess process = ChildProcess.start(List.of(),
-				List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-cp",
-						System.getProperty("java.class.path")),
-				ProcessBuilder.Redirect.to(log.toFile()), OperatedReplica.class,
-				"--gobridge.mqtt.url=" + this.broker.url(), "--gobridge.mqtt.jdbc.initialize-schema=always",
-				"--spring.datasource.url=" + url, "--spring.datasource.username=app");
-		open(process::kill);
-		Instance instance = new Instance(process, log, new Operator(Integer.parseInt(process.line()), "operator"));
-		instance.operator.awaitLeader();
-		return instance;
+	private TestApplication replica(String url) {
+		return OperatedReplica.describe(this.broker.url())
+			.mqtt("jdbc.initialize-schema=always")
+			.properties("spring.datasource.url=" + url, "spring.datasource.username=app");
 	}
 
-	private Instance start() {
-		return start(this.database.url());
+	private ChildProcess fork() {
+		Path log = this.directory.resolve("replica-" + openedCount() + ".log");
+		ChildProcess process = open(replica(this.database.url())
+			.fork(new ChildJvm().heap("128m").options("-XX:+ExitOnOutOfMemoryError").log(log)));
+		operator(process).awaitLeader();
+		return process;
+	}
+
+	/** Starts a replica in this JVM, which is much cheaper than a process. */
+	private Operator start(String url) {
+		Operator operator = new Operator(open(replica(url).start()).port(), "operator");
+		operator.awaitLeader();
+		return operator;
+	}
+
+	private static Operator operator(ChildProcess process) {
+		return new Operator(Integer.parseInt(process.ask("port")), "operator");
+	}
+
+	private static long count(ChildProcess process, String text) {
+		return process.log().stream().filter((line) -> line.contains(text)).count();
 	}
 
 	private void awaitRequests(int count) {
@@ -80,41 +91,41 @@ class ForwardingEventTests extends ResourceFixture {
 
 	@Test
 	void aLeaderIsFrozenBeforeARequestAndKilledDuringAnother() throws Exception {
-		Instance first = start();
-		Instance second = start();
-		first.signal("STOP");
-		second.operator.post(ROUTE + "pause", null).unavailable("NOT_RUN");
-		second.operator.awaitLeader();
-		first.signal("CONT");
-		first.operator.awaitLeader();
+		ChildProcess first = fork();
+		ChildProcess second = fork();
+		first.freeze();
+		operator(second).post(ROUTE + "pause", null).unavailable("NOT_RUN");
+		operator(second).awaitLeader();
+		first.wake();
+		operator(first).awaitLeader();
 
 		this.device.publish("readings/1", 1, "bad");
-		String id = first.operator.awaitDeadLetters(1).at("/0/id").asString();
-		CompletableFuture<Operator.Answer> redrive = first.operator.postLater(LETTERS + "/" + id + "/redrive",
+		String id = operator(first).awaitDeadLetters(1).at("/0/id").asString();
+		CompletableFuture<Operator.Answer> redrive = operator(first).postLater(LETTERS + "/" + id + "/redrive",
 				"{'payload': 'hang'}");
-		await().until(() -> second.count("The handler has hang") == 1);
-		second.process.kill();
+		await().until(() -> count(second, "The handler has hang") == 1);
+		second.kill();
 		assertThat(redrive.join().unavailable("UNKNOWN")).contains("may have run");
 
-		assertThat(first.operator.awaitLeader().at("/routes/0/state").asString()).isEqualTo("RUNNING");
+		assertThat(operator(first).awaitLeader().at("/routes/0/state").asString()).isEqualTo("RUNNING");
 		awaitRequests(0);
-		assertThat(first.count("The handler has hang")).isZero();
-		assertThat(first.count(PAUSED) + second.count(PAUSED)).isZero();
+		assertThat(count(first, "The handler has hang")).isZero();
+		assertThat(count(first, PAUSED) + count(second, PAUSED)).isZero();
 	}
 
 	@Test
 	void theRunOfAKilledLeaderDoesNotBlockTheNext() {
-		Instance first = start();
-		Instance second = start();
+		ChildProcess first = fork();
+		Operator second = start(this.database.url());
 		IntStream.range(0, 100).forEach((number) -> this.device.publish("readings/1", 1, "bad"));
-		second.operator.awaitDeadLetters(100);
-		second.operator.post(LETTERS, "{'action': 'delete', 'rate': 1}").expect(202);
-		Operator through = start().operator;
+		second.awaitDeadLetters(100);
+		second.post(LETTERS, "{'action': 'delete', 'rate': 1}").expect(202);
+		Operator through = start(this.database.url());
 		through.post(LETTERS, "{'action': 'delete'}").expect(409);
 
-		first.process.kill();
+		first.kill();
 		JsonNode leader = through.awaitLeader();
-		Operator standby = leader.path("leaderName").equals(leader.path("answeredBy")) ? second.operator : through;
+		Operator standby = leader.path("leaderName").equals(leader.path("answeredBy")) ? second : through;
 		standby.awaitLeader();
 		standby.post(LETTERS, "{'action': 'delete'}").expect(202);
 		standby.awaitDeadLetters(0);
@@ -122,10 +133,10 @@ class ForwardingEventTests extends ResourceFixture {
 
 	@Test
 	void aFailoverRevivesARequestThatWasRefused() throws Exception {
-		Instance leader = start();
-		Instance standby = start();
+		ChildProcess leader = fork();
+		ChildProcess standby = fork();
 		this.database.catchUp();
-		leader.signal("STOP");
+		leader.freeze();
 		// Locks the lease's row. Otherwise the standby replica would take over from the
 		// frozen leader after three seconds.
 		try (Connection lock = this.sql.getDataSource().getConnection()) {
@@ -134,9 +145,9 @@ class ForwardingEventTests extends ResourceFixture {
 			// Prevents the deletion of the request's row, so that the row reaches the
 			// standby database.
 			this.sql.execute("CREATE RULE KEEP AS ON DELETE TO GOBRIDGE_OPERATOR_REQUEST DO INSTEAD NOTHING");
-			standby.operator.post(ROUTE + "pause", null).unavailable("NOT_RUN");
+			operator(standby).post(ROUTE + "pause", null).unavailable("NOT_RUN");
 			awaitRequests(1);
-			standby.signal("STOP");
+			standby.freeze();
 			this.sql.execute("DROP RULE KEEP ON GOBRIDGE_OPERATOR_REQUEST");
 			this.database.lag();
 			this.sql.update("DELETE FROM GOBRIDGE_OPERATOR_REQUEST");
@@ -144,34 +155,34 @@ class ForwardingEventTests extends ResourceFixture {
 			this.database.promote();
 		}
 		this.database.reconnect();
-		leader.signal("CONT");
+		leader.wake();
 
 		await("the claim of the same tenure")
 			.until(() -> this.sql.queryForList("SELECT STEP FROM GOBRIDGE_OPERATOR_REQUEST", Integer.class)
 				.equals(List.of(1)));
-		standby.signal("CONT");
-		assertThat(standby.operator.awaitLeader().at("/routes/0/state").asString()).isEqualTo("RUNNING");
-		assertThat(leader.count(PAUSED) + standby.count(PAUSED)).isZero();
+		standby.wake();
+		assertThat(operator(standby).awaitLeader().at("/routes/0/state").asString()).isEqualTo("RUNNING");
+		assertThat(count(leader, PAUSED) + count(standby, PAUSED)).isZero();
 	}
 
 	@Test
 	void aFailoverTakesARequestBackThatHasRun() throws Exception {
-		Instance leader = start();
-		Instance standby = start();
+		ChildProcess leader = fork();
+		ChildProcess standby = fork();
 		this.device.publish("readings/1", 1, "bad");
-		String id = standby.operator.awaitDeadLetters(1).at("/0/id").asString();
+		String id = operator(standby).awaitDeadLetters(1).at("/0/id").asString();
 		this.database.catchUp();
 		// Keeps the leader from claiming the request until its row has reached the
 		// standby database.
 		this.sql.execute("CREATE TABLE GATE AS SELECT FALSE AS IS_OPEN");
 		this.sql.execute("CREATE RULE HOLD AS ON UPDATE TO GOBRIDGE_OPERATOR_REQUEST "
 				+ "WHERE NOT (SELECT IS_OPEN FROM GATE) DO INSTEAD NOTHING");
-		CompletableFuture<Operator.Answer> redrive = standby.operator.postLater(LETTERS + "/" + id + "/redrive",
+		CompletableFuture<Operator.Answer> redrive = operator(standby).postLater(LETTERS + "/" + id + "/redrive",
 				"{'payload': 'hang'}");
 		awaitRequests(1);
 		this.database.lag();
 		this.sql.update("UPDATE GATE SET IS_OPEN = TRUE");
-		await().until(() -> leader.count("The handler has hang") == 1);
+		await().until(() -> count(leader, "The handler has hang") == 1);
 
 		this.database.disconnect();
 		this.database.promote();
@@ -180,16 +191,16 @@ class ForwardingEventTests extends ResourceFixture {
 			.containsExactly(0);
 		redrive.join().unavailable("UNKNOWN");
 		this.database.reconnect();
-		standby.operator.awaitLeader();
-		standby.operator.post(ROUTE + "resume", null).expect(200);
-		assertThat(leader.count("The handler has hang") + standby.count("The handler has hang")).isOne();
+		operator(standby).awaitLeader();
+		operator(standby).post(ROUTE + "resume", null).expect(200);
+		assertThat(count(leader, "The handler has hang") + count(standby, "The handler has hang")).isOne();
 	}
 
 	@Test
 	void withoutRequestsOnlyTheRenewalsNameTheirTable() throws Exception {
 		PostgreSqlTap tap = open(new PostgreSqlTap(this.database.primaryPort()));
 		start(tap.url("postgres"));
-		start(tap.url("postgres")).operator.post(ROUTE + "resume", null).expect(200);
+		start(tap.url("postgres")).post(ROUTE + "resume", null).expect(200);
 
 		await().untilAsserted(() -> {
 			tap.recordWhile(() -> true);
@@ -203,8 +214,8 @@ class ForwardingEventTests extends ResourceFixture {
 
 	@Test
 	void aHundredThousandMessagesAreExportedThroughAStandby() {
-		Instance leader = start();
-		Operator through = start().operator;
+		ChildProcess leader = fork();
+		Operator through = operator(fork());
 		through.post(ROUTE + "pause", null).expect(200);
 		// The padding makes the export larger than either replica's heap. Bursts of 500
 		// fit into the broker's queue.
@@ -217,7 +228,7 @@ class ForwardingEventTests extends ResourceFixture {
 				.toList()
 				.forEach(CompletableFuture::join);
 			int stored = sent - 500;
-			await().until(() -> leader.operator.awaitLeader().at("/inbox/routes/0/backlog").asInt(0) >= stored);
+			await().until(() -> operator(leader).awaitLeader().at("/inbox/routes/0/backlog").asInt(0) >= stored);
 		}
 		await().until(() -> through.awaitLeader().at("/inbox/routes/0/backlog").asInt() == 100_000);
 
@@ -232,21 +243,6 @@ class ForwardingEventTests extends ResourceFixture {
 		// The request's row must be deleted even if the client abandons the download.
 		through.send("GET", ROUTE + "backlog?format=lines", null, BodyHandlers.ofLines()).body().close();
 		awaitRequests(0);
-	}
-
-	private record Instance(ChildProcess process, Path log, Operator operator) {
-
-		long count(String text) throws IOException {
-			return Files.readAllLines(this.log, StandardCharsets.ISO_8859_1)
-				.stream()
-				.filter((line) -> line.contains(text))
-				.count();
-		}
-
-		void signal(String name) {
-			Machine.signal(name, this.process.pid());
-		}
-
 	}
 
 }

@@ -45,7 +45,7 @@ class IdentifierRulesTests extends ResourceFixture {
 
 	private MqttTemplate template(String... keys) {
 		this.device.subscribe("#", 1);
-		return open(new Site(DatabaseKind.H2.create(), this.directory)).replica(this.broker.url(), keys)
+		return open(new FleetReadings(DatabaseKind.H2.create(), this.directory)).replica(this.broker.url(), keys)
 			.awaitLeading()
 			.template();
 	}

@@ -50,12 +50,12 @@ class KeyExpiryTests extends ResourceFixture {
 	@TempDir
 	Path directory;
 
-	private Site site;
+	private FleetReadings site;
 
 	@ParameterizedTest
 	@EnumSource
 	void keysExpireWhileEachReplicaLeadsOneOfTwoSessions(DatabaseKind kind) {
-		this.site = open(new Site(kind.create(), this.directory));
+		this.site = open(new FleetReadings(kind.create(), this.directory));
 		split();
 		this.device.publish("readings/1", 1, "1");
 		this.site.awaitReadings(1);
@@ -67,14 +67,14 @@ class KeyExpiryTests extends ResourceFixture {
 
 	@Test
 	void theBacklogOfAnotherLeaderKeepsItsKeysAndIsNamed(CapturedOutput output) {
-		this.site = open(new Site(DatabaseKind.POSTGRESQL.create(), this.directory));
+		this.site = open(new FleetReadings(DatabaseKind.POSTGRESQL.create(), this.directory));
 		assertBacklogKeepsKeys(split(), output);
 	}
 
 	@Test
 	void theBacklogOfASessionThatAReplicaLacksKeepsItsKeys(CapturedOutput output) {
-		this.site = open(new Site(DatabaseKind.POSTGRESQL.create(), this.directory));
-		Replica leader = replica(DEDUPLICATE).awaitLeading();
+		this.site = open(new FleetReadings(DatabaseKind.POSTGRESQL.create(), this.directory));
+		FleetReplica leader = replica(DEDUPLICATE).awaitLeading();
 		awaitRecord();
 		this.site.replica(open(MosquittoBroker.run()).url(), DEDUPLICATE, RETENTION, "client-id=another")
 			.awaitLeading();
@@ -83,13 +83,13 @@ class KeyExpiryTests extends ResourceFixture {
 
 	@Test
 	void aLeaderThatRecordsNothingKeepsAllKeysAndIsNamed(CapturedOutput output) {
-		this.site = open(new Site(DatabaseKind.POSTGRESQL.create(), this.directory));
-		Replica former = replica(DEDUPLICATE).awaitLeading();
+		this.site = open(new FleetReadings(DatabaseKind.POSTGRESQL.create(), this.directory));
+		FleetReplica former = replica(DEDUPLICATE).awaitLeading();
 		awaitRecord();
 		former.close();
 		// Like an earlier release, a replica without de-duplication does not record its
 		// backlog.
-		Replica silent = replica().awaitLeading();
+		FleetReplica silent = replica().awaitLeading();
 		addKey(1_000);
 		withTwoSessions().awaitStandby();
 		await().until(() -> output.getAll().contains("no leader of session 'default' has recorded its backlog"));
@@ -100,7 +100,7 @@ class KeyExpiryTests extends ResourceFixture {
 
 	@Test
 	void theLeaderOfAllSessionsDeletesKeysWithoutTheTableOfTheRecords(CapturedOutput output) {
-		this.site = open(new Site(DatabaseKind.POSTGRESQL.create(), this.directory));
+		this.site = open(new FleetReadings(DatabaseKind.POSTGRESQL.create(), this.directory));
 		replica(DEDUPLICATE).awaitLeading();
 		this.site.sql.execute("DROP TABLE GOBRIDGE_OUTBOX_LEASE");
 		await().until(() -> output.getAll().contains("Grant access to GOBRIDGE_OUTBOX_LEASE"));
@@ -108,8 +108,8 @@ class KeyExpiryTests extends ResourceFixture {
 		await().untilAsserted(() -> assertThat(keys()).isEmpty());
 	}
 
-	private void assertBacklogKeepsKeys(Replica leader, CapturedOutput output) {
-		MqttSessionParts parts = leader.context.getBean(SessionEngines.class).get("default").parts();
+	private void assertBacklogKeepsKeys(FleetReplica leader, CapturedOutput output) {
+		MqttSessionParts parts = leader.bean(SessionEngines.class).get("default").parts();
 		parts.pauses().pausePersistently(parts.registry().find("readings")).join();
 		long before = System.currentTimeMillis() - 1;
 		this.device.publish("readings/1", 1, "1");
@@ -130,22 +130,22 @@ class KeyExpiryTests extends ResourceFixture {
 	 * Starts two replicas that each lead one of two sessions, and returns the leader of
 	 * the default session.
 	 */
-	private Replica split() {
-		Replica first = withTwoSessions().awaitLeading();
-		SessionEngine moved = first.context.getBean(SessionEngines.class).get("added");
+	private FleetReplica split() {
+		FleetReplica first = withTwoSessions().awaitLeading();
+		SessionEngine moved = first.bean(SessionEngines.class).get("added");
 		SessionAwait.awaitActive(moved.session());
 		SessionEngine.await(moved.stop());
-		SessionAwait.awaitActive(withTwoSessions().context.getBean(SessionEngines.class).session("added"));
+		SessionAwait.awaitActive(withTwoSessions().bean(SessionEngines.class).session("added"));
 		moved.start();
 		return first;
 	}
 
-	private Replica withTwoSessions() {
+	private FleetReplica withTwoSessions() {
 		return replica(DEDUPLICATE, "sessions.added.preset=replicated", "sessions.added.url=" + this.broker.url(),
 				"sessions.added.store.path=" + this.directory, "sessions.added.subscriptions[0].filter=unused");
 	}
 
-	private Replica replica(String... keys) {
+	private FleetReplica replica(String... keys) {
 		return this.site.replica(this.broker.url(),
 				Stream.concat(Stream.of(RETENTION, SCHEMA), Stream.of(keys)).toArray(String[]::new));
 	}

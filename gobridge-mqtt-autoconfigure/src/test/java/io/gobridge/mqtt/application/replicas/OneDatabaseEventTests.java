@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -42,14 +43,14 @@ class OneDatabaseEventTests {
 	 */
 	private static final int MAX_CRASHES = 4;
 
-	private static Service service;
+	private static Metering service;
 
 	private static TcpTap link;
 
 	@BeforeAll
 	static void start() {
-		service = new Service("one-database", MosquittoBroker.run());
-		link = TcpTap.to(Service.port(service.database));
+		service = new Metering("one-database", MosquittoBroker.run());
+		link = TcpTap.to(Metering.port(service.database));
 	}
 
 	@AfterAll
@@ -62,7 +63,7 @@ class OneDatabaseEventTests {
 	@Order(1)
 	void theLeaderIsCutOffFromTheDatabase() {
 		service.connectThrough(link.port(), "");
-		Machine leader = service.scaleTo(1, ONLY);
+		ChildProcess leader = service.scaleTo(1, ONLY);
 		service.connectDirectly();
 		service.scaleTo(2, ONLY);
 		try (Event event = Event.begin("leader cut off from the database", service)) {
@@ -73,7 +74,7 @@ class OneDatabaseEventTests {
 			finally {
 				link.resume();
 			}
-			leader.awaitStandby();
+			leader.awaitAnswer("state", "STANDBY");
 			event.assertNothingLost();
 		}
 	}
@@ -81,7 +82,7 @@ class OneDatabaseEventTests {
 	@Test
 	@Order(2)
 	void theLeaderIsFrozenAndWoken() {
-		Machine leader = service.scaleTo(2, ONLY);
+		ChildProcess leader = service.scaleTo(2, ONLY);
 		try (Event event = Event.begin("leader frozen and woken", service)) {
 			leader.freeze();
 			try {
@@ -90,12 +91,12 @@ class OneDatabaseEventTests {
 			finally {
 				leader.wake();
 			}
-			leader.awaitStandby();
+			leader.awaitAnswer("state", "STANDBY");
 			event.assertNothingLost();
 		}
 	}
 
-	private void continueWithout(Machine leader, Event event, Duration time) {
+	private void continueWithout(ChildProcess leader, Event event, Duration time) {
 		service.awaitSuccessor(leader);
 		event.awaitTraffic(service.plain);
 		event.devices.continueFor(time);
@@ -109,7 +110,7 @@ class OneDatabaseEventTests {
 	@Test
 	@Order(3)
 	void theLeaderIsKilled() {
-		Machine leader = service.scaleTo(2, ONLY);
+		ChildProcess leader = service.scaleTo(2, ONLY);
 		try (Event event = Event.begin("leader killed", service)) {
 			leader.close();
 			event.assertNothingLost();
@@ -121,7 +122,7 @@ class OneDatabaseEventTests {
 	void theServiceScalesFromOneToThreeToOne() {
 		service.scaleTo(1, ONLY);
 		try (Event event = Event.begin("one to three to one", service)) {
-			Machine leader = service.scaleTo(3, ONLY);
+			ChildProcess leader = service.scaleTo(3, ONLY);
 			event.awaitSteadyTraffic();
 			// Stops the leader and a standby at once, so the stopping standby may win the
 			// lease.
@@ -147,7 +148,7 @@ class OneDatabaseEventTests {
 	@Test
 	@Order(6)
 	void theDatabaseIsDown() {
-		Machine leader = service.scaleTo(2, ONLY);
+		ChildProcess leader = service.scaleTo(2, ONLY);
 		try (Event event = Event.begin("database down", service)) {
 			outage(event, leader);
 		}
@@ -156,20 +157,20 @@ class OneDatabaseEventTests {
 	@Test
 	@Order(7)
 	void theDatabaseIsDownWithQos0Devices() {
-		Machine leader = service.scaleTo(2, ONLY);
+		ChildProcess leader = service.scaleTo(2, ONLY);
 		try (Event event = Event.beginWithQos0("database down, with QoS 0 devices", service)) {
 			outage(event, leader);
 		}
 	}
 
-	private void outage(Event event, Machine leader) {
+	private void outage(Event event, ChildProcess leader) {
 		service.database.stop();
 		// Earlier readings may be doubled, since the database may have committed an
 		// insert and crashed before answering.
 		int down = event.devices.next();
 		try {
 			event.devices.continueFor(EventSize.OUTAGE);
-			leader.awaitLapse();
+			leader.awaitAnswer("problems", "LEASE_LAPSED");
 			event.exceedQueue();
 		}
 		finally {

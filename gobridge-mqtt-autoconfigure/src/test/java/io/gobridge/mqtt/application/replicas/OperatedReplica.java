@@ -1,10 +1,8 @@
 package io.gobridge.mqtt.application.replicas;
 
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -13,20 +11,19 @@ import javax.sql.DataSource;
 
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.SessionState;
 
-import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.security.config.Customizer;
@@ -46,7 +43,7 @@ import static org.awaitility.Awaitility.await;
  * A replica with the endpoints {@code mqtt} and {@code mqttdeadletters} behind a login.
  * The user {@code operator} sees payloads, which are masked for {@code viewer}.
  */
-final class OperatedReplica implements AutoCloseable {
+final class OperatedReplica extends RunningApplication {
 
 	final DatabaseLink link;
 
@@ -56,58 +53,37 @@ final class OperatedReplica implements AutoCloseable {
 
 	final Operator viewer;
 
-	private final ConfigurableApplicationContext context;
-
 	/**
-	 * Starts the replica in this JVM. With a {@code null} broker, it has no default
-	 * session and no route.
+	 * Starts the replica in this JVM. With a {@code null} broker, its sessions and routes
+	 * come from {@link OperatedSitesFixture.Sites}.
 	 */
 	OperatedReplica(String broker, DataSource database, Path directory, String... properties) {
-		this.link = new DatabaseLink(database);
-		this.context = application(broker != null)
-			.initializers((GenericApplicationContext beans) -> beans.registerBean(DataSource.class, () -> this.link))
-			.properties((broker != null) ? Map.of("gobridge.mqtt.url", broker) : Map.of())
-			.properties("gobridge.mqtt.store.path=" + directory)
-			.registerShutdownHook(false)
-			.run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
-		this.routes = this.context.getBeanProvider(Routes.class).getIfAvailable(Routes::new);
-		this.operator = new Operator(port(this.context), "operator");
-		this.viewer = new Operator(port(this.context), "viewer");
+		super(describe(broker).bean(DatabaseLink.class, new DatabaseLink(database))
+			.mqtt("store.path=" + directory)
+			.properties(properties)
+			.start()
+			.context());
+		this.link = bean(DatabaseLink.class);
+		this.routes = context().getBeanProvider(Routes.class).getIfAvailable(Routes::new);
+		this.operator = new Operator(port(), "operator");
+		this.viewer = new Operator(port(), "viewer");
 	}
 
-	/** Runs the replica as a separate process, which prints its HTTP port. */
-	public static void main(String... arguments) throws Exception {
-		PrintStream answers = System.out;
-		System.setOut(System.err);
-		answers.println(port(application(true).run(arguments)));
-		// Blocks until the test's end closes standard input.
-		System.in.read();
-		Runtime.getRuntime().halt(1);
-	}
-
-	private static int port(ConfigurableApplicationContext context) {
-		return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-	}
-
-	private static SpringApplicationBuilder application(boolean withRoutes) {
-		return new SpringApplicationBuilder(Application.class, Election.class, ServletLogin.class, ReactiveLogin.class)
-			.sources(withRoutes ? new Class<?>[] { Routes.class } : new Class<?>[0])
-			.bannerMode(Banner.Mode.OFF)
-			.properties("gobridge.mqtt.preset=replicated", "spring.application.name=fleet", "server.port=0",
-					"server.address=127.0.0.1", "server.shutdown=immediate", "gobridge.mqtt.keep-jvm-alive=never",
-					"gobridge.mqtt.route.retry.max-retries=0", "recipe.modules=security",
-					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters",
+	static TestApplication describe(String broker) {
+		TestApplication application = (broker != null) ? TestApplication.of(Routes.class).mqtt("url=" + broker)
+				: TestApplication.of(OperatedSitesFixture.Sites.class);
+		return application.sources(Application.class, Election.class, ServletLogin.class, ReactiveLogin.class)
+			.web(WebApplicationType.SERVLET)
+			.properties("gobridge.mqtt.preset=replicated", "spring.application.name=fleet", "server.shutdown=immediate",
+					"gobridge.mqtt.keep-jvm-alive=never", "gobridge.mqtt.route.retry.max-retries=0",
+					"recipe.modules=security", "management.endpoints.web.exposure.include=mqtt,mqttdeadletters",
 					"management.endpoint.mqtt.show-values=when-authorized", "management.endpoint.mqtt.roles=OPERATOR",
 					"management.endpoint.mqttdeadletters.show-values=when-authorized",
 					"management.endpoint.mqttdeadletters.roles=OPERATOR");
 	}
 
 	SessionEngine session(String name) {
-		return this.context.getBean(SessionEngines.class).get(name);
-	}
-
-	<T> T bean(Class<T> type) {
-		return this.context.getBean(type);
+		return bean(SessionEngines.class).get(name);
 	}
 
 	OperatedReplica awaitState(String session, SessionState state) {
@@ -118,7 +94,7 @@ final class OperatedReplica implements AutoCloseable {
 	@Override
 	public void close() {
 		this.routes.hang.complete(null);
-		this.context.close();
+		super.close();
 	}
 
 	private static UserDetails[] users() {

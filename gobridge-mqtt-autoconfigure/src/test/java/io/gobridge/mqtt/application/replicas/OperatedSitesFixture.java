@@ -47,8 +47,8 @@ abstract class OperatedSitesFixture extends ResourceFixture {
 	 * only an explicit refresh reads changes.
 	 */
 	OperatedReplica start(String... properties) {
-		Stream<String> common = Stream.of("spring.main.sources=" + Sites.class.getName(),
-				"gobridge.mqtt.topology.refresh-interval=1h", "management.endpoint.health.show-details=always",
+		Stream<String> common = Stream.of("gobridge.mqtt.topology.refresh-interval=1h",
+				"management.endpoint.health.show-details=always",
 				"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters");
 		return open(new OperatedReplica(null, this.database, this.directory,
 				Stream.concat(common, Stream.of(properties)).toArray(String[]::new)));

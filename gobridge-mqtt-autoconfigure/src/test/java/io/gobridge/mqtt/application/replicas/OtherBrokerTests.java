@@ -12,7 +12,6 @@ import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,14 +40,14 @@ class OtherBrokerTests {
 	@TempDir
 	Path directory;
 
-	private Site site;
+	private FleetReadings site;
 
 	private MosquittoBroker first;
 
 	private MosquittoBroker second;
 
 	private void begin(DataSource database) {
-		this.site = new Site(database, this.directory);
+		this.site = new FleetReadings(database, this.directory);
 		this.first = this.site.open(MosquittoBroker.builder().webSocketListener().start());
 		this.second = this.site.open(MosquittoBroker.run());
 	}
@@ -64,7 +63,7 @@ class OtherBrokerTests {
 		return "127.0.0.1:" + broker.port();
 	}
 
-	private static String awaitDegraded(Replica replica) {
+	private static String awaitDegraded(FleetReplica replica) {
 		await().until(() -> replica.health().getStatus().equals(MqttSessionHealthIndicator.DEGRADED));
 		return replica.health().getDetails().get("reasons").toString();
 	}
@@ -77,10 +76,10 @@ class OtherBrokerTests {
 	@EnumSource
 	void aRollingMoveIsReportedAndWorks(DatabaseKind kind, CapturedOutput output) {
 		begin(kind.create());
-		Replica leader = this.site.replica(this.first.url(), OUTBOX).awaitLeading();
+		FleetReplica leader = this.site.replica(this.first.url(), OUTBOX).awaitLeading();
 		leader.template().publishDurably("commands", "first").published().join();
-		Replica moved = this.site.replica(this.second.url(), OUTBOX).awaitStandby();
-		String host = leader.context.getBean(SessionEngines.class).parts().get(0).replica().leader();
+		FleetReplica moved = this.site.replica(this.second.url(), OUTBOX).awaitStandby();
+		String host = leader.engine().parts().replica().leader();
 		assertThat(awaitDegraded(moved)).contains(address(this.first), address(this.second), host,
 				"gobridge.mqtt.client-id", "runbooks.md#other-broker");
 		await().until(moved::isReady);
@@ -108,9 +107,9 @@ class OtherBrokerTests {
 	@Test
 	void aClusterIdCountsAndTheSpellingOfAnAddressDoesNot() {
 		begin(DatabaseKind.H2.create());
-		Replica leader = this.site.replica("mqtt://" + address(this.first)).awaitLeading();
-		Replica same = this.site.replica("TCP://" + address(this.first)).awaitStandby();
-		Replica cluster = this.site.replica(this.first.url(), "cluster-id=north");
+		FleetReplica leader = this.site.replica("mqtt://" + address(this.first)).awaitLeading();
+		FleetReplica same = this.site.replica("TCP://" + address(this.first)).awaitStandby();
+		FleetReplica cluster = this.site.replica(this.first.url(), "cluster-id=north");
 		assertThat(awaitDegraded(cluster)).contains("cluster-id north");
 		same.template().publish("commands", "works").join();
 		assertThat(same.problems()).isEmpty();
@@ -120,10 +119,10 @@ class OtherBrokerTests {
 	@Test
 	void anOutboxThatAnotherClientIdentifierSentToAnotherBrokerWarns(CapturedOutput output) {
 		begin(DatabaseKind.H2.create());
-		Replica team = this.site.replica(this.first.url(), OUTBOX);
+		FleetReplica team = this.site.replica(this.first.url(), OUTBOX);
 		team.template().publishDurably("commands", "first").published().join();
 		team.close();
-		Replica laptop = this.site.replica(this.second.url(), OUTBOX, "client-id=laptop");
+		FleetReplica laptop = this.site.replica(this.second.url(), OUTBOX, "client-id=laptop");
 		laptop.template().publishDurably("commands", "second").published().join();
 		assertThat(warnings(output, "was last sent to")).singleElement().asString().contains("publish.outbox.name");
 	}
@@ -154,7 +153,7 @@ class OtherBrokerTests {
 	@Test
 	void aLeaderThatRecordsNothingIsNotTakenForTheLastThatDid() {
 		begin(DatabaseKind.H2.create());
-		Replica earlier = this.site.replica(this.first.url()).awaitLeading();
+		FleetReplica earlier = this.site.replica(this.first.url()).awaitLeading();
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
 		earlier.close();
 		// Hiding the table simulates a leader of release c43941ba, which does not record
@@ -162,7 +161,7 @@ class OtherBrokerTests {
 		this.site.sql.execute("ALTER TABLE GOBRIDGE_SESSION_BROKER RENAME TO HIDDEN");
 		this.site.replica(this.second.url(), "jdbc.initialize-schema=never").awaitLeading();
 		this.site.sql.execute("ALTER TABLE HIDDEN RENAME TO GOBRIDGE_SESSION_BROKER");
-		Replica standby = this.site.replica(this.second.url()).awaitStandby();
+		FleetReplica standby = this.site.replica(this.second.url()).awaitStandby();
 		standby.template().publish("commands", "works").join();
 		await().until(() -> standby.isReady() && standby.problems().isEmpty());
 	}
@@ -171,7 +170,7 @@ class OtherBrokerTests {
 	@EnumSource
 	void withSchema6OneLineSaysWhatIsOff(DatabaseKind kind, CapturedOutput output) {
 		begin(kind.createAsOf("c43941ba"));
-		Replica replica = this.site.replica(this.first.url(), OUTBOX, "jdbc.initialize-schema=never",
+		FleetReplica replica = this.site.replica(this.first.url(), OUTBOX, "jdbc.initialize-schema=never",
 				"sessions.b.url=" + this.second.url(), "sessions.b.client-id=b");
 		replica.awaitLeading().template().publishDurably("commands", "first").published().join();
 		replica.template().publish("commands", "second").join();
@@ -187,7 +186,7 @@ class OtherBrokerTests {
 		DataSource database = kind.create();
 		new ResourceDatabasePopulator(new ClassPathResource("released-data/schema-7/brokers.sql")).execute(database);
 		begin(database);
-		Replica replica = this.site.replica(this.first.url(), OUTBOX, "publish.outbox.name=commands",
+		FleetReplica replica = this.site.replica(this.first.url(), OUTBOX, "publish.outbox.name=commands",
 				"cluster-id=north");
 		replica.template().publishDurably("commands", "first").published().join();
 		assertThat(output).contains("as one client", "was last sent to tcp://c.example.org:1883");

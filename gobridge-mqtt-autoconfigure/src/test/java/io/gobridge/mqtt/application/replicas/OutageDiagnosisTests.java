@@ -16,7 +16,6 @@ import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SessionState;
@@ -57,7 +56,7 @@ class OutageDiagnosisTests {
 
 	private MosquittoBroker broker;
 
-	private Replica leader;
+	private FleetReplica leader;
 
 	private MqttSessionParts parts;
 
@@ -66,10 +65,10 @@ class OutageDiagnosisTests {
 		this.broker = MosquittoBroker.run();
 		// With the default stuck-after, a full window of unacknowledged messages would be
 		// reported only after a minute.
-		this.leader = new Replica(this.broker.url(), new DatabaseLink(DatabaseKind.H2.create()), directory,
+		this.leader = new FleetReplica(this.broker.url(), new DatabaseLink(DatabaseKind.H2.create()), directory,
 				new CopyOnWriteArrayList<>(), "route.stuck-after=4s")
 			.awaitLeading();
-		this.parts = this.leader.context.getBean(SessionEngines.class).parts().get(0);
+		this.parts = this.leader.engine().parts();
 	}
 
 	@AfterEach

@@ -40,7 +40,7 @@ class OutboxFailoverTests extends FailoverFixture {
 	 * Publishes 100 durable messages in one transaction, so that the outbox's sender sees
 	 * all or none.
 	 */
-	private List<DurablePublish> publish(Replica replica, String prefix) {
+	private List<DurablePublish> publish(FleetReplica replica, String prefix) {
 		return new TransactionTemplate(new JdbcTransactionManager(replica.link))
 			.execute((status) -> numbered(prefix).stream()
 				.map((text) -> replica.template().publishDurably("out", text))
@@ -58,7 +58,7 @@ class OutboxFailoverTests extends FailoverFixture {
 	@Test
 	void publishesOnTheNewPrimaryAreNotTakenForThoseInFlight() {
 		this.client.subscribe("out", 1);
-		Replica leader = replica(this.tap.url(), OUTBOX).awaitLeading();
+		FleetReplica leader = replica(this.tap.url(), OUTBOX).awaitLeading();
 		this.database.lag();
 		this.tap.hold(TcpTap.Direction.TO_CLIENT);
 		publish(leader, "lost ");
@@ -74,8 +74,8 @@ class OutboxFailoverTests extends FailoverFixture {
 	@Test
 	void aStandbyLearnsWhichPublishesWereSentAndWhichTheFailoverTook() {
 		this.client.subscribe("out", 1);
-		Replica leader = replica(this.tap.url(), OUTBOX).awaitLeading();
-		Replica standby = replica(this.tap.url(), OUTBOX).awaitStandby();
+		FleetReplica leader = replica(this.tap.url(), OUTBOX).awaitLeading();
+		FleetReplica standby = replica(this.tap.url(), OUTBOX).awaitStandby();
 		publish(standby, "sent ").forEach((publish) -> publish.published().join());
 		await().until(() -> firstCopies().equals(numbered("sent ")));
 		await("the deletion of the receipts")
@@ -94,8 +94,8 @@ class OutboxFailoverTests extends FailoverFixture {
 
 	@Test
 	void aLeaderThatHasLostTheDatabaseAndItsLeaseStandsByHealthy() {
-		Replica leader = replica(this.broker.url(), OUTBOX).awaitLeading();
-		Replica standby = replica(this.broker.url(), OUTBOX).awaitStandby();
+		FleetReplica leader = replica(this.broker.url(), OUTBOX).awaitLeading();
+		FleetReplica standby = replica(this.broker.url(), OUTBOX).awaitStandby();
 		leader.link.cut(true);
 		await().until(() -> leader.problems().contains(Degradation.Reason.OUTBOX));
 		standby.awaitLeading();

@@ -9,6 +9,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.gobridge.mqtt.harness.ChildProcess;
+
 /** Keeps loading the web page of a {@link BusyApplication}. */
 final class PageVisitor implements AutoCloseable {
 
@@ -20,13 +22,13 @@ final class PageVisitor implements AutoCloseable {
 
 	private volatile URI page;
 
-	PageVisitor(Machine machine) {
-		moveTo(machine);
+	PageVisitor(ChildProcess process) {
+		moveTo(process);
 		this.timer.scheduleWithFixedDelay(this::visit, 0, 200, TimeUnit.MILLISECONDS);
 	}
 
-	void moveTo(Machine machine) {
-		this.page = URI.create("http://127.0.0.1:" + machine.ask("port"));
+	void moveTo(ChildProcess process) {
+		this.page = URI.create("http://127.0.0.1:" + process.ask("page port"));
 	}
 
 	/** Counts the visits so far that failed or timed out. */

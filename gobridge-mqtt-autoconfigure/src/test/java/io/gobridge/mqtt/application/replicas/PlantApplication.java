@@ -1,62 +1,48 @@
 package io.gobridge.mqtt.application.replicas;
 
-import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
-import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
-import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.topology.MqttTopology;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
-import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
-import org.springframework.boot.availability.ApplicationAvailability;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * An application that a {@link Machine} runs, whose routes are the rows of a table. It
- * answers commands on its standard input, and runs any other line as SQL that edits the
- * table.
+ * An application whose routes are the rows of a table. It answers questions, and runs any
+ * other line as SQL that edits the table.
  */
-@ImportAutoConfiguration({ LifecycleAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class,
-		DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
-		MqttJdbcAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class })
-class PlantApplication {
+@Import(PlantApplication.Routes.class)
+class PlantApplication implements ChildApplication.Answers {
 
 	/** The device whose readings fail while the route's row has {@code refusing} set. */
 	static final int REFUSED_DEVICE = 3;
 
-	public static void main(String... arguments) throws IOException {
-		Questions.serve(new SpringApplicationBuilder(PlantApplication.class, Routes.class), arguments,
-				PlantApplication::answer);
-	}
-
-	private static Object answer(ApplicationContext context, String question) {
-		MqttSessionParts parts = context.getBean(SessionEngines.class).parts().get(0);
-		Routes routes = context.getBean(Routes.class);
+	@Override
+	public Object answer(RunningApplication application, String question) {
+		MqttSessionParts parts = application.engine().parts();
+		Routes routes = application.bean(Routes.class);
 		return switch (question) {
-			case "state" -> parts.session().state();
-			case "readiness" -> context.getBean(ApplicationAvailability.class).getReadinessState();
-			case "problems" -> parts.session().snapshot().degradations();
+			case "degradations" -> parts.session().snapshot().degradations();
 			case "routes" -> parts.registry().routes().stream().map(MqttRouteSnapshot::id).toList();
 			case "subscriptions" -> parts.reconciler()
 				.snapshot()
@@ -67,13 +53,21 @@ class PlantApplication {
 			case "refusing revision" -> routes.refusingRevision;
 			case "failed answers" -> routes.failedAnswers;
 			case "mend" -> routes.failing = false;
-			case "dead letters" -> context.getBean(MqttDeadLetters.class)
+			case "dead letters" -> application.bean(MqttDeadLetters.class)
 				.list(DeadLetterFilter.ALL, null, 10_000)
 				.stream()
 				.collect(Collectors.groupingBy((letter) -> letter.topic().split("/")[1] + " " + letter.code(),
 						Collectors.counting()));
-			default -> Questions.edit(context, question);
+			default -> edit(application, question);
 		};
+	}
+
+	/** Runs SQL on a topology provider's table, and waits until the change is applied. */
+	static String edit(RunningApplication application, String sql) {
+		return new TransactionTemplate(application.bean(PlatformTransactionManager.class)).execute((status) -> {
+			new JdbcTemplate(application.bean(DataSource.class)).execute(sql);
+			return application.bean(MqttTopologyManager.class).refresh();
+		}).thenApply((none) -> "refreshed").orTimeout(2, TimeUnit.MINUTES).join();
 	}
 
 	/**

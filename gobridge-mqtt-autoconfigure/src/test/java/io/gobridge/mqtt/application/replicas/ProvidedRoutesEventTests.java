@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static io.gobridge.mqtt.application.replicas.PlantDevices.PER_PLANT;
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -48,7 +49,7 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 	 */
 	private static final int UNHANDLED = 400;
 
-	private final Service service = open(new Service("provided-routes", MosquittoBroker.run()));
+	private final Metering service = open(new Metering("provided-routes", MosquittoBroker.run()));
 
 	private final JdbcTemplate jdbc = this.service.plain.jdbc();
 
@@ -58,9 +59,9 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 
 	private PlantDevices devices;
 
-	private Machine leader;
+	private ChildProcess leader;
 
-	private Machine standby;
+	private ChildProcess standby;
 
 	private RouteEdit edit = new RouteEdit(0);
 
@@ -104,7 +105,7 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 		this.jdbc.execute(RouteEdit.TABLE);
 		Stream.of(Plant.values()).map(Plant::table).forEach(this::createTable);
 		this.leader = start().awaitAnswer("state", "ACTIVE");
-		this.standby = start().awaitStandby().awaitReady();
+		this.standby = start().awaitAnswer("state", "STANDBY").awaitAnswer("ready", "true");
 		this.standby.ask(this.edit.sql());
 		Plant.STAYING.forEach((plant) -> this.leader.awaitAnswer("subscriptions", plant.topic("+")));
 		this.devices = open(new PlantDevices(this.service.broker.port(),
@@ -112,20 +113,20 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 		awaitTraffic();
 	}
 
-	private Machine start(String... further) {
+	private ChildProcess start(String... further) {
 		List<String> arguments = new ArrayList<>(List.of(further));
-		arguments.add("--gobridge.mqtt.preset=" + this.preset);
+		arguments.add("gobridge.mqtt.preset=" + this.preset);
 		if (this.preset.equals("resilient")) {
-			arguments.add("--gobridge.mqtt.store.path=" + this.service.logs.resolve("store"));
+			arguments.add("gobridge.mqtt.store.path=" + this.service.logs.resolve("store"));
 		}
 		if (!EventSize.FULL) {
-			arguments.add("--gobridge.mqtt.topology.refresh-interval=500ms");
-			arguments.add("--gobridge.mqtt.router.unmatched-grace=2s");
+			arguments.add("gobridge.mqtt.topology.refresh-interval=500ms");
+			arguments.add("gobridge.mqtt.router.unmatched-grace=2s");
 		}
 		return this.service.start(ONLY, arguments.toArray(String[]::new));
 	}
 
-	private Machine inTurn(int turn) {
+	private ChildProcess inTurn(int turn) {
 		return (turn % 2 == 0) ? this.leader : this.standby;
 	}
 
@@ -135,13 +136,13 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 		}
 	}
 
-	private void editThrough(Machine machine) {
+	private void editThrough(ChildProcess process) {
 		int revision = this.edit.revision() + 1;
 		this.edit = new RouteEdit(revision);
 		// Sends a burst first, so that the leader applies the edit while handlers run and
 		// messages wait.
 		this.devices.send(3 * PlantDevices.COUNT);
-		machine.ask(this.edit.sql());
+		process.ask(this.edit.sql());
 		int refreshed = this.devices.nextNumber();
 		for (Plant plant : Plant.STAYING) {
 			await("revision " + revision + " of " + plant, () -> count(plant, "revision = " + revision) > 0);
@@ -150,8 +151,8 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 			await("the added filter", () -> count(Plant.ANNEX, "revision = " + revision) >= PER_PLANT);
 		}
 		awaitTraffic();
-		if (machine == this.leader) {
-			assertThat(Plant.STAYING).as("routes that called an old handler after refresh %d of %s", revision, machine)
+		if (process == this.leader) {
+			assertThat(Plant.STAYING).as("routes that called an old handler after refresh %d of %s", revision, process)
 				.noneMatch((plant) -> count(plant, "number >= " + refreshed + " and revision < " + revision) > 0);
 		}
 	}
@@ -179,9 +180,9 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 	}
 
 	private void deploy() {
-		replaceStandby().awaitReady();
+		replaceStandby().awaitAnswer("ready", "true");
 		handOver();
-		replaceStandby().awaitReady();
+		replaceStandby().awaitAnswer("ready", "true");
 		awaitTraffic();
 	}
 
@@ -191,18 +192,18 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 		awaitTakeover();
 		awaitTraffic();
 		this.doubledByKill = doubledInPlain();
-		replaceStandby().awaitReady();
+		replaceStandby().awaitAnswer("ready", "true");
 	}
 
 	private void deployFailingProvider() {
-		Machine failing = replaceStandby("--failing");
+		ChildProcess failing = replaceStandby("failing");
 		await("three failed answers", () -> Integer.parseInt(failing.ask("failed answers")) >= 3);
-		assertThat(failing.ask("readiness")).as("the readiness of %s", failing).isEqualTo("REFUSING_TRAFFIC");
+		assertThat(failing.ask("ready")).as("the readiness of %s", failing).isEqualTo("false");
 		assertThat(failing.log()).anyMatch((line) -> line.contains(CAUSE));
 		// A rolling deployment would not continue with an unready process. But the old
 		// process may end anyway, so the failing process has to lead.
 		handOver();
-		failing.awaitAnswer("state", "DEGRADED").awaitAnswer("problems", CAUSE);
+		failing.awaitAnswer("state", "DEGRADED").awaitAnswer("degradations", CAUSE);
 		int from = this.devices.nextNumber();
 		this.devices.continueFor(PROVIDER_FAILURE);
 		awaitAnnotatedTraffic();
@@ -210,14 +211,14 @@ class ProvidedRoutesEventTests extends ResourceFixture {
 		assertThat(Plant.values()).as("routes of a partial answer")
 			.noneMatch((plant) -> table(plant).readings(from) > 0);
 		failing.ask("mend");
-		failing.awaitReady();
+		failing.awaitAnswer("ready", "true");
 		awaitTraffic();
-		assertThat(failing.ask("problems")).doesNotContain(CAUSE);
-		replaceStandby().awaitReady();
+		assertThat(failing.ask("degradations")).doesNotContain(CAUSE);
+		replaceStandby().awaitAnswer("ready", "true");
 	}
 
-	private Machine replaceStandby(String... arguments) {
-		Machine next = start(arguments).awaitStandby();
+	private ChildProcess replaceStandby(String... arguments) {
+		ChildProcess next = start(arguments).awaitAnswer("state", "STANDBY");
 		this.service.stop(Stream.ofNullable(this.standby).toList());
 		this.standby = next;
 		return next;

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -40,7 +41,7 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 
 	private final MosquittoBroker northern = Customer.startBroker();
 
-	private final Service service = open(new Service("provided-sessions", this.northern));
+	private final Metering service = open(new Metering("provided-sessions", this.northern));
 
 	private final List<Customer> north = customers("north", this.northern, Customer.PER_BROKER);
 
@@ -128,8 +129,8 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 		if (!EventSize.FULL) {
 			keys.add("topology.refresh-interval=500ms");
 		}
-		this.service.start(ONLY, keys.stream().map("--gobridge.mqtt."::concat).toArray(String[]::new))
-			.awaitReady()
+		this.service.start(ONLY, keys.stream().map("gobridge.mqtt."::concat).toArray(String[]::new))
+			.awaitAnswer("ready", "true")
 			.ask("forget refusals");
 	}
 
@@ -145,8 +146,8 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 
 	private void awaitSecondConnections() {
 		if (this.preset.equals("replicated")) {
-			for (Machine machine : this.service.running()) {
-				receiving().forEach((customer) -> machine.awaitAnswer("publish " + customer.name, "true"));
+			for (ChildProcess process : this.service.running()) {
+				receiving().forEach((customer) -> process.awaitAnswer("publish " + customer.name, "true"));
 			}
 		}
 	}
@@ -190,7 +191,7 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 	}
 
 	private void deploy() {
-		for (Machine old : this.service.running()) {
+		for (ChildProcess old : this.service.running()) {
 			start();
 			assertUntroubled(old);
 			this.service.stop(List.of(old));
@@ -199,7 +200,7 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 
 	private void kill() {
 		assertNoneDoubled();
-		Machine leader = busiest();
+		ChildProcess leader = busiest();
 		List<String> led = names(leader, "subscribed");
 		reachable().filter((customer) -> led.contains(customer.name)).forEach(this.interrupted::add);
 		assertUntroubled(leader);
@@ -213,9 +214,9 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 	 * Returns the process that leads the most sessions, since replicas elect a leader for
 	 * each session.
 	 */
-	private Machine busiest() {
+	private ChildProcess busiest() {
 		return Collections.max(this.service.running(),
-				Comparator.comparing((machine) -> names(machine, "subscribed").size()));
+				Comparator.comparing((process) -> names(process, "subscribed").size()));
 	}
 
 	private void verify() {
@@ -246,18 +247,18 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 			.noneMatch((customer) -> customer.doubled() > 0);
 	}
 
-	private static void assertUntroubled(Machine machine) {
-		assertThat(machine.ask("availability changes")).as("the availability of %s", machine)
+	private static void assertUntroubled(ChildProcess process) {
+		assertThat(process.ask("availability changes")).as("the availability of %s", process)
 			.doesNotContain("BROKEN", "REFUSING_TRAFFIC");
-		assertThat(names(machine, "with losses")).as("sessions with losses in %s", machine).isEmpty();
-		assertThat(machine.log()).filteredOn((line) -> line.contains("secret-")).isEmpty();
+		assertThat(names(process, "with losses")).as("sessions with losses in %s", process).isEmpty();
+		assertThat(process.log()).filteredOn((line) -> line.contains("secret-")).isEmpty();
 	}
 
 	private void awaitSessions() {
 		Set<String> expected = this.present.stream().map((customer) -> customer.name).collect(Collectors.toSet());
-		for (Machine machine : this.service.running()) {
-			await("the sessions of " + machine)
-				.untilAsserted(() -> assertThat(names(machine, "sessions")).hasSameElementsAs(expected));
+		for (ChildProcess process : this.service.running()) {
+			await("the sessions of " + process)
+				.untilAsserted(() -> assertThat(names(process, "sessions")).hasSameElementsAs(expected));
 		}
 	}
 
@@ -269,7 +270,7 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 		reachable().filter(customers::contains)
 			.forEach((customer) -> await(customer + " " + question).until(() -> this.service.running()
 				.stream()
-				.anyMatch((machine) -> names(machine, question).contains(customer.name))));
+				.anyMatch((process) -> names(process, question).contains(customer.name))));
 	}
 
 	private void awaitTraffic() {
@@ -291,8 +292,8 @@ class ProvidedSessionsEventTests extends ResourceFixture {
 		return reachable().filter(this.present::contains).toList();
 	}
 
-	private static List<String> names(Machine machine, String question) {
-		return Stream.of(machine.ask(question).split(" ")).filter((name) -> !name.isEmpty()).toList();
+	private static List<String> names(ChildProcess process, String question) {
+		return Stream.of(process.ask(question).split(" ")).filter((name) -> !name.isEmpty()).toList();
 	}
 
 }

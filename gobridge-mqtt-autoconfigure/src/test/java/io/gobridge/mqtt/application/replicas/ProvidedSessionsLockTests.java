@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class ProvidedSessionsLockTests extends ResourceFixture {
 
-	private final Service service = open(new Service("provided-lock", MosquittoBroker.run()));
+	private final Metering service = open(new Metering("provided-lock", MosquittoBroker.run()));
 
 	private final Customer customer = open(
 			new Customer("north", 0, open(Customer.startBroker()), this.service.plain.jdbc()));
@@ -44,13 +45,13 @@ class ProvidedSessionsLockTests extends ResourceFixture {
 	@Test
 	void aProcessWithoutASessionAwaitsTheLockIsReadyAfterItsFirstAnswerAndTakesOver() throws IOException {
 		this.service.configuresBroker = false;
-		Machine first = start().awaitReady();
+		ChildProcess first = start().awaitAnswer("ready", "true");
 		assertThat(lockFile()).isEqualTo(signedBy(first));
-		Machine second = start("--failing");
+		ChildProcess second = start("failing");
 		await("three failed answers").until(() -> Integer.parseInt(second.ask("failed answers")) >= 3);
-		assertThat(second.ask("readiness")).isEqualTo("REFUSING_TRAFFIC");
+		assertThat(second.ask("ready")).isEqualTo("false");
 		second.ask("mend");
-		assertThat(second.awaitReady().ask("sessions")).isEmpty();
+		assertThat(second.awaitAnswer("ready", "true").ask("sessions")).isEmpty();
 		assertThat(lockFile()).isEqualTo(signedBy(first));
 		this.service.stop(List.of(first));
 		await("the takeover of " + second).until(this::lockFile, signedBy(second)::equals);
@@ -60,32 +61,32 @@ class ProvidedSessionsLockTests extends ResourceFixture {
 
 	@Test
 	void theLockFileListsOnlyConfiguredSessionsSoASuccessorNeedNotKnowTheProvidedOnes() throws IOException {
-		Machine first = start().awaitReady();
+		ChildProcess first = start().awaitAnswer("ready", "true");
 		addCustomer(first);
 		assertThat(lockFile()).isEqualTo(signedBy(first, "client-id=meters"));
 		// Unlike the first process, this one already knows the customer's session when it
 		// writes the lock file.
-		Machine second = start().awaitReady();
+		ChildProcess second = start().awaitAnswer("ready", "true");
 		this.service.stop(List.of(first));
 		second.awaitAnswer("subscribed", this.customer.name);
 		assertThat(lockFile()).isEqualTo(signedBy(second, "client-id=meters"));
-		Machine third = start("--failing").awaitAnswer("sessions", "default");
+		ChildProcess third = start("failing").awaitAnswer("sessions", "default");
 		second.close();
 		await("the takeover of " + third).until(this::lockFile, signedBy(third, "client-id=meters")::equals);
 		third.ask("mend");
 		awaitReadings();
 	}
 
-	private Machine start(String... further) {
+	private ChildProcess start(String... further) {
 		Stream<String> keys = Stream.of("preset=resilient", "store.path=" + this.store, "publish.outbox.store=embedded",
 				"topology.refresh-interval=500ms");
-		return this.service.start(Service.ONLY,
-				Stream.concat(keys.map("--gobridge.mqtt."::concat), Stream.of(further)).toArray(String[]::new));
+		return this.service.start(Metering.ONLY,
+				Stream.concat(keys.map("gobridge.mqtt."::concat), Stream.of(further)).toArray(String[]::new));
 	}
 
-	private void addCustomer(Machine machine) {
-		machine.ask(this.customer.insert());
-		machine.awaitAnswer("subscribed", this.customer.name);
+	private void addCustomer(ChildProcess process) {
+		process.ask(this.customer.insert());
+		process.awaitAnswer("subscribed", this.customer.name);
 		this.customer.beginPublishing();
 		awaitReadings();
 	}
@@ -103,10 +104,9 @@ class ProvidedSessionsLockTests extends ResourceFixture {
 			.toList();
 	}
 
-	private static List<String> signedBy(Machine machine, String... sessions) {
+	private static List<String> signedBy(ChildProcess process, String... sessions) {
 		return Stream
-			.concat(Stream.of(Long.toString(machine.process().pid()), "format=2", "application=meters"),
-					Stream.of(sessions))
+			.concat(Stream.of(Long.toString(process.pid()), "format=2", "application=meters"), Stream.of(sessions))
 			.toList();
 	}
 

@@ -12,7 +12,6 @@ import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -46,8 +45,8 @@ class RecoveryTests {
 	@TempDir
 	Path directory;
 
-	private Replica leader() {
-		return new Replica(this.broker.url(), new DatabaseLink(this.database), this.directory, this.handled)
+	private FleetReplica leader() {
+		return new FleetReplica(this.broker.url(), new DatabaseLink(this.database), this.directory, this.handled)
 			.awaitLeading();
 	}
 
@@ -61,8 +60,8 @@ class RecoveryTests {
 
 	@Test
 	void theLedgerGetsALostFilterAndALostPauseAgain() {
-		try (Replica leader = leader()) {
-			MqttSessionParts parts = leader.context.getBean(SessionEngines.class).parts().get(0);
+		try (FleetReplica leader = leader()) {
+			MqttSessionParts parts = leader.engine().parts();
 			parts.pauses().pausePersistently(parts.registry().find("readings")).join();
 			List<String> recorded = ledger();
 			this.sql.update("DELETE FROM GOBRIDGE_LEDGER_FILTER WHERE FILTER <> 'readings/+'");
@@ -74,8 +73,8 @@ class RecoveryTests {
 
 	@Test
 	void aStopGivesARecoveryItsDrainTimeout() throws Exception {
-		Replica leader = leader();
-		MqttSessionParts parts = leader.context.getBean(SessionEngines.class).parts().get(0);
+		FleetReplica leader = leader();
+		MqttSessionParts parts = leader.engine().parts();
 		parts.pauses().pauseTemporarily(parts.registry().find("readings"), false);
 		this.sql.execute("CREATE TABLE REPLICATED AS SELECT * FROM GOBRIDGE_INBOX");
 		try (TestClient device = TestClient.connect(this.broker.port())) {
@@ -98,15 +97,15 @@ class RecoveryTests {
 		stop.get();
 
 		assertThat(parts.losses().count(Loss.FAILOVER)).isZero();
-		try (Replica next = leader()) {
+		try (FleetReplica next = leader()) {
 			await().until(() -> next.readings.calls.get() > 0 && this.handled.contains("acknowledged"));
 		}
 	}
 
 	@Test
 	void aLostResumeIsStoredAgain() {
-		try (Replica leader = leader()) {
-			MqttSessionParts parts = leader.context.getBean(SessionEngines.class).parts().get(0);
+		try (FleetReplica leader = leader()) {
+			MqttSessionParts parts = leader.engine().parts();
 			List<String> running = ledger();
 			parts.pauses().pausePersistently(parts.registry().find("readings")).join();
 			this.sql.execute("CREATE TABLE PAUSED AS SELECT * FROM GOBRIDGE_LEDGER_FILTER");

@@ -43,7 +43,7 @@ class RedialTests {
 	 */
 	private static final String STEEP_GROWTH = "reconnect.multiplier=120";
 
-	private Site site;
+	private FleetReadings site;
 
 	private TcpTap first;
 
@@ -53,7 +53,7 @@ class RedialTests {
 
 	@BeforeEach
 	void startBroker(@TempDir Path directory) {
-		this.site = new Site(DatabaseKind.H2.create(), directory);
+		this.site = new FleetReadings(DatabaseKind.H2.create(), directory);
 		MosquittoBroker broker = this.site.open(MosquittoBroker.run());
 		this.first = this.site.open(TcpTap.to(broker.port()));
 		this.second = this.site.open(TcpTap.to(broker.port()));
@@ -68,7 +68,7 @@ class RedialTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "resilient", "replicated" })
 	void reconnectDelaysStayShortWhileABacklogCrossesALinkThatIsCut(String preset, CapturedOutput output) {
-		Replica replica = start(preset, this.first.url(), STEEP_GROWTH).awaitLeading();
+		FleetReplica replica = start(preset, this.first.url(), STEEP_GROWTH).awaitLeading();
 		this.first.hold(Direction.TO_CLIENT);
 		// All of the backlog is in flight, so it is marked as redelivered after a cut.
 		for (int i = 0; i < 900; i++) {
@@ -93,7 +93,7 @@ class RedialTests {
 			// The publisher is then a standby, which has only its second connection.
 			start(preset, this.second.url()).awaitLeading();
 		}
-		Replica publisher = start(preset, this.first.url(), STEEP_GROWTH);
+		FleetReplica publisher = start(preset, this.first.url(), STEEP_GROWTH);
 		awaitPublish(publisher);
 		for (int cut = 0; cut < 2; cut++) {
 			int connections = this.first.connectionCount();
@@ -107,7 +107,7 @@ class RedialTests {
 	@ValueSource(strings = { "resilient", "replicated" })
 	void aFailoverDoesNotDialTheFrozenAddressAgain(String preset) {
 		// The default keep alive would need 45 s to notice the silence.
-		Replica replica = start(preset, bothAddresses(), "session.keep-alive=3s").awaitLeading();
+		FleetReplica replica = start(preset, bothAddresses(), "session.keep-alive=3s").awaitLeading();
 		awaitPublish(replica);
 		int connections = this.first.connectionCount();
 		long epoch = replica.session.snapshot().epoch();
@@ -123,11 +123,11 @@ class RedialTests {
 	@ValueSource(booleans = { false, true })
 	void aTakeoverDoesNotDialTheFrozenAddressThatTheStandbyHasLeft(boolean startsDuringFreeze) {
 		String[] keys = { "session.keep-alive=3s", "session.connect-timeout=5s" };
-		Replica leader = start("replicated", this.second.url()).awaitLeading();
+		FleetReplica leader = start("replicated", this.second.url()).awaitLeading();
 		if (startsDuringFreeze) {
 			this.first.stall();
 		}
-		Replica standby = start("replicated", bothAddresses(), keys);
+		FleetReplica standby = start("replicated", bothAddresses(), keys);
 		awaitPublish(standby);
 		this.first.stall();
 		awaitPublish(standby);
@@ -157,7 +157,7 @@ class RedialTests {
 		assertThat(output).contains("mqtt.durable_queue_type = quorum");
 	}
 
-	private Replica start(String preset, String url, String... keys) {
+	private FleetReplica start(String preset, String url, String... keys) {
 		return this.site.replica(url, Stream.concat(Stream.of("preset=" + preset, "cluster-id=plant"), Stream.of(keys))
 			.toArray(String[]::new));
 	}
@@ -166,7 +166,7 @@ class RedialTests {
 		return this.first.url() + "," + this.second.url();
 	}
 
-	private static void awaitPublish(Replica replica) {
+	private static void awaitPublish(FleetReplica replica) {
 		await().ignoreExceptions().untilAsserted(() -> replica.template().publish("commands/1", "on").join());
 	}
 

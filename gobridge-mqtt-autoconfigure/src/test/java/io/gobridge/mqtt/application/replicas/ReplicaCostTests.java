@@ -68,7 +68,7 @@ class ReplicaCostTests extends ResourceFixture {
 
 	private final TestClient device = open(TestClient.connect(this.broker.port()));
 
-	private int databasePort = Service.port(this.database);
+	private int databasePort = Metering.port(this.database);
 
 	private String urlParameters = "&user=app";
 

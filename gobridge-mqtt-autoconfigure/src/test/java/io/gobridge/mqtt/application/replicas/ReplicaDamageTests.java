@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.ScriptedBroker;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradation;
@@ -30,11 +29,12 @@ class ReplicaDamageTests {
 		DataSource database = DatabaseKind.H2.create();
 		JdbcTemplate jdbc = new JdbcTemplate(database);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
-			new Replica(broker.url(), new DatabaseLink(database), directory, new ArrayList<>()).awaitLeading().close();
+			new FleetReplica(broker.url(), new DatabaseLink(database), directory, new ArrayList<>()).awaitLeading()
+				.close();
 			jdbc.update("DELETE FROM GOBRIDGE_INBOX");
-			try (Replica replica = new Replica(broker.url(), new DatabaseLink(database), directory,
+			try (FleetReplica replica = new FleetReplica(broker.url(), new DatabaseLink(database), directory,
 					new ArrayList<>())) {
-				Losses losses = replica.context.getBean(SessionEngines.class).parts().get(0).losses();
+				Losses losses = replica.engine().parts().losses();
 				await().until(() -> replica.problems().contains(Degradation.Reason.INBOX_DAMAGED));
 				assertThat(losses.count(Loss.INBOX_DAMAGED)).isOne();
 				await().until(() -> replica.session.state() == SessionState.DEGRADED);

@@ -25,7 +25,6 @@ import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterQuery;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.inbox.log.LogRecovery;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -87,21 +86,22 @@ class ReplicaImportTests extends ResourceFixture {
 		this.device = open(TestClient.connect(this.broker.port()));
 	}
 
-	private Replica start(Path directory, String... keys) {
+	private FleetReplica start(Path directory, String... keys) {
 		// The directory goes in as a command-line argument, to override the system
 		// property that gives each test class a single directory.
-		return open(new Replica(this.broker.url(), new DatabaseLink(this.database), directory, this.handled, keys));
+		return open(
+				new FleetReplica(this.broker.url(), new DatabaseLink(this.database), directory, this.handled, keys));
 	}
 
-	private static MqttSessionParts parts(Replica replica) {
-		return replica.context.getBean(SessionEngines.class).parts().get(0);
+	private static MqttSessionParts parts(FleetReplica replica) {
+		return replica.engine().parts();
 	}
 
-	private static long deadLetters(Replica replica) {
-		return replica.context.getBean(MqttDeadLetters.class).count(DeadLetterQuery.ALL);
+	private static long deadLetters(FleetReplica replica) {
+		return replica.bean(MqttDeadLetters.class).count(DeadLetterQuery.ALL);
 	}
 
-	private static String report(Replica replica, Degradation.Reason reason) {
+	private static String report(FleetReplica replica, Degradation.Reason reason) {
 		await().until(() -> replica.problems().contains(reason));
 		return replica.session.snapshot()
 			.degradations()
@@ -118,7 +118,7 @@ class ReplicaImportTests extends ResourceFixture {
 	}
 
 	/** Pauses the route, and fills its backlog. */
-	private Replica withBacklog(Replica replica, int count) {
+	private FleetReplica withBacklog(FleetReplica replica, int count) {
 		MqttSessionParts parts = parts(replica.awaitLeading());
 		parts.pauses().pausePersistently(parts.registry().find("readings")).join();
 		send(count);
@@ -126,7 +126,7 @@ class ReplicaImportTests extends ResourceFixture {
 		return replica;
 	}
 
-	private void resumeWithPause(Replica replica) {
+	private void resumeWithPause(FleetReplica replica) {
 		assertThat(parts(replica).pauses().status("readings")).as("the pause").isNotNull();
 		parts(replica).pauses().resume("readings").join();
 	}
@@ -153,13 +153,13 @@ class ReplicaImportTests extends ResourceFixture {
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
 	void aRunningApplicationIsReplacedUnderLoad(DatabaseKind kind, CapturedOutput output) {
 		this.database = kind.create();
-		Replica resilient = start(this.old, RESILIENT, NO_RETRIES).awaitLeading();
+		FleetReplica resilient = start(this.old, RESILIENT, NO_RETRIES).awaitLeading();
 		send(20);
 		this.device.publish("readings/1", 1, "bad");
 		await().until(() -> deadLetters(resilient) == 1);
 		withBacklog(resilient, 1200);
-		Replica without = start(this.empty, IMPORT).awaitStandby();
-		Replica heir = start(this.old, IMPORT).awaitStandby();
+		FleetReplica without = start(this.empty, IMPORT).awaitStandby();
+		FleetReplica heir = start(this.old, IMPORT).awaitStandby();
 		assertThat(report(without, Degradation.Reason.IMPORT_PENDING)).contains("old store.path", "store.import-from");
 		assertThat(heir.problems()).isEmpty();
 		assertThat(heir.isReady()).isTrue();
@@ -186,24 +186,24 @@ class ReplicaImportTests extends ResourceFixture {
 
 	@Test
 	void retriesAnOutboxAndManyDeadLettersComeAlongAndTheDirectoryIsFreed(CapturedOutput output) {
-		Replica failing = start(this.old, RESILIENT, NO_RETRIES, "route.isolate-failures=false").awaitLeading();
+		FleetReplica failing = start(this.old, RESILIENT, NO_RETRIES, "route.isolate-failures=false").awaitLeading();
 		IntStream.range(0, 150).forEach((each) -> this.device.publish("readings/" + each, 1, "bad"));
 		await().until(() -> deadLetters(failing) == 150);
 		failing.close();
-		Replica retrying = start(this.old, RESILIENT, NO_RETRIES, "route.on-failure=retry-later",
+		FleetReplica retrying = start(this.old, RESILIENT, NO_RETRIES, "route.on-failure=retry-later",
 				"route.retry-later.initial-interval=1h")
 			.awaitLeading();
 		this.device.publish("readings/1", 1, "bad");
 		assertThat(awaitLast()).isEqualTo(allSent());
 		retrying.close();
-		Replica offline = start(this.old, RESILIENT, "url=tcp://127.0.0.1:" + Ports.free(),
+		FleetReplica offline = start(this.old, RESILIENT, "url=tcp://127.0.0.1:" + Ports.free(),
 				"publish.outbox.store=embedded");
 		List.of("a", "b", "c")
 			.forEach((command) -> offline.template().publishDurably("commands/1", command).stored().join());
 		offline.close();
 		this.device.subscribe("commands/#", 1);
 
-		Replica heir = start(this.old, IMPORT, NO_RETRIES, "publish.outbox.store=jdbc");
+		FleetReplica heir = start(this.old, IMPORT, NO_RETRIES, "publish.outbox.store=jdbc");
 
 		await().until(() -> deadLetters(heir) == 151 && this.device.count() == 3 && heir.problems().isEmpty());
 		assertThat(this.device.messages()).extracting((message) -> message.payload()).containsExactly("a", "b", "c");
@@ -225,7 +225,7 @@ class ReplicaImportTests extends ResourceFixture {
 			return null;
 		});
 
-		Replica heir = start(this.old, IMPORT).awaitLeading();
+		FleetReplica heir = start(this.old, IMPORT).awaitLeading();
 
 		assertThat(segments).isGreaterThan(2);
 		assertThat(jdbc.queryForObject("SELECT LEASE_NUMBER FROM GOBRIDGE_SESSION_LEASE", Long.class)).isEqualTo(2);
@@ -254,16 +254,16 @@ class ReplicaImportTests extends ResourceFixture {
 	@Test
 	void backlogsThatAChangeOfThePresetLeavesBehindAreReportedAndImportedInBothDirections() {
 		withBacklog(start(this.old, RESILIENT), 10).close();
-		Replica forgetful = start(this.old);
+		FleetReplica forgetful = start(this.old);
 		assertThat(report(forgetful, Degradation.Reason.INBOX_STRANDED)).contains("holds 10 messages",
 				"add 'fleet/default' to gobridge.mqtt.store.import-from");
 		forgetful.close();
-		Replica replica = start(this.old, IMPORT).awaitLeading();
+		FleetReplica replica = start(this.old, IMPORT).awaitLeading();
 		send(5);
 		await().until(() -> parts(replica).router().backlog() == 15);
 		replica.close();
 
-		Replica back = start(this.empty, RESILIENT);
+		FleetReplica back = start(this.empty, RESILIENT);
 		assertThat(report(back, Degradation.Reason.INBOX_STRANDED)).contains("'fleet' in the database",
 				"holds 15 messages", "add 'fleet/default' to");
 		back.close();
@@ -276,22 +276,22 @@ class ReplicaImportTests extends ResourceFixture {
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })
 	void onlyTheAbandonedBacklogOfAnotherIdentifierIsReportedAndItCanBeImported(DatabaseKind kind) {
 		this.database = kind.create();
-		Replica gone = withBacklog(start(this.empty, "client-id=gone"), 30);
-		Replica running = start(this.empty, "client-id=running").awaitLeading();
+		FleetReplica gone = withBacklog(start(this.empty, "client-id=gone"), 30);
+		FleetReplica running = start(this.empty, "client-id=running").awaitLeading();
 		parts(running).pauses().pausePersistently(parts(running).registry().find("readings")).join();
 		// Cuts the replica off, so that its rows stay as if its machine had vanished.
 		gone.link.cut(true);
 		open(() -> gone.link.cut(false));
 		this.device.publish("readings/1", 1, "theirs");
 		await().until(() -> parts(running).router().backlog() == 1);
-		Replica successor = start(this.empty, "client-id=running").awaitStandby();
+		FleetReplica successor = start(this.empty, "client-id=running").awaitStandby();
 		JdbcTemplate jdbc = new JdbcTemplate(this.database);
 		String state = "SELECT LEASE_NUMBER, BEAT, FILE_ID, START_AT FROM GOBRIDGE_SESSION_LEASE L JOIN GOBRIDGE_INBOX I "
 				+ "ON I.INBOX_ID = L.INBOX_ID WHERE CLIENT_ID = 'gone' ORDER BY FILE_ID, START_AT";
 		await().until(() -> gone.problems().contains(Degradation.Reason.LEASE_LAPSED));
 		List<Map<String, Object>> before = jdbc.queryForList(state);
 
-		Replica watching = start(this.empty);
+		FleetReplica watching = start(this.empty);
 		running.close();
 		await().until(() -> parts(successor).router().backlog() == 1);
 
@@ -308,9 +308,9 @@ class ReplicaImportTests extends ResourceFixture {
 
 	@Test
 	void theInboxOfARunningMemberIsNotImported() {
-		Replica member = withBacklog(start(this.empty, "client-id=member"), 3);
+		FleetReplica member = withBacklog(start(this.empty, "client-id=member"), 3);
 
-		Replica importer = start(this.empty, "store.import-from=member");
+		FleetReplica importer = start(this.empty, "store.import-from=member");
 
 		assertThat(report(importer, Degradation.Reason.IMPORT_PENDING)).contains("still use the inbox of [member]");
 		member.close();
@@ -320,25 +320,25 @@ class ReplicaImportTests extends ResourceFixture {
 
 	@Test
 	void whatStaysInTheApplicationsDatabaseIsReportedAndImportedWhenJdbcUrlIsSet(CapturedOutput output) {
-		Replica first = start(this.empty, NO_RETRIES).awaitLeading();
+		FleetReplica first = start(this.empty, NO_RETRIES).awaitLeading();
 		this.device.publish("readings/1", 1, "bad");
 		await().until(() -> deadLetters(first) == 1);
 		withBacklog(first, 10).close();
-		Replica offline = start(this.old, "preset=none", "session.mode=ephemeral",
+		FleetReplica offline = start(this.old, "preset=none", "session.mode=ephemeral",
 				"url=tcp://127.0.0.1:" + Ports.free(), "publish.outbox.store=jdbc", "publish.outbox.name=former");
 		offline.template().publishDurably("commands/1", "reboot").stored().join();
 		offline.close();
 		DataSource second = DatabaseKind.H2.create();
 		String[] keys = { "jdbc.url=" + url(second), "publish.outbox.store=jdbc",
 				"store.import-from=jdbc:fleet/default,jdbc:former" };
-		Replica forgetful = start(this.empty, keys[0], keys[1]);
+		FleetReplica forgetful = start(this.empty, keys[0], keys[1]);
 		assertThat(report(forgetful, Degradation.Reason.INBOX_STRANDED))
 			.contains("'fleet' in the application's database holds 10 messages", "add 'jdbc:fleet/default' to");
 		assertThat(output).contains("The application's database holds records of 'fleet/default'", "'jdbc:former'");
 		forgetful.close();
 		this.device.subscribe("commands/#", 1);
 
-		Replica moved = start(this.empty, keys).awaitLeading();
+		FleetReplica moved = start(this.empty, keys).awaitLeading();
 
 		resumeWithPause(moved);
 		assertThat(awaitLast()).isEqualTo(allSent());
@@ -350,12 +350,12 @@ class ReplicaImportTests extends ResourceFixture {
 
 	@Test
 	void aJdbcUrlThatLeadsToTheApplicationsDatabaseLosesNothingToAnImport() {
-		Replica first = start(this.empty, NO_RETRIES).awaitLeading();
+		FleetReplica first = start(this.empty, NO_RETRIES).awaitLeading();
 		this.device.publish("readings/1", 1, "bad");
 		await().until(() -> deadLetters(first) == 1);
 		withBacklog(first, 10).close();
 
-		Replica same = start(this.empty, "jdbc.url=" + url(this.database) + ";LOCK_TIMEOUT=2000",
+		FleetReplica same = start(this.empty, "jdbc.url=" + url(this.database) + ";LOCK_TIMEOUT=2000",
 				"store.import-from=jdbc:fleet/default")
 			.awaitLeading();
 

@@ -68,12 +68,12 @@ class ReplicaTests extends ResourceFixture {
 		this.device = open(TestClient.connect(this.broker.port()));
 	}
 
-	private Replica replica(String... keys) {
+	private FleetReplica replica(String... keys) {
 		return replica(new DatabaseLink(this.database), keys);
 	}
 
-	private Replica replica(DatabaseLink link, String... keys) {
-		return open(new Replica(this.broker.url(), link, this.directories.resolve("replica-" + openedCount()),
+	private FleetReplica replica(DatabaseLink link, String... keys) {
+		return open(new FleetReplica(this.broker.url(), link, this.directories.resolve("replica-" + openedCount()),
 				this.handled, keys));
 	}
 
@@ -97,7 +97,7 @@ class ReplicaTests extends ResourceFixture {
 		assertThat(List.copyOf(this.handled).stream().distinct().toList()).isEqualTo(allSent());
 	}
 
-	private static void awaitLapse(Replica replica) {
+	private static void awaitLapse(FleetReplica replica) {
 		await().until(() -> replica.problems().contains(Degradation.Reason.LEASE_LAPSED));
 	}
 
@@ -106,9 +106,9 @@ class ReplicaTests extends ResourceFixture {
 	@Tag("smoke")
 	void deploymentsUnderLoadHandleEachMessageOnceAndNeedNoDisk(DatabaseKind kind) {
 		begin(kind);
-		Replica leader = replica().awaitLeading();
+		FleetReplica leader = replica().awaitLeading();
 		for (int deployment = 0; deployment < 2; deployment++) {
-			Replica next = replica().awaitStandby();
+			FleetReplica next = replica().awaitStandby();
 			CompletableFuture<Void> replaced = CompletableFuture.runAsync(leader::close).thenRun(next::awaitLeading);
 			while (!replaced.isDone()) {
 				int before = this.sent;
@@ -130,16 +130,16 @@ class ReplicaTests extends ResourceFixture {
 	@EnumSource
 	void aBacklogAndAPauseMoveToTheNextLeader(DatabaseKind kind) {
 		begin(kind);
-		Replica first = replica().awaitLeading();
-		MqttSessionParts parts = first.context.getBean(SessionEngines.class).parts().get(0);
+		FleetReplica first = replica().awaitLeading();
+		MqttSessionParts parts = first.engine().parts();
 		parts.pauses().pausePersistently(parts.registry().find("readings")).join();
 		send(BEYOND_QUEUE);
 		await().until(() -> parts.router().backlog() == BEYOND_QUEUE);
 		first.close();
-		Replica second = replica().awaitLeading();
+		FleetReplica second = replica().awaitLeading();
 		assertThat(second.template().request("echo", "behind", String.class).join()).isEqualTo("behind!");
 		assertThat(this.handled).isEmpty();
-		second.context.getBean(SessionEngines.class).parts().get(0).pauses().resume("readings").join();
+		second.engine().parts().pauses().resume("readings").join();
 		awaitEachOnce();
 		second.close();
 		assertThat(new JdbcTemplate(this.database)
@@ -151,8 +151,8 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void theLeaderStaysConnectedThroughAnOutageAndContinuesOnTheSameConnection() {
 		begin(DatabaseKind.POSTGRESQL);
-		Replica leader = replica().awaitLeading();
-		Replica standby = replica().awaitStandby();
+		FleetReplica leader = replica().awaitLeading();
+		FleetReplica standby = replica().awaitStandby();
 		long epoch = leader.session.snapshot().epoch();
 		standby.link.cut(true);
 		leader.link.cut(true);
@@ -171,18 +171,13 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void aLeaderWhoseLeaseHasLapsedPutsOffAReconnect() {
 		begin(DatabaseKind.H2);
-		Replica leader = replica().awaitLeading();
+		FleetReplica leader = replica().awaitLeading();
 		long epoch = leader.session.snapshot().epoch();
 		leader.link.cut(true);
 		awaitLapse(leader);
 		CompletableFuture<Void> reconnected = leader.session.reconnect();
 		send(10);
-		await().until(() -> leader.context.getBean(SessionEngines.class)
-			.parts()
-			.get(0)
-			.router()
-			.snapshot()
-			.unsettled() == 10);
+		await().until(() -> leader.engine().parts().router().snapshot().unsettled() == 10);
 		assertThat(leader.session.snapshot().epoch()).isEqualTo(epoch);
 		leader.link.cut(false);
 		assertThat(reconnected).succeedsWithin(Duration.ofSeconds(30));
@@ -193,8 +188,8 @@ class ReplicaTests extends ResourceFixture {
 	@EnumSource
 	void aLeaderThatIsCutOffStandsByAndLeadsAgain(DatabaseKind kind) {
 		begin(kind);
-		Replica first = replica().awaitLeading();
-		Replica second = replica().awaitStandby();
+		FleetReplica first = replica().awaitLeading();
+		FleetReplica second = replica().awaitStandby();
 		send(100);
 		first.link.cut(true);
 		send(BEYOND_QUEUE);
@@ -218,14 +213,15 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void aLeaderThatFindsItsLeaseTakenStaysConnectedUntilItsSuccessorConnects() {
 		begin(DatabaseKind.H2);
-		Replica first = replica("cluster-id=one").awaitLeading();
+		FleetReplica first = replica("cluster-id=one").awaitLeading();
 		TcpTap slow = open(TcpTap.to(this.broker.port()));
 		slow.stall();
-		Replica second = replica("cluster-id=one", "url=" + slow.url(), "publish.own-connection=false").awaitStandby();
+		FleetReplica second = replica("cluster-id=one", "url=" + slow.url(), "publish.own-connection=false")
+			.awaitStandby();
 		first.link.cut(true);
 		await().until(() -> second.session.state() == SessionState.CONNECTING);
 		first.link.cut(false);
-		await().until(first.context.getBean(SessionEngines.class).session("default")::isStopping);
+		await().until(first.bean(SessionEngines.class).session("default")::isStopping);
 		CompletableFuture.allOf(IntStream.range(0, BEYOND_QUEUE)
 			.mapToObj((any) -> this.device.publishAsync("readings/1", 1,
 					Integer.toString(this.sent++).getBytes(StandardCharsets.UTF_8), (none) -> {
@@ -239,18 +235,18 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void aStandbyPublishesMakesRequestsNamesTheLeaderAndListsDeadLetters() {
 		begin(DatabaseKind.H2);
-		Replica leader = replica("route.retry.max-retries=0").awaitLeading();
-		Replica standby = replica().awaitStandby();
+		FleetReplica leader = replica("route.retry.max-retries=0").awaitLeading();
+		FleetReplica standby = replica().awaitStandby();
 		this.device.subscribe("commands/#", 1);
 		standby.template().publish("commands/1", "reboot").join();
 		await().until(() -> this.device.count() == 1);
 		assertThat(standby.template().request("echo", "hello", String.class).join()).isEqualTo("hello!");
-		String name = leader.context.getBean(SessionEngines.class).parts().get(0).replica().leader();
+		String name = leader.engine().parts().replica().leader();
 		assertThat(standby.health().getStatus()).isEqualTo(Status.UP);
 		assertThat(standby.health().getDetails()).containsEntry("leader", false);
 		assertThat(standby.health().getDetails().get("standby").toString()).contains(name);
 		this.device.publish("readings/1", 1, "bad");
-		await().until(() -> standby.context.getBean(MqttDeadLetters.class).count(DeadLetterQuery.ALL) == 1);
+		await().until(() -> standby.bean(MqttDeadLetters.class).count(DeadLetterQuery.ALL) == 1);
 	}
 
 	@Test
@@ -258,7 +254,7 @@ class ReplicaTests extends ResourceFixture {
 		begin(DatabaseKind.H2);
 		DatabaseLink link = new DatabaseLink(this.database);
 		link.cut(true);
-		Replica replica = replica(link);
+		FleetReplica replica = replica(link);
 		replica.awaitUnready();
 		assertThat(replica.problems()).containsExactly(Degradation.Reason.LEASE_LAPSED);
 		link.cut(false);
@@ -270,10 +266,10 @@ class ReplicaTests extends ResourceFixture {
 	void aReplicaThatTheBrokerRefusesIsNotReadyAndGivesUpTheLease() {
 		this.database = DatabaseKind.H2.create();
 		this.broker = open(MosquittoBroker.builder().user("fleet", "right").start());
-		Replica refused = replica("username=fleet", "password=wrong");
+		FleetReplica refused = replica("username=fleet", "password=wrong");
 		refused.awaitUnready();
 		assertThat(refused.health().getDetails().get("reasons").toString()).contains("publish.own-connection=false");
-		Replica accepted = replica("username=fleet", "password=right").awaitLeading();
+		FleetReplica accepted = replica("username=fleet", "password=right").awaitLeading();
 		assertThat(accepted.isReady()).isTrue();
 		assertThat(refused.awaitStandby().isReady()).isFalse();
 	}
@@ -284,7 +280,7 @@ class ReplicaTests extends ResourceFixture {
 		replica("cluster-id=one").awaitLeading();
 		TcpTap tap = open(TcpTap.to(this.broker.port()));
 		tap.refuse();
-		Replica standby = replica("cluster-id=one", "url=" + tap.url());
+		FleetReplica standby = replica("cluster-id=one", "url=" + tap.url());
 		await().until(() -> !standby.isReady());
 		await().untilAsserted(() -> assertThat(standby.health().getDetails().get("reasons").toString())
 			.contains("not ready", "gobridge.mqtt.url"));
@@ -301,8 +297,8 @@ class ReplicaTests extends ResourceFixture {
 		begin(DatabaseKind.H2);
 		TcpTap tap = open(TcpTap.to(this.broker.port()));
 		tap.refuse();
-		Replica unreached = replica("cluster-id=one", "url=" + tap.url());
-		Replica working = replica("cluster-id=one").awaitLeading();
+		FleetReplica unreached = replica("cluster-id=one", "url=" + tap.url());
+		FleetReplica working = replica("cluster-id=one").awaitLeading();
 		assertThat(leaseNumber()).isOne();
 		working.close();
 		assertThat(unreached.isReady()).isFalse();
@@ -316,12 +312,11 @@ class ReplicaTests extends ResourceFixture {
 	void aLeaseThatWentBackIsReportedAndItsNumberIsNotUsedAgain() {
 		begin(DatabaseKind.H2);
 		replica().awaitLeading().close();
-		Replica replica = replica().awaitLeading();
+		FleetReplica replica = replica().awaitLeading();
 		new JdbcTemplate(this.database).update("UPDATE GOBRIDGE_SESSION_LEASE SET LEASE_NUMBER = 1, HOLDER = NULL");
 		await().until(() -> leaseNumber() == 3);
 		replica.awaitLeading();
-		assertThat(replica.context.getBean(SessionEngines.class).parts().get(0).losses().count(Loss.LEASE_WENT_BACK))
-			.isOne();
+		assertThat(replica.engine().parts().losses().count(Loss.LEASE_WENT_BACK)).isOne();
 		send(10);
 		awaitEachOnce();
 	}
@@ -329,7 +324,7 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void aStopDuringAnOutageEndsAndTheBrokerKeepsTheUnacknowledgedMessages() {
 		begin(DatabaseKind.H2);
-		Replica first = replica().awaitLeading();
+		FleetReplica first = replica().awaitLeading();
 		first.link.cut(true);
 		awaitLapse(first);
 		send(100);
@@ -342,12 +337,13 @@ class ReplicaTests extends ResourceFixture {
 	void theLeaseIsFreedOnlyWhenTheBrokerHasReadTheAcknowledgements() {
 		begin(DatabaseKind.H2);
 		TcpTap tap = open(TcpTap.to(this.broker.port()));
-		Replica first = replica("cluster-id=one", "url=" + tap.url(), "publish.own-connection=false").awaitLeading();
-		Replica second = replica("cluster-id=one").awaitStandby();
+		FleetReplica first = replica("cluster-id=one", "url=" + tap.url(), "publish.own-connection=false")
+			.awaitLeading();
+		FleetReplica second = replica("cluster-id=one").awaitStandby();
 		tap.hold(TcpTap.Direction.TO_BROKER);
 		send(100);
 		awaitEachOnce();
-		ManagedSession session = first.context.getBean(SessionEngines.class).session("default");
+		ManagedSession session = first.bean(SessionEngines.class).session("default");
 		CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
 		await().pollInterval(Duration.ofMillis(5)).until(session::isStopping);
 		await().during(Duration.ofSeconds(1)).until(() -> leaseNumber() == 1);
@@ -361,8 +357,8 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void qos0WaitsOnTheHeapAndIsReportedIfTheTenureEnds() {
 		begin(DatabaseKind.H2);
-		Replica first = replica().awaitLeading();
-		MqttSessionParts parts = first.context.getBean(SessionEngines.class).parts().get(0);
+		FleetReplica first = replica().awaitLeading();
+		MqttSessionParts parts = first.engine().parts();
 		first.link.cut(true);
 		for (int i = 0; i < 5; i++) {
 			this.device.publish("readings/1", 0, "lost");
@@ -379,8 +375,8 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void aCallThatFailsAfterTheTenureMakesNoDeadLetter() {
 		begin(DatabaseKind.H2);
-		Replica first = replica("route.retry.max-retries=0").awaitLeading();
-		Replica second = replica().awaitStandby();
+		FleetReplica first = replica("route.retry.max-retries=0").awaitLeading();
+		FleetReplica second = replica().awaitStandby();
 		first.readings.failsAfter = new CompletableFuture<>();
 		send(1);
 		await().until(() -> first.readings.calls.get() == 1);
@@ -390,17 +386,16 @@ class ReplicaTests extends ResourceFixture {
 		first.readings.failsAfter.complete(null);
 		first.link.cut(false);
 		first.awaitStandby();
-		assertThat(first.context.getBean(MqttRouteRegistry.class).routes())
-			.allMatch((route) -> route.deadLettered() == 0);
-		assertThat(second.context.getBean(MqttDeadLetters.class).count()).isZero();
+		assertThat(first.bean(MqttRouteRegistry.class).routes()).allMatch((route) -> route.deadLettered() == 0);
+		assertThat(second.bean(MqttDeadLetters.class).count()).isZero();
 	}
 
 	@Test
 	void aLeaderWhosePasswordIsRevokedLeavesTheLeaseToOneThatIsAccepted() {
 		this.database = DatabaseKind.H2.create();
 		this.broker = open(MosquittoBroker.builder().user("old", "right").user("new", "right").start());
-		Replica revoked = replica("username=old", "password=right").awaitLeading();
-		Replica accepted = replica("username=new", "password=right").awaitStandby();
+		FleetReplica revoked = replica("username=old", "password=right").awaitLeading();
+		FleetReplica accepted = replica("username=new", "password=right").awaitStandby();
 		this.broker.changePassword("old", "other");
 		this.broker.stop();
 		this.broker.start();
@@ -413,9 +408,9 @@ class ReplicaTests extends ResourceFixture {
 		begin(DatabaseKind.H2);
 		JdbcTemplate sql = new JdbcTemplate(this.database);
 		sql.execute("ALTER TABLE GOBRIDGE_INBOX ADD CONSTRAINT FULL_DISK CHECK (START_AT < 0)");
-		Replica replica = replica();
+		FleetReplica replica = replica();
 		await().until(() -> replica.problems().contains(Degradation.Reason.INBOX_BLOCKED));
-		assertThat(replica.context.getBean(SessionEngines.class).parts().get(0).replica().isConfirmed()).isFalse();
+		assertThat(replica.engine().parts().replica().isConfirmed()).isFalse();
 		sql.execute("ALTER TABLE GOBRIDGE_INBOX DROP CONSTRAINT FULL_DISK");
 		replica.awaitLeading();
 	}
@@ -423,14 +418,14 @@ class ReplicaTests extends ResourceFixture {
 	@Test
 	void aPauseThatADeposedLeaderCouldNotStoreDoesNotReturnWithIt() {
 		begin(DatabaseKind.H2);
-		Replica first = replica().awaitLeading();
-		MqttSessionParts parts = first.context.getBean(SessionEngines.class).parts().get(0);
+		FleetReplica first = replica().awaitLeading();
+		MqttSessionParts parts = first.engine().parts();
 		new JdbcTemplate(this.database).execute(
 				"ALTER TABLE GOBRIDGE_LEDGER_FILTER ADD CONSTRAINT NO_PAUSES CHECK (FILTER NOT LIKE '$gobridge/%')");
 		first.link.cut(true);
 		assertThat(parts.pauses().pausePersistently(parts.registry().find("readings")))
 			.failsWithin(Duration.ofSeconds(30));
-		Replica second = replica().awaitLeading();
+		FleetReplica second = replica().awaitLeading();
 		first.link.cut(false);
 		first.awaitStandby();
 		second.close();

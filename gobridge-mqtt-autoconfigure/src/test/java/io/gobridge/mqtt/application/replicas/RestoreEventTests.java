@@ -26,7 +26,7 @@ class RestoreEventTests {
 	@Test
 	void aDumpIsRestoredAndTheLeaderIsDeployedLater() {
 		try (RestoredMariaDb database = new RestoredMariaDb(MariaDb.start());
-				Service service = new Service("restore", MosquittoBroker.run(), database);
+				Metering service = new Metering("restore", MosquittoBroker.run(), database);
 				Failover failover = new Failover("dump restored on " + MariaDb.platform(), service, database, 2)) {
 			failover.lagWithBacklog(Duration.ofSeconds(7));
 			failover.promote();

@@ -7,13 +7,14 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.chaos.replicated.Round;
 import io.gobridge.mqtt.chaos.replicated.Totals;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -29,20 +30,19 @@ class RollingUpdateTests {
 
 	@Test
 	void anUpdateItsRollbackAndAnotherUpdateHandOverTheBacklog() {
-		String release = ClassPaths.ofRelease();
-		try (Service service = new Service("rolling-update", MosquittoBroker.run())) {
-			service.classPath = release;
+		try (Metering service = new Metering("rolling-update", MosquittoBroker.run())) {
+			service.engine = EngineVersion.RELEASE;
 			service.scaleTo(2, ONLY);
-			roll("update, standby first", service, ClassPaths.BUILD, false);
-			roll("rollback, leader first", service, release, true);
-			roll("update, leader first", service, ClassPaths.BUILD, true);
+			roll("update, standby first", service, EngineVersion.BUILD, false);
+			roll("rollback, leader first", service, EngineVersion.RELEASE, true);
+			roll("update, leader first", service, EngineVersion.BUILD, true);
 			try (Event event = Event.begin("rollback, leader killed", service)) {
-				Machine leader = service.awaitLeader(ONLY);
-				service.classPath = release;
+				ChildProcess leader = service.awaitLeader(ONLY);
+				service.engine = EngineVersion.RELEASE;
 				service.replace(service.standbys(leader).toList());
 				makeBacklog(service, event);
 				leader.close();
-				service.awaitLeader(ONLY).resume("deduplicated");
+				service.awaitLeader(ONLY).ask("resume deduplicated");
 				event.assertNothingLost();
 			}
 		}
@@ -57,32 +57,32 @@ class RollingUpdateTests {
 		Round round = Round.ofSchedule("platform=postgresql databases=1 replicas=2 sessions=1 handler=single "
 				+ "deduplicate=true concurrency=1; 0 slow leader broker 75; 0 burst standby 3; 3 deploy standby 0; "
 				+ "20 deploy leader 0");
-		round.running(ClassPaths.ofRelease(), ClassPaths.BUILD).run(new Totals());
+		round.running(EngineVersion.RELEASE, EngineVersion.BUILD).run(new Totals());
 		System.out.println("replicas: publishes in the outbox at each stop: " + round.unsentAtStops());
 		assertThat(round.unsentAtStops()).hasSize(2).allMatch((unsent) -> unsent > 100);
 	}
 
-	private void roll(String name, Service service, String classPath, boolean leaderFirst) {
+	private void roll(String name, Metering service, EngineVersion engine, boolean leaderFirst) {
 		try (Event event = Event.begin(name, service)) {
 			makeBacklog(service, event);
-			service.classPath = classPath;
+			service.engine = engine;
 			service.deploy(ONLY, leaderFirst);
-			Machine leader = service.awaitLeader(ONLY);
-			assertThat(leader.hasPaused("deduplicated")).as("the pause at %s", leader).isTrue();
-			leader.resume("deduplicated");
+			ChildProcess leader = service.awaitLeader(ONLY);
+			assertThat(leader.ask("state deduplicated")).as("the pause at %s", leader).isEqualTo("PAUSED");
+			leader.ask("resume deduplicated");
 			event.assertNothingLostOrDoubled();
-			for (Machine machine : service.running()) {
-				assertThat(machine.log()).as("errors in %s", machine).noneMatch((line) -> line.contains(" ERROR "));
+			for (ChildProcess process : service.running()) {
+				assertThat(process.log()).as("errors in %s", process).noneMatch((line) -> line.contains(" ERROR "));
 			}
 		}
 	}
 
-	private void makeBacklog(Service service, Event event) {
-		Machine leader = service.awaitLeader(ONLY);
-		leader.pause("deduplicated");
+	private void makeBacklog(Metering service, Event event) {
+		ChildProcess leader = service.awaitLeader(ONLY);
+		leader.ask("pause deduplicated");
 		event.devices.continueFor(Duration.ofSeconds(10));
 		event.devices.send(200);
-		leader.awaitMark(event.devices.mark());
+		leader.awaitAnswer("mark", event.devices.mark());
 	}
 
 }

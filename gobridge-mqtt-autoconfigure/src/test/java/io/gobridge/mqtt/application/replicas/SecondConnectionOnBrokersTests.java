@@ -31,13 +31,14 @@ class SecondConnectionOnBrokersTests {
 	@Test
 	void theLeaderAndBothKindsOfStandbyPublish(@TempDir Path directory) {
 		String protocol = "session.protocol=" + ((this.kind.protocolVersion() == 5) ? "5" : "3.1.1");
-		try (TestBroker broker = this.kind.start(); Site site = new Site(DatabaseKind.H2.create(), directory)) {
-			Replica leader = site.replica(broker.url(), protocol).awaitLeading();
+		try (TestBroker broker = this.kind.start();
+				FleetReadings site = new FleetReadings(DatabaseKind.H2.create(), directory)) {
+			FleetReplica leader = site.replica(broker.url(), protocol).awaitLeading();
 			site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
 			// The third replica has another cluster-id, so it does not trust the leader's
 			// finding. It tests the broker itself, by keeping a trial connection open
 			// while its second connection connects.
-			for (Replica replica : new Replica[] { leader, site.replica(broker.url(), protocol),
+			for (FleetReplica replica : new FleetReplica[] { leader, site.replica(broker.url(), protocol),
 					site.replica(broker.url(), protocol, "cluster-id=other") }) {
 				replica.template().publish("commands", new byte[1]).join();
 			}

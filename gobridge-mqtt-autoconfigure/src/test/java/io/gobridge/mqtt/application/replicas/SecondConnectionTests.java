@@ -18,7 +18,6 @@ import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.broker.TestClient;
-import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.RequestOutcome;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -58,7 +57,7 @@ class SecondConnectionTests {
 	@TempDir
 	Path directory;
 
-	private Site site;
+	private FleetReadings site;
 
 	private MosquittoBroker broker;
 
@@ -68,7 +67,7 @@ class SecondConnectionTests {
 
 	@BeforeEach
 	void createDatabase() {
-		this.site = new Site(DatabaseKind.H2.create(), this.directory);
+		this.site = new FleetReadings(DatabaseKind.H2.create(), this.directory);
 	}
 
 	@AfterEach
@@ -105,7 +104,7 @@ class SecondConnectionTests {
 		return Stream.concat(Stream.of("username=fleet", "password=secret"), Stream.of(keys)).toArray(String[]::new);
 	}
 
-	private Replica replica(String... keys) {
+	private FleetReplica replica(String... keys) {
 		return this.site.replica(this.broker.url(), login(keys));
 	}
 
@@ -142,7 +141,7 @@ class SecondConnectionTests {
 		String protocol = "session.protocol=" + version;
 		replica(KEY, protocol).awaitLeading().close();
 		send(200);
-		Replica first = duringTraffic(CompletableFuture.supplyAsync(() -> replica(protocol)));
+		FleetReplica first = duringTraffic(CompletableFuture.supplyAsync(() -> replica(protocol)));
 		send(100);
 		this.site.awaitReadings(this.sent);
 		first.awaitLeading();
@@ -150,7 +149,7 @@ class SecondConnectionTests {
 		assertThat(warnings(output)).isOne();
 		long settled = connections();
 
-		Replica second = duringTraffic(CompletableFuture.supplyAsync(() -> replica(protocol)));
+		FleetReplica second = duringTraffic(CompletableFuture.supplyAsync(() -> replica(protocol)));
 		await().until(() -> second.isReady() && second.problems().isEmpty());
 		this.device.subscribe("commands", 1);
 		first.template().publish("commands", "over the session's connection".getBytes(UTF_8)).join();
@@ -172,13 +171,11 @@ class SecondConnectionTests {
 	@Test
 	void atTheVeryFirstStartRequestsMoveToTheSessionsConnection(CapturedOutput output) {
 		startBroker(true);
-		Replica replica = replica().awaitLeading();
+		FleetReplica replica = replica().awaitLeading();
 		send(10);
 		this.site.awaitReadings(10);
 		assertThat(replica.template().request("echo", "hello", String.class).join()).isEqualTo("hello!");
-		assertThat(
-				replica.context.getBean(SessionEngines.class).parts().get(0).requests().count(RequestOutcome.SUCCESS))
-			.isOne();
+		assertThat(replica.engine().parts().requests().count(RequestOutcome.SUCCESS)).isOne();
 		await().until(() -> replica.isReady() && replica.problems().isEmpty());
 		assertThat(warnings(output)).isOne();
 	}
@@ -189,7 +186,7 @@ class SecondConnectionTests {
 		this.device.subscribe("commands", 1);
 		DatabaseLink link = new DatabaseLink(this.site.sql.getDataSource());
 		link.cut(true);
-		Replica replica = this.site.replica(this.broker.url(), link, login("publish.timeout=60s"));
+		FleetReplica replica = this.site.replica(this.broker.url(), link, login("publish.timeout=60s"));
 		CompletableFuture<?> published = replica.template().publish("commands", "early");
 		assertThat(connections()).as("no probe while the database is away").isZero();
 		link.cut(false);
@@ -200,8 +197,8 @@ class SecondConnectionTests {
 	@Test
 	void nothingIsLostIfUserNamesBecomeClientIdsUnderRunningReplicas(CapturedOutput output) {
 		startBroker(false);
-		Replica leader = replica().awaitLeading();
-		Replica standby = replica().awaitStandby();
+		FleetReplica leader = replica().awaitLeading();
+		FleetReplica standby = replica().awaitStandby();
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
 		standby.template().publish("commands", "works").join();
 		this.broker.stop();
@@ -218,7 +215,7 @@ class SecondConnectionTests {
 	@Test
 	void nothingIsLostIfUserNamesBecomeClientIdsWhileAllReplicasAreStopped() {
 		startBroker(false);
-		Replica earlier = replica().awaitLeading();
+		FleetReplica earlier = replica().awaitLeading();
 		this.site.awaitRecord("SECOND_CONNECTION", "COEXISTS");
 		earlier.close();
 		send(200);
@@ -233,7 +230,7 @@ class SecondConnectionTests {
 	@Test
 	void twoReplicasMayBeTheFirstAtOnce() {
 		startBroker(true);
-		List<Replica> replicas = startTwoAtOnce();
+		List<FleetReplica> replicas = startTwoAtOnce();
 		await().until(() -> replicas.stream().anyMatch((one) -> one.session.state() == SessionState.ACTIVE));
 		this.site.awaitRecord("SECOND_CONNECTION", "SAME_CLIENT");
 		send(10);
@@ -243,8 +240,8 @@ class SecondConnectionTests {
 			.hasSize(1);
 	}
 
-	private List<Replica> startTwoAtOnce() {
-		List<Replica> replicas = List.of(replica("auto-startup=false"), replica("auto-startup=false"));
+	private List<FleetReplica> startTwoAtOnce() {
+		List<FleetReplica> replicas = List.of(replica("auto-startup=false"), replica("auto-startup=false"));
 		CompletableFuture.allOf(replicas.get(0).session.start(), replicas.get(1).session.start()).join();
 		return replicas;
 	}
@@ -252,7 +249,7 @@ class SecondConnectionTests {
 	@Test
 	void aNewSessionHasTheStoredAnswerCheckedAgain() {
 		startBroker(true);
-		Replica earlier = replica("client-id=meters").awaitLeading();
+		FleetReplica earlier = replica("client-id=meters").awaitLeading();
 		this.site.awaitRecord("SECOND_CONNECTION", "SAME_CLIENT");
 		earlier.close();
 		this.broker.stop();
@@ -268,9 +265,10 @@ class SecondConnectionTests {
 		this.site.resilient(this.broker.url(), login("preset=resilient")).awaitLeading().close();
 		send(200);
 		String[] keys = login("preset=resilient", "publish.own-connection=true");
-		Replica active = duringTraffic(
+		FleetReplica active = duringTraffic(
 				CompletableFuture.supplyAsync(() -> this.site.resilient(this.broker.url(), keys)));
-		Replica next = duringTraffic(CompletableFuture.supplyAsync(() -> this.site.resilient(this.broker.url(), keys)));
+		FleetReplica next = duringTraffic(
+				CompletableFuture.supplyAsync(() -> this.site.resilient(this.broker.url(), keys)));
 		duringTraffic(CompletableFuture.runAsync(active::close).thenRun(next::awaitLeading));
 		send(1);
 		this.site.awaitReadings(this.sent);
@@ -279,12 +277,13 @@ class SecondConnectionTests {
 
 	@Test
 	void withSchema6NoMessageIsLost(CapturedOutput output) {
-		this.site = new Site(DatabaseKind.H2.createAsOf("c43941ba"), this.directory);
+		this.site = new FleetReadings(DatabaseKind.H2.createAsOf("c43941ba"), this.directory);
 		startBroker(true);
 		replica(KEY, "jdbc.initialize-schema=never").awaitLeading().close();
 		send(200);
 		replica("jdbc.initialize-schema=never").awaitLeading();
-		Replica standby = duringTraffic(CompletableFuture.supplyAsync(() -> replica("jdbc.initialize-schema=never")));
+		FleetReplica standby = duringTraffic(
+				CompletableFuture.supplyAsync(() -> replica("jdbc.initialize-schema=never")));
 		send(1);
 		this.site.awaitReadings(this.sent);
 		await().until(standby::isReady);
@@ -295,9 +294,9 @@ class SecondConnectionTests {
 	@Test
 	void aStandbyForANewBrokerLeavesNothingThereThatStopsItsTakeover() {
 		MosquittoBroker old = this.site.open(MosquittoBroker.run());
-		Replica leader = this.site.replica(old.url()).awaitLeading();
+		FleetReplica leader = this.site.replica(old.url()).awaitLeading();
 		startBroker(true);
-		Replica moved = replica().awaitStandby();
+		FleetReplica moved = replica().awaitStandby();
 		await().until(moved::isReady);
 		old.stop();
 		leader.close();
@@ -310,8 +309,8 @@ class SecondConnectionTests {
 	@ValueSource(strings = { "5", "3.1.1" })
 	void onOtherBrokersAProbeLeavesNoSession(String version) {
 		this.broker = this.site.open(MosquittoBroker.run());
-		Replica leader = this.site.replica(this.broker.url(), "session.protocol=" + version).awaitLeading();
-		Replica standby = this.site.replica(this.broker.url().replace("127.0.0.1", "localhost"),
+		FleetReplica leader = this.site.replica(this.broker.url(), "session.protocol=" + version).awaitLeading();
+		FleetReplica standby = this.site.replica(this.broker.url().replace("127.0.0.1", "localhost"),
 				"session.protocol=" + version);
 		standby.template().publish("commands", new byte[1]).join();
 		standby.close();
@@ -393,8 +392,8 @@ class SecondConnectionTests {
 	}
 
 	private void assertReplicasWorkWithOneConnection(ScriptedBroker server, CapturedOutput output) {
-		Replica leader = this.site.replica(server.url()).awaitLeading();
-		Replica standby = this.site.replica(server.url()).awaitStandby();
+		FleetReplica leader = this.site.replica(server.url()).awaitLeading();
+		FleetReplica standby = this.site.replica(server.url()).awaitStandby();
 		await().until(() -> leader.isReady() && standby.isReady() && standby.problems().isEmpty());
 		leader.awaitLeading().template().publish("commands", "works").join();
 		session(server).send(Packets.publish("readings/1").qos(1, 1).payload("first").build());
@@ -425,13 +424,15 @@ class SecondConnectionTests {
 	@Test
 	void aWrongPasswordOrAddressBesideAWorkingLeaderIsNotReady() {
 		startBroker(false);
-		Replica leader = replica("cluster-id=one").awaitLeading();
-		Replica password = this.site.replica(this.broker.url(), "cluster-id=one", "username=fleet", "password=wrong");
+		FleetReplica leader = replica("cluster-id=one").awaitLeading();
+		FleetReplica password = this.site.replica(this.broker.url(), "cluster-id=one", "username=fleet",
+				"password=wrong");
 		ScriptedBroker silent = this.site.open(ScriptedBroker.silent());
-		Replica address = this.site.replica(silent.url(), login("cluster-id=one", "session.connect-timeout=500ms"));
+		FleetReplica address = this.site.replica(silent.url(),
+				login("cluster-id=one", "session.connect-timeout=500ms"));
 		password.awaitUnready();
 		address.awaitUnready();
-		Replica working = replica("cluster-id=one").awaitStandby();
+		FleetReplica working = replica("cluster-id=one").awaitStandby();
 		leader.close();
 		working.awaitLeading();
 		assertThat(password.isReady() || address.isReady()).isFalse();

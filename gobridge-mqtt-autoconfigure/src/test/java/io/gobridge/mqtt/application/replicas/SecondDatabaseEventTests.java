@@ -7,12 +7,13 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestBroker;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 
 /**
  * With the inbox in a second database, the leading replica is killed or redeployed while
@@ -37,8 +38,8 @@ class SecondDatabaseEventTests {
 	}
 
 	private void killAndDeploy(String name, TestBroker broker) {
-		try (Service service = new Service("second-database", broker).withSecondDatabase()) {
-			Machine killed = service.scaleTo(2, ONLY);
+		try (Metering service = new Metering("second-database", broker).withSecondDatabase()) {
+			ChildProcess killed = service.scaleTo(2, ONLY);
 			try (Event event = Event.begin("second database, leader killed in an outage, " + name, service)) {
 				outage(service, event, killed::close);
 				event.assertNothingLost();
@@ -57,7 +58,7 @@ class SecondDatabaseEventTests {
 	 * Replaces the leader while the application's database is down. Returns the number of
 	 * the first reading that was published during the outage.
 	 */
-	private int outage(Service service, Event event, Runnable replaceLeader) {
+	private int outage(Metering service, Event event, Runnable replaceLeader) {
 		service.database.stop();
 		int down = event.devices.next();
 		event.devices.continueFor(HALF);

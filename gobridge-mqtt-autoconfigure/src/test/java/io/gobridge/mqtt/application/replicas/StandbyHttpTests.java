@@ -13,20 +13,19 @@ import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
-import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -52,13 +51,12 @@ class StandbyHttpTests {
 		DataSource database = DatabaseKind.H2.create();
 		try (MosquittoBroker broker = MosquittoBroker.run();
 				TestClient device = TestClient.connect(broker.port());
-				Replica leader = new Replica(broker.url(), new DatabaseLink(database),
+				FleetReplica leader = new FleetReplica(broker.url(), new DatabaseLink(database),
 						this.directories.resolve("leader"), List.of())
 					.awaitLeading();
-				ConfigurableApplicationContext standby = startWebApplication(broker.url(), database)) {
+				RunningApplication standby = startWebApplication(broker.url(), database)) {
 			device.subscribe("devices/7/#", 1);
-			RestClient http = RestClient
-				.create("http://127.0.0.1:" + standby.getEnvironment().getRequiredProperty("local.server.port"));
+			RestClient http = RestClient.create("http://127.0.0.1:" + standby.port());
 
 			post(http, "/devices/7/command", "reboot");
 			await().until(() -> device.count() == 1);
@@ -74,7 +72,7 @@ class StandbyHttpTests {
 			assertThat(answer.join()).isEqualTo("1.2");
 			assertThat(device.messages()).extracting((message) -> message.topic() + " " + message.payload())
 				.containsExactly("devices/7/command reboot", "devices/7/request version");
-			assertThat(standby.getBean(MqttSession.class).state()).isEqualTo(SessionState.STANDBY);
+			assertThat(standby.session().state()).isEqualTo(SessionState.STANDBY);
 			assertThat(leader.session.snapshot().takeovers()).isZero();
 		}
 	}
@@ -83,14 +81,14 @@ class StandbyHttpTests {
 		return http.post().uri(path).body(body).retrieve().body(String.class);
 	}
 
-	private ConfigurableApplicationContext startWebApplication(String broker, DataSource database) {
-		return new SpringApplicationBuilder(Commands.class).registerShutdownHook(false)
-			.initializers((GenericApplicationContext beans) -> beans.registerBean(DataSource.class,
-					() -> new DatabaseLink(database)))
-			.properties("gobridge.mqtt.preset=replicated", "gobridge.mqtt.url=" + broker,
-					"spring.application.name=fleet", "gobridge.mqtt.store.path=" + this.directories.resolve("standby"),
-					"gobridge.mqtt.keep-jvm-alive=never", "server.address=127.0.0.1", "server.port=0")
-			.run();
+	private RunningApplication startWebApplication(String broker, DataSource database) {
+		return TestApplication.of(Commands.class)
+			.web(WebApplicationType.SERVLET)
+			.bean(DataSource.class, new DatabaseLink(database))
+			.properties("spring.application.name=fleet")
+			.mqtt("preset=replicated", "url=" + broker, "store.path=" + this.directories.resolve("standby"),
+					"keep-jvm-alive=never")
+			.start();
 	}
 
 	@RestController

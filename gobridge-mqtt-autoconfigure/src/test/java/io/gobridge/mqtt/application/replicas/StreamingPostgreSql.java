@@ -30,7 +30,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 	}
 
 	private StreamingPostgreSql(PostgreSql primary) {
-		super(Service.port(primary));
+		super(Metering.port(primary));
 		this.primary = primary;
 		this.servers.add(primary);
 		this.current = new DelegatingDataSource(primary.dataSource());
@@ -38,7 +38,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 
 	@Override
 	String url() {
-		return Service.url(this.link.port());
+		return Metering.url(this.link.port());
 	}
 
 	@Override
@@ -51,7 +51,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 	}
 
 	public int primaryPort() {
-		return Service.port(this.primary);
+		return Metering.port(this.primary);
 	}
 
 	/**
@@ -60,7 +60,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 	 */
 	public PostgreSql catchUp() {
 		if (this.standby == null) {
-			this.relay = TcpTap.to(Service.port(this.primary));
+			this.relay = TcpTap.to(Metering.port(this.primary));
 			this.standby = PostgreSql.startStandby(this.relay.port());
 			this.servers.add(this.standby);
 		}
@@ -113,7 +113,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 		this.primary = this.standby;
 		this.standby = null;
 		this.current.setTargetDataSource(this.primary.dataSource());
-		this.link.redirect(Service.port(this.primary));
+		this.link.redirect(Metering.port(this.primary));
 	}
 
 	@Override

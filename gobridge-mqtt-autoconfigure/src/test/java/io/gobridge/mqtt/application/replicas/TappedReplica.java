@@ -2,7 +2,6 @@ package io.gobridge.mqtt.application.replicas;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,15 +11,9 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.SessionState;
-
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.availability.ApplicationAvailability;
-import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 
 import static io.gobridge.mqtt.application.replicas.EventSize.await;
 
@@ -35,7 +28,7 @@ final class TappedReplica implements AutoCloseable {
 
 	final PostgreSqlTap outsidePool;
 
-	final ConfigurableApplicationContext context;
+	private final RunningApplication application;
 
 	/**
 	 * Starts the application.
@@ -49,29 +42,21 @@ final class TappedReplica implements AutoCloseable {
 		HikariConfig settings = new HikariConfig();
 		settings.setJdbcUrl(this.pool.url("postgres") + urlParameters);
 
-		List<String> arguments = new ArrayList<>();
+		TestApplication replica = FleetReplica.describe(handled)
+			.bean(DataSource.class, new Pool(settings, this.outsidePool.url("postgres") + urlParameters));
 		for (int session = 0; session < sessions; session++) {
-			String prefix = "--gobridge.mqtt." + ((session == 0) ? "" : "sessions.s" + session + ".");
+			String prefix = (session == 0) ? "" : "sessions.s" + session + ".";
 			Stream
 				.concat(Stream.of("preset=replicated", "url=" + broker, "client-id=fleet-" + session,
 						"store.path=" + directory, "jdbc.initialize-schema=always",
 						"subscriptions[0].filter=unused/" + session), Stream.of(keys))
-				.forEach((key) -> arguments.add(prefix + key));
+				.forEach((key) -> replica.mqtt(prefix + key));
 		}
-		this.context = new SpringApplicationBuilder(Replica.Application.class).web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
-			.initializers((GenericApplicationContext beans) -> {
-				beans.registerBean(DataSource.class,
-						() -> new Pool(settings, this.outsidePool.url("postgres") + urlParameters));
-				beans.registerBean(Replica.Readings.class, () -> new Replica.Readings(handled));
-			})
-			.properties("spring.application.name=fleet", "gobridge.mqtt.keep-jvm-alive=never")
-			.run(arguments.toArray(String[]::new));
+		this.application = replica.start();
 	}
 
 	List<SessionEngine> sessions() {
-		return List.copyOf(this.context.getBean(SessionEngines.class).all());
+		return List.copyOf(this.application.bean(SessionEngines.class).all());
 	}
 
 	long count(SessionState state) {
@@ -84,9 +69,8 @@ final class TappedReplica implements AutoCloseable {
 	}
 
 	TappedReplica awaitReady() {
-		await("readiness").until(() -> !this.context.getBean(SessionEngines.class).isUnproven()
-				&& this.context.getBean(ApplicationAvailability.class)
-					.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+		await("readiness")
+			.until(() -> !this.application.bean(SessionEngines.class).isUnproven() && this.application.isReady());
 		return this;
 	}
 
@@ -101,7 +85,7 @@ final class TappedReplica implements AutoCloseable {
 
 	@Override
 	public void close() throws IOException {
-		this.context.close();
+		this.application.close();
 		vanish();
 	}
 

@@ -7,12 +7,13 @@ import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
+import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static io.gobridge.mqtt.application.replicas.Service.ONLY;
+import static io.gobridge.mqtt.application.replicas.Metering.ONLY;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
@@ -28,7 +29,7 @@ class TopologyEventTests {
 	@Test
 	void twoMembersOfASharedSubscriptionAreDeployed() {
 		List<String> members = List.of("east", "west");
-		try (Service service = new Service("shared-subscription", MosquittoBroker.run())) {
+		try (Metering service = new Metering("shared-subscription", MosquittoBroker.run())) {
 			members.forEach((member) -> service.scaleTo(2, member));
 			try (Event event = Event.begin("two members of a shared subscription deployed", service)) {
 				for (String member : members) {
@@ -50,8 +51,8 @@ class TopologyEventTests {
 	@Test
 	void pgBouncerSurvivesAPauseOfPostgreSql() throws IOException {
 		assumeTrue(PgBouncer.isInstalled(), "pgbouncer is not installed");
-		try (Service service = new Service("pgbouncer-pause", MosquittoBroker.run());
-				PgBouncer pooler = new PgBouncer(Service.port(service.database), service.logs)) {
+		try (Metering service = new Metering("pgbouncer-pause", MosquittoBroker.run());
+				PgBouncer pooler = new PgBouncer(Metering.port(service.database), service.logs)) {
 			service.connectThrough(pooler.port, "?prepareThreshold=0");
 			service.scaleTo(2, ONLY);
 			try (Event event = Event.begin("PgBouncer, database paused", service)) {
@@ -72,12 +73,12 @@ class TopologyEventTests {
 	@Test
 	void theLeaderIsKilledAndDeployedBehindPgBouncer() throws IOException {
 		assumeTrue(PgBouncer.isInstalled(), "pgbouncer is not installed");
-		try (Service service = new Service("pgbouncer", MosquittoBroker.run());
-				PgBouncer pooler = new PgBouncer(Service.port(service.database), service.logs)) {
+		try (Metering service = new Metering("pgbouncer", MosquittoBroker.run());
+				PgBouncer pooler = new PgBouncer(Metering.port(service.database), service.logs)) {
 			// Before 1.21, PgBouncer does not carry prepared statements between
 			// connections.
 			service.connectThrough(pooler.port, "?prepareThreshold=0");
-			Machine leader = service.scaleTo(2, ONLY);
+			ChildProcess leader = service.scaleTo(2, ONLY);
 			try (Event event = Event.begin("PgBouncer, leader killed", service)) {
 				leader.close();
 				event.assertNothingLost();

@@ -15,9 +15,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.junit.jupiter.api.AfterAll;
@@ -27,12 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -62,7 +57,7 @@ class TransactionCostTests {
 
 	private static TestClient device;
 
-	private static ConfigurableApplicationContext application;
+	private static RunningApplication application;
 
 	private static JdbcTemplate sql;
 
@@ -71,27 +66,21 @@ class TransactionCostTests {
 		database = PostgreSql.start();
 		sql = new JdbcTemplate(database.dataSource());
 		sql.execute("create table reading (id bigint)");
-		tap = new PostgreSqlTap(Service.port(database));
+		tap = new PostgreSqlTap(Metering.port(database));
 		broker = MosquittoBroker.run();
 		device = TestClient.connect(broker.port());
 		HikariDataSource pool = new HikariDataSource();
 		pool.setJdbcUrl(tap.url("postgres") + "&user=app");
-		application = new SpringApplicationBuilder(Replica.Application.class, JacksonAutoConfiguration.class,
-				Transactions.class)
-			.web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
-			.initializers((GenericApplicationContext beans) -> {
-				beans.registerBean(DataSource.class, () -> pool);
-				beans.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(pool));
-				beans.registerBean(Routes.class, () -> new Routes(new JdbcTemplate(pool)));
-			})
-			.properties("spring.application.name=meters", "gobridge.mqtt.keep-jvm-alive=never",
-					"gobridge.mqtt.preset=resilient", "gobridge.mqtt.url=" + broker.url(),
-					"gobridge.mqtt.client-id=meters", "gobridge.mqtt.store.path=" + directory,
-					"gobridge.mqtt.jdbc.initialize-schema=always")
-			.run();
-		await("the session").until(() -> application.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		application = TestApplication
+			.of(FleetReplica.Application.class, JacksonAutoConfiguration.class, Transactions.class)
+			.bean(DataSource.class, pool)
+			.bean(JdbcTransactionManager.class, new JdbcTransactionManager(pool))
+			.bean(Routes.class, new Routes(new JdbcTemplate(pool)))
+			.properties("spring.application.name=meters")
+			.mqtt("keep-jvm-alive=never", "preset=resilient", "url=" + broker.url(), "client-id=meters",
+					"store.path=" + directory, "jdbc.initialize-schema=always")
+			.start()
+			.awaitActive();
 	}
 
 	@AfterAll

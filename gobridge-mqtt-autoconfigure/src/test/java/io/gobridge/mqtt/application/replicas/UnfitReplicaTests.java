@@ -56,7 +56,7 @@ class UnfitReplicaTests {
 	@EnabledIfMariaDb
 	void aBinaryLogOfStatementsIsQuotedUntilItsFormatChanges() {
 		try (MariaDb server = MariaDb.startWith("--log-bin", "--server-id=1", "--binlog-format=STATEMENT");
-				Replica replica = replica(server.dataSource(), "jdbc.initialize-schema=always")) {
+				FleetReplica replica = replica(server.dataSource(), "jdbc.initialize-schema=always")) {
 			assertUnfit(replica, "BINLOG_FORMAT = STATEMENT", "binlog_format to MIXED or ROW");
 			assertThatRuntimeException().as("the other stores")
 				.isThrownBy(() -> new JdbcStore(server.dataSource(), Runnable::run)
@@ -77,7 +77,7 @@ class UnfitReplicaTests {
 		readOnly.setUrl(database.getUrl());
 		readOnly.setUser(database.getUser());
 		readOnly.setOptions("-c default_transaction_read_only=on");
-		try (Replica leader = replica(database).awaitLeading(); Replica standby = replica(readOnly)) {
+		try (FleetReplica leader = replica(database).awaitLeading(); FleetReplica standby = replica(readOnly)) {
 			assertUnfit(standby, "25006", "written to");
 			assertThat(leader.isReady()).isTrue();
 		}
@@ -95,8 +95,8 @@ class UnfitReplicaTests {
 		sql.queryForList("SELECT TABLE_NAME FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = 'PUBLIC'", String.class)
 			.forEach((table) -> sql.execute("GRANT SELECT, INSERT, UPDATE, DELETE ON " + table + " TO LIMITED"));
 		sql.execute("REVOKE " + privilege + " FROM LIMITED");
-		try (Replica leader = replica(database).awaitLeading();
-				Replica standby = replica(new DriverManagerDataSource(url, "LIMITED", "limited"))) {
+		try (FleetReplica leader = replica(database).awaitLeading();
+				FleetReplica standby = replica(new DriverManagerDataSource(url, "LIMITED", "limited"))) {
 			assertUnfit(standby, "90096", "privileges");
 			sql.execute("GRANT " + privilege + " TO LIMITED");
 			await().until(standby::isReady);
@@ -109,7 +109,7 @@ class UnfitReplicaTests {
 		DataSource database = DatabaseKind.H2.create();
 		JdbcTemplate sql = new JdbcTemplate(database);
 		sql.execute("ALTER TABLE GOBRIDGE_INBOX ADD CONSTRAINT FULL_DISK CHECK (START_AT < 0)");
-		try (Replica replica = replica(database)) {
+		try (FleetReplica replica = replica(database)) {
 			await().until(() -> replica.problems().contains(Degradation.Reason.INBOX_BLOCKED));
 			replica.awaitUnready();
 			sql.execute("ALTER TABLE GOBRIDGE_INBOX DROP CONSTRAINT FULL_DISK");
@@ -149,7 +149,7 @@ class UnfitReplicaTests {
 	 */
 	@Test
 	void aFailedHandshakeIsNotBlamedOnTheCredentials() {
-		try (Replica replica = new Replica(this.broker.url().replaceFirst("^\\w+", "mqtts"),
+		try (FleetReplica replica = new FleetReplica(this.broker.url().replaceFirst("^\\w+", "mqtts"),
 				new DatabaseLink(DatabaseKind.H2.create()), this.directory, new ArrayList<>())) {
 			assertUnfit(replica, "The TLS handshake failed", "load balancer");
 			assertThat(replica.session.snapshot().degradations().get(0).text()).doesNotContain("credentials");
@@ -160,11 +160,11 @@ class UnfitReplicaTests {
 		return "jdbc:h2:mem:" + UUID.randomUUID();
 	}
 
-	private Replica replica(DataSource database, String... keys) {
-		return new Replica(this.broker.url(), new DatabaseLink(database), this.directory, new ArrayList<>(), keys);
+	private FleetReplica replica(DataSource database, String... keys) {
+		return new FleetReplica(this.broker.url(), new DatabaseLink(database), this.directory, new ArrayList<>(), keys);
 	}
 
-	private static void assertUnfit(Replica replica, String reason, String remedy) {
+	private static void assertUnfit(FleetReplica replica, String reason, String remedy) {
 		replica.awaitUnready();
 		await().untilAsserted(() -> assertThat(replica.session.snapshot().degradations()).singleElement()
 			.satisfies((problem) -> assertThat(problem.text()).contains(reason, remedy)));

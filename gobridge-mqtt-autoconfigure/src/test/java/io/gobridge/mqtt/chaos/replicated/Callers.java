@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.chaos.replicated;
 
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -8,6 +7,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.chaos.replicated.MeterApplication.Work;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 
 import org.springframework.context.ConfigurableApplicationContext;
@@ -28,13 +28,10 @@ final class Callers {
 
 	private final ConfigurableApplicationContext context;
 
-	private final PrintStream news;
-
 	private volatile String pace = "steady";
 
-	Callers(ConfigurableApplicationContext context, PrintStream news) {
+	Callers(ConfigurableApplicationContext context) {
 		this.context = context;
-		this.news = news;
 	}
 
 	/** Takes one of the paces of {@link ReplicaProcess#order(String)}. */
@@ -53,7 +50,7 @@ final class Callers {
 			}
 			LockSupport.parkNanos((this.pace.equals("burst") ? IN_A_BURST : BETWEEN_REQUESTS).toNanos());
 		}
-		this.news.println("finished");
+		ChildApplication.tell("finished");
 	}
 
 	void publishOrdinarily() {
@@ -62,10 +59,10 @@ final class Callers {
 		for (int number = 0; isRunning(); number++) {
 			String token = process + "-ordinary-" + number;
 			report("ordinary", token, () -> template.publish("out/ordinary", token)
-				.thenRun(() -> this.news.println("published " + token)));
+				.thenRun(() -> ChildApplication.tell("published " + token)));
 			LockSupport.parkNanos(BETWEEN_ORDINARY_PUBLISHES.toNanos());
 		}
-		this.news.println("finished");
+		ChildApplication.tell("finished");
 	}
 
 	private boolean isRunning() {
@@ -73,7 +70,7 @@ final class Callers {
 	}
 
 	private void report(String kind, String name, Supplier<CompletableFuture<?>> publish) {
-		this.news.println("began " + name + " " + kind + " " + System.currentTimeMillis());
+		ChildApplication.tell("began " + name + " " + kind + " " + System.currentTimeMillis());
 		try {
 			publish.get().whenComplete((result, failure) -> ended(name, failure));
 		}
@@ -84,7 +81,7 @@ final class Callers {
 
 	private void ended(String name, Throwable failure) {
 		String outcome = (failure != null) ? failure.toString().replaceAll("\\s+", " ") : History.Publish.SUCCEEDED;
-		this.news.println("ended " + name + " " + outcome);
+		ChildApplication.tell("ended " + name + " " + outcome);
 	}
 
 }

@@ -18,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.application.replicas.ClassPaths;
-import io.gobridge.mqtt.application.replicas.Machine;
+import io.gobridge.mqtt.application.replicas.EngineVersion;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Noise;
 import io.gobridge.mqtt.broker.TcpTap;
@@ -28,6 +27,7 @@ import io.gobridge.mqtt.chaos.replicated.History.LeaseChange;
 import io.gobridge.mqtt.chaos.replicated.History.LeaseState;
 import io.gobridge.mqtt.chaos.replicated.Step.Role;
 import io.gobridge.mqtt.chaos.replicated.Step.Server;
+import io.gobridge.mqtt.harness.ChildProcess;
 
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -113,26 +113,23 @@ final class Cluster implements AutoCloseable {
 	 * Starts a replica, and does not wait for it. It reaches each server through its own
 	 * {@link Link}, a proxy that can inject network faults.
 	 */
-	synchronized ReplicaProcess start(String classPath) {
+	synchronized ReplicaProcess start(EngineVersion engine) {
 		String name = "r" + this.replicas.size();
 		Link toBroker = new Link(TcpTap.noisy(this.broker.port(), this.packets), BROKER_SLOWNESS);
 		Link toApplication = this.application.newLink();
 		Link toInbox = (this.inbox != this.application) ? this.inbox.newLink() : toApplication;
-		List<String> arguments = new ArrayList<>(List.of("--setup=" + this.setup,
-				"--spring.application.name=" + Setup.APPLICATION,
-				"--spring.datasource.url=" + this.application.url(toApplication), "--server.port=0",
-				"--server.address=127.0.0.1", "--management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters",
-				"--management.endpoint.health.show-details=always",
-				"--management.endpoint.mqttdeadletters.show-values=always"));
-		keys(toBroker, toInbox, classPath).forEach((key) -> arguments.add("--gobridge.mqtt." + key));
+		ChildProcess process = MeterApplication.describe(this.setup)
+			.properties("member=" + name, "spring.datasource.url=" + this.application.url(toApplication))
+			.mqtt("preset=replicated", "store.path=" + this.logs.resolve(name))
+			.mqtt(keys(toBroker, toInbox, engine))
+			.fork(engine.jvm().log(this.logs.resolve(name + ".log")));
 		ReplicaProcess replica = new ReplicaProcess(name,
-				Map.of(Server.BROKER, toBroker, Server.DATABASE, toApplication, Server.INBOX, toInbox),
-				new Machine(this.logs.resolve(name), name, classPath, MeterApplication.class, arguments));
+				Map.of(Server.BROKER, toBroker, Server.DATABASE, toApplication, Server.INBOX, toInbox), process);
 		this.replicas.add(replica);
 		return replica;
 	}
 
-	private List<String> keys(Link toBroker, Link toInbox, String classPath) {
+	private List<String> keys(Link toBroker, Link toInbox, EngineVersion engine) {
 		List<String> keys = new ArrayList<>(List.of("jdbc.initialize-schema=always", "publish.outbox.store=jdbc"));
 		if (this.inbox != this.application) {
 			keys.add("jdbc.url=" + this.inbox.url(toInbox));
@@ -146,7 +143,7 @@ final class Cluster implements AutoCloseable {
 			keys.add(prefix + "cluster-id=broker");
 			// Only this build gets the broker type, since an earlier release may not know
 			// the value mosquitto.
-			if (classPath.equals(ClassPaths.BUILD)) {
+			if (engine == EngineVersion.BUILD) {
 				keys.add(prefix + "session.broker-type=mosquitto");
 			}
 			if (this.setup.provided()) {
@@ -166,7 +163,7 @@ final class Cluster implements AutoCloseable {
 				keys.add(route + "transaction-size=20");
 			}
 		}
-		if (this.setup.provided() && classPath.equals(ClassPaths.BUILD)) {
+		if (this.setup.provided() && engine == EngineVersion.BUILD) {
 			// Fewer than a route may have, so that its lanes wait for turns.
 			keys.add("max-busy-lanes=2");
 		}

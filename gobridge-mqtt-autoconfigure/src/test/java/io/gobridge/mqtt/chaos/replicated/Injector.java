@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.chaos.replicated;
 
+import io.gobridge.mqtt.application.replicas.EngineVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ final class Injector {
 
 	private final Cluster cluster;
 
-	private final String classPath;
+	private final EngineVersion engine;
 
 	private final Consumer<String> log;
 
@@ -71,10 +72,10 @@ final class Injector {
 
 	private final Queue<CompletableFuture<Void>> running = new ConcurrentLinkedQueue<>();
 
-	/** Creates an injector that starts replacement replicas with the given class path. */
-	Injector(Cluster cluster, String classPath, Consumer<String> log) {
+	/** Creates an injector that starts replacement replicas with the given engine. */
+	Injector(Cluster cluster, EngineVersion engine, Consumer<String> log) {
 		this.cluster = cluster;
-		this.classPath = classPath;
+		this.engine = engine;
 		this.log = log;
 	}
 
@@ -170,7 +171,7 @@ final class Injector {
 	private void kill(ReplicaProcess replica, double untilReplaced) {
 		replica.kill();
 		if (replica.claimReplacement()) {
-			later(untilReplaced, () -> this.cluster.start(this.classPath));
+			later(untilReplaced, () -> this.cluster.start(this.engine));
 		}
 	}
 
@@ -178,7 +179,7 @@ final class Injector {
 		if (!old.claimReplacement()) {
 			return false;
 		}
-		ReplicaProcess next = this.cluster.start(this.classPath);
+		ReplicaProcess next = this.cluster.start(this.engine);
 		Awaitility.await("the readiness of " + next.name)
 			.atMost(Duration.ofMinutes(3))
 			.dontCatchUncaughtExceptions()

@@ -1,10 +1,5 @@
 package io.gobridge.mqtt.chaos.replicated;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -17,6 +12,9 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ChildApplication;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -26,20 +24,19 @@ import io.gobridge.mqtt.topology.MqttTopologyManager;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -51,37 +48,44 @@ import org.springframework.transaction.annotation.Transactional;
  */
 @EnableAutoConfiguration(exclude = { TomcatReactiveWebServerAutoConfiguration.class,
 		TomcatReactiveManagementContextAutoConfiguration.class })
-class MeterApplication {
+class MeterApplication implements ChildApplication.Answers {
 
-	private static final PrintStream NEWS = System.out;
+	private Callers callers;
 
-	public static void main(String... arguments) throws IOException {
-		System.setOut(System.err);
-		Setup setup = Setup.parse(new SimpleCommandLinePropertySource(arguments).getProperty("setup"));
+	private Thread requests;
+
+	static TestApplication describe(Setup setup) {
 		List<Class<?>> routes = setup.handler().equals("batch") ? List.of(Batches.class, SecondBatches.class)
 				: List.of(Singles.class, SecondSingles.class);
 		List<Class<?>> sources = setup.provided() ? List.of(EditedRoutes.class) : routes.subList(0, setup.sessions());
-		ConfigurableApplicationContext context = new SpringApplicationBuilder(MeterApplication.class, Work.class)
+		return TestApplication.of(MeterApplication.class, Work.class, Watch.class)
 			.sources(sources.toArray(Class<?>[]::new))
-			.bannerMode(Banner.Mode.OFF)
-			.listeners(new Watch())
-			.run(arguments);
-		NEWS.println("port " + context.getEnvironment().getRequiredProperty("local.server.port"));
-		Callers callers = new Callers(context, NEWS);
-		Thread requests = daemon(callers::publishDurably);
-		daemon(callers::publishOrdinarily);
-		BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-		for (String order = orders.readLine(); order != null; order = orders.readLine()) {
-			if (order.equals("edit") || order.equals("guest")) {
-				EditedRoutes provider = context.getBean(EditedRoutes.class);
-				daemon(order.equals("edit") ? provider::editRoutes : provider::editGuest);
-				continue;
+			.web(WebApplicationType.SERVLET)
+			.properties("setup=" + setup, "spring.application.name=" + Setup.APPLICATION,
+					"management.endpoints.web.exposure.include=health,mqtt,mqttdeadletters",
+					"management.endpoint.health.show-details=always",
+					"management.endpoint.mqttdeadletters.show-values=always");
+	}
+
+	@EventListener
+	void startCallers(ApplicationReadyEvent event) {
+		ChildApplication.tell("port " + new RunningApplication(event.getApplicationContext()).port());
+		this.callers = new Callers(event.getApplicationContext());
+		this.requests = daemon(this.callers::publishDurably);
+		daemon(this.callers::publishOrdinarily);
+	}
+
+	@Override
+	public Object answer(RunningApplication application, String order) {
+		switch (order) {
+			case "edit" -> daemon(application.bean(EditedRoutes.class)::editRoutes);
+			case "guest" -> daemon(application.bean(EditedRoutes.class)::editGuest);
+			default -> {
+				this.callers.setPace(order);
+				LockSupport.unpark(this.requests);
 			}
-			callers.setPace(order);
-			LockSupport.unpark(requests);
 		}
-		// Standard input is closed, so the test has ended without stopping this process.
-		Runtime.getRuntime().halt(1);
+		return null;
 	}
 
 	private static Thread daemon(Runnable task) {
@@ -95,7 +99,7 @@ class MeterApplication {
 	 * Reports on standard output the replica's name, its readiness, each start of the
 	 * {@link Guest} session, and the loss counters.
 	 */
-	private static final class Watch implements ApplicationListener<ApplicationEvent> {
+	static final class Watch implements ApplicationListener<ApplicationEvent> {
 
 		private final Set<String> told = ConcurrentHashMap.newKeySet();
 
@@ -132,7 +136,7 @@ class MeterApplication {
 				this.losses.put(parts.losses(), session.name());
 				if (session.name().equals(Guest.NAME) && session != this.guest) {
 					this.guest = session;
-					NEWS.println("guest " + session.settings().keepAlive().toSeconds());
+					ChildApplication.tell("guest " + session.settings().keepAlive().toSeconds());
 				}
 			}
 			Map<String, Long> counts = new HashMap<>();
@@ -143,7 +147,7 @@ class MeterApplication {
 
 		private void tell(String line) {
 			if (this.told.add(line)) {
-				NEWS.println(line);
+				ChildApplication.tell(line);
 			}
 		}
 
@@ -185,7 +189,7 @@ class MeterApplication {
 			DurablePublish publish = store("default", 0, 0, "out/" + this.process);
 			publish.stored().whenComplete((none, failure) -> {
 				if (failure != null) {
-					NEWS.println("unstored");
+					ChildApplication.tell("unstored");
 				}
 			});
 			return publish;
@@ -203,7 +207,7 @@ class MeterApplication {
 					? this.beans.getBean(MqttTopologyManager.class).template(session)
 					: this.beans.getBean(SessionEngines.class).get(session).template();
 			DurablePublish publish = template.publishDurably(topic, token);
-			publish.published().thenRun(() -> NEWS.println("published " + token));
+			publish.published().thenRun(() -> ChildApplication.tell("published " + token));
 			return publish;
 		}
 

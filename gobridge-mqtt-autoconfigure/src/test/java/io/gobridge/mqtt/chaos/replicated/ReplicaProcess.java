@@ -11,11 +11,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.gobridge.mqtt.application.replicas.Machine;
 import io.gobridge.mqtt.application.replicas.Operator;
 import io.gobridge.mqtt.chaos.replicated.History.Publish;
 import io.gobridge.mqtt.chaos.replicated.History.Span;
 import io.gobridge.mqtt.chaos.replicated.Step.Server;
+import io.gobridge.mqtt.harness.ChildProcess;
 import org.awaitility.Awaitility;
 
 /**
@@ -28,7 +28,7 @@ final class ReplicaProcess implements AutoCloseable {
 
 	final Map<Server, Link> links;
 
-	private final Machine machine;
+	private final ChildProcess process;
 
 	private final Set<String> published = ConcurrentHashMap.newKeySet();
 
@@ -59,10 +59,10 @@ final class ReplicaProcess implements AutoCloseable {
 
 	private int freezes;
 
-	ReplicaProcess(String name, Map<Server, Link> links, Machine machine) {
+	ReplicaProcess(String name, Map<Server, Link> links, ChildProcess process) {
 		this.name = name;
 		this.links = links;
-		this.machine = machine;
+		this.process = process;
 		new Thread(this::listen, name).start();
 	}
 
@@ -100,7 +100,7 @@ final class ReplicaProcess implements AutoCloseable {
 
 	private String nextLine() {
 		try {
-			return this.machine.process().line();
+			return this.process.line();
 		}
 		catch (UncheckedIOException ex) {
 			// The process has ended, and its output was closed.
@@ -117,7 +117,7 @@ final class ReplicaProcess implements AutoCloseable {
 	}
 
 	boolean isAlive() {
-		return this.machine.isAlive();
+		return this.process.isAlive();
 	}
 
 	/**
@@ -166,18 +166,18 @@ final class ReplicaProcess implements AutoCloseable {
 	 */
 	synchronized void order(String order) {
 		if (!wasEnded()) {
-			this.machine.process().say(order);
+			this.process.say(order);
 		}
 	}
 
 	synchronized void freeze(boolean begins) {
 		this.freezes += begins ? 1 : -1;
-		signal((this.freezes > 0) ? this.machine::freeze : this.machine::wake);
+		signal((this.freezes > 0) ? this.process::freeze : this.process::wake);
 	}
 
 	synchronized void terminate() {
 		this.endedAt = Math.min(this.endedAt, System.currentTimeMillis());
-		signal(this.machine::terminate);
+		signal(this.process::terminate);
 	}
 
 	private void signal(Runnable signal) {
@@ -195,7 +195,7 @@ final class ReplicaProcess implements AutoCloseable {
 
 	synchronized void kill() {
 		this.endedAt = Math.min(this.endedAt, System.currentTimeMillis());
-		this.machine.close();
+		this.process.close();
 	}
 
 	void wasHindered(Span time) {
@@ -206,7 +206,7 @@ final class ReplicaProcess implements AutoCloseable {
 		return new History.Replica(this.name, this.holder, new Span(this.readyAt, this.endedAt),
 				List.copyOf(this.hindered), List.copyOf(this.guestStarts), Set.copyOf(this.published),
 				this.unstored.get(), List.copyOf(this.losses),
-				this.machine.log()
+				this.process.log()
 					.stream()
 					.filter((line) -> line.contains(" WARN ") || line.contains(" ERROR "))
 					.toList(),

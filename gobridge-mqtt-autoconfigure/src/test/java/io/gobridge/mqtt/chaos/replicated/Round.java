@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.replicas.ClassPaths;
+import io.gobridge.mqtt.application.replicas.EngineVersion;
 import io.gobridge.mqtt.application.replicas.Operator;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.chaos.Traffic;
@@ -46,9 +46,9 @@ public final class Round {
 
 	private final Schedule schedule;
 
-	private String firstClassPath = ClassPaths.BUILD;
+	private EngineVersion firstEngine = EngineVersion.BUILD;
 
-	private String laterClassPath = ClassPaths.BUILD;
+	private EngineVersion laterEngine = EngineVersion.BUILD;
 
 	private Path logs;
 
@@ -76,10 +76,10 @@ public final class Round {
 		return new Round("schedule", Schedule.parse(line));
 	}
 
-	/** Sets the class paths of the first replicas, and of those that replace them. */
-	public Round running(String first, String later) {
-		this.firstClassPath = first;
-		this.laterClassPath = later;
+	/** Sets the engines of the first replicas, and of those that replace them. */
+	public Round running(EngineVersion first, EngineVersion later) {
+		this.firstEngine = first;
+		this.laterEngine = later;
 		return this;
 	}
 
@@ -122,13 +122,13 @@ public final class Round {
 		try (Cluster cluster = new Cluster(this.schedule, this.logs);
 				Traffic traffic = new Traffic(cluster.broker.port(), Setup.RATE, Setup.DEVICES, setup::topic,
 						Setup::qos)) {
-			IntStream.range(0, setup.replicas()).forEach((index) -> cluster.start(this.firstClassPath));
+			IntStream.range(0, setup.replicas()).forEach((index) -> cluster.start(this.firstEngine));
 			require(RECOVERY.multipliedBy(2), () -> healthProblems(cluster));
 			require(RECOVERY, () -> cluster.serving().stream().anyMatch(cluster::leads) ? List.of()
 					: List.of("the lease names no replica"));
 			traffic.resume();
 			require(RECOVERY, () -> silentDevices(cluster, setup.configuredSessions(), 0));
-			Injector injector = new Injector(cluster, this.laterClassPath, this::log);
+			Injector injector = new Injector(cluster, this.laterEngine, this::log);
 			injector.run(this.schedule.steps());
 			log("the faults have ended");
 			this.unsentAtStops = injector.unsentAtStops;

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Replicas in this JVM that share a database, and store each reading in it. */
-final class Site implements AutoCloseable {
+final class FleetReadings implements AutoCloseable {
 
 	final JdbcTemplate sql;
 
@@ -25,7 +25,7 @@ final class Site implements AutoCloseable {
 
 	private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-	Site(DataSource database, Path directory) {
+	FleetReadings(DataSource database, Path directory) {
 		this.database = database;
 		this.directory = directory;
 		this.sql = new JdbcTemplate(database);
@@ -37,20 +37,21 @@ final class Site implements AutoCloseable {
 		return resource;
 	}
 
-	Replica replica(String url, String... keys) {
+	FleetReplica replica(String url, String... keys) {
 		return replica(url, new DatabaseLink(this.database), keys);
 	}
 
-	Replica replica(String url, DatabaseLink link, String... keys) {
-		return open(new Replica(url, link, this.directory.resolve(UUID.randomUUID().toString()), new Rows(), keys));
+	FleetReplica replica(String url, DatabaseLink link, String... keys) {
+		return open(
+				new FleetReplica(url, link, this.directory.resolve(UUID.randomUUID().toString()), new Rows(), keys));
 	}
 
 	/**
 	 * Starts an instance in this JVM on the shared store directory. The caller passes
 	 * {@code preset=resilient}.
 	 */
-	Replica resilient(String url, String... keys) {
-		return open(new Replica(url, new DatabaseLink(this.database), this.directory, new Rows(), keys));
+	FleetReplica resilient(String url, String... keys) {
+		return open(new FleetReplica(url, new DatabaseLink(this.database), this.directory, new Rows(), keys));
 	}
 
 	void awaitReadings(int count) {
@@ -86,7 +87,7 @@ final class Site implements AutoCloseable {
 
 		@Override
 		public boolean add(String reading) {
-			return Site.this.sql.update("INSERT INTO READING VALUES (?)", reading) == 1;
+			return FleetReadings.this.sql.update("INSERT INTO READING VALUES (?)", reading) == 1;
 		}
 
 		@Override

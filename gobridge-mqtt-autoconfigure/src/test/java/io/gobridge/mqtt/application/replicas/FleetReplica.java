@@ -4,34 +4,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
 import io.gobridge.mqtt.application.SessionAwait;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
-import io.gobridge.mqtt.engine.SessionEngines;
-import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.harness.RunningApplication;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
-import org.springframework.boot.availability.ApplicationAvailability;
-import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.support.GenericApplicationContext;
 
 import static org.awaitility.Awaitility.await;
 
@@ -39,14 +27,13 @@ import static org.awaitility.Awaitility.await;
  * An application in this JVM, by default with {@code preset=replicated}. With that
  * preset, it must not need its store directory.
  */
-final class Replica implements AutoCloseable {
+final class FleetReplica extends RunningApplication {
 
 	final DatabaseLink link;
 
 	final Readings readings;
 
-	final ConfigurableApplicationContext context;
-
+	/** The default session, which can still be read after a stop. */
 	final MqttSession session;
 
 	/**
@@ -54,31 +41,22 @@ final class Replica implements AutoCloseable {
 	 * @param handled collects the handled readings, and may be shared by several replicas
 	 * @param keys further properties, without the prefix {@code gobridge.mqtt.}
 	 */
-	Replica(String broker, DatabaseLink link, Path directory, List<String> handled, String... keys) {
+	FleetReplica(String broker, DatabaseLink link, Path directory, List<String> handled, String... keys) {
+		super(describe(handled).bean(DataSource.class, link)
+			.mqtt("url=" + broker, "store.path=" + directory)
+			.mqtt(keys)
+			.start()
+			.context());
 		this.link = link;
-		this.readings = new Readings(handled);
-		this.context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-			.bannerMode(Banner.Mode.OFF)
-			.registerShutdownHook(false)
-			.initializers((GenericApplicationContext beans) -> {
-				beans.registerBean(DataSource.class, () -> link);
-				beans.registerBean(Readings.class, () -> this.readings);
-			})
-			.properties("gobridge.mqtt.preset=replicated", "gobridge.mqtt.url=" + broker,
-					"spring.application.name=fleet", "gobridge.mqtt.keep-jvm-alive=never")
-			.run(Stream.concat(Stream.of("store.path=" + directory), Stream.of(keys))
-				.map((key) -> "--gobridge.mqtt." + key)
-				.toArray(String[]::new));
-		this.session = this.context.getBean(MqttSession.class);
+		this.readings = bean(Readings.class);
+		this.session = bean(MqttSession.class);
 	}
 
-	MqttTemplate template() {
-		return this.context.getBean(MqttTemplate.class);
-	}
-
-	boolean isReady() {
-		return this.context.getBean(ApplicationAvailability.class)
-			.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
+	static TestApplication describe(List<String> handled) {
+		return TestApplication.of(Application.class)
+			.bean(Readings.class, new Readings(handled))
+			.properties("spring.application.name=fleet")
+			.mqtt("preset=replicated", "keep-jvm-alive=never");
 	}
 
 	/**
@@ -89,29 +67,14 @@ final class Replica implements AutoCloseable {
 		await().until(() -> !isReady());
 	}
 
-	Health health() {
-		return new MqttSessionHealthIndicator(this.context.getBean(SessionEngines.class).parts().get(0),
-				SessionClock.SYSTEM)
-			.health();
-	}
-
-	List<Degradation.Reason> problems() {
-		return this.session.snapshot().degradations().stream().map(Degradation::reason).toList();
-	}
-
-	Replica awaitLeading() {
+	FleetReplica awaitLeading() {
 		SessionAwait.awaitActive(this.session);
 		return this;
 	}
 
-	Replica awaitStandby() {
+	FleetReplica awaitStandby() {
 		await().until(() -> this.session.state() == SessionState.STANDBY);
 		return this;
-	}
-
-	@Override
-	public void close() {
-		this.context.close();
 	}
 
 	@Configuration(proxyBeanMethods = false)
