@@ -28,7 +28,7 @@ final class EventSize {
 		return Awaitility.await(what)
 			.atMost(Duration.ofMinutes(of(3, 10)))
 			.pollDelay(Duration.ZERO)
-			.pollInterval(Duration.ofMillis(200))
+			.pollInterval(Duration.ofMillis(100))
 			.dontCatchUncaughtExceptions();
 	}
 

@@ -75,7 +75,7 @@ final class Metering implements AutoCloseable {
 	}
 
 	private Metering(String name, TestBroker broker, PostgreSql database) {
-		this(name, broker, database, (table) -> ReadingTable.create(new JdbcTemplate(database.dataSource()), table));
+		this(name, broker, database, (table) -> ReadingTable.create(new PollingTemplate(database.dataSource()), table));
 		connectDirectly();
 	}
 
@@ -264,6 +264,11 @@ final class Metering implements AutoCloseable {
 	public void close() {
 		this.processes.keySet().forEach(ChildProcess::close);
 		Stream.of(this.database, this.store).filter(Objects::nonNull).forEach(PostgreSql::close);
+		for (ReadingTable table : List.of(this.plain, this.deduplicated)) {
+			if (table.jdbc() instanceof PollingTemplate polling) {
+				polling.disconnect();
+			}
+		}
 		this.broker.close();
 	}
 

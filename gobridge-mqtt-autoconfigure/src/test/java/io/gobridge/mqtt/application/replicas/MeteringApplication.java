@@ -30,8 +30,9 @@ class MeteringApplication implements ChildApplication.Answers {
 		return switch (words[0]) {
 			case "mark" -> application.bean(Routes.class).mark;
 			case "query" -> application.bean(Routes.class).query();
-			case "pause" -> parts.pauses().pausePersistently(parts.registry().find(words[1])).join();
-			case "resume" -> parts.pauses().resume(words[1]).join();
+			case "pause" ->
+				parts.pauses().pausePersistently(parts.registry().find(words[1])).thenApply((none) -> true).join();
+			case "resume" -> parts.pauses().resume(words[1]).thenApply((none) -> true).join();
 			case "state" -> parts.registry().find(words[1]).state();
 			case "losses" -> parts.losses()
 				.all()

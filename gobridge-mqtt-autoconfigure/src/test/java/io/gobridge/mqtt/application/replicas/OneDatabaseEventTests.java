@@ -50,7 +50,7 @@ class OneDatabaseEventTests {
 	@BeforeAll
 	static void start() {
 		service = new Metering("one-database", MosquittoBroker.run());
-		link = TcpTap.to(Metering.port(service.database));
+		link = TcpTap.unrecorded(Metering.port(service.database));
 	}
 
 	@AfterAll

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -15,13 +14,11 @@ import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.SessionState;
+import reactor.core.publisher.Mono;
 
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.tomcat.autoconfigure.actuate.web.server.TomcatReactiveManagementContextAutoConfiguration;
-import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
@@ -30,10 +27,10 @@ import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
-import org.springframework.security.core.userdetails.MapReactiveUserDetailsService;
+import org.springframework.security.core.userdetails.ReactiveUserDetailsService;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetails;
-import org.springframework.security.provisioning.InMemoryUserDetailsManager;
+import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.web.SecurityFilterChain;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 
@@ -72,7 +69,9 @@ final class OperatedReplica extends RunningApplication {
 	static TestApplication describe(String broker) {
 		TestApplication application = (broker != null) ? TestApplication.of(Routes.class).mqtt("url=" + broker)
 				: TestApplication.of(OperatedSitesFixture.Sites.class);
-		return application.sources(Application.class, Election.class, ServletLogin.class, ReactiveLogin.class)
+		return application
+			.sources(ActuatorConfiguration.class, Application.class, Election.class, ServletLogin.class,
+					ReactiveLogin.class)
 			.web(WebApplicationType.SERVLET)
 			.properties("gobridge.mqtt.preset=replicated", "spring.application.name=fleet", "server.shutdown=immediate",
 					"gobridge.mqtt.keep-jvm-alive=never", "gobridge.mqtt.route.retry.max-retries=0",
@@ -97,18 +96,18 @@ final class OperatedReplica extends RunningApplication {
 		super.close();
 	}
 
-	private static UserDetails[] users() {
-		return Stream.of("operator", "viewer")
-			.map((name) -> User.withUsername(name)
-				.password("{noop}" + Operator.PASSWORD)
-				.roles(name.toUpperCase(Locale.ROOT))
-				.build())
-			.toArray(UserDetails[]::new);
+	/**
+	 * Spring's in-memory stores would upgrade the password to bcrypt, which slows down
+	 * every request.
+	 */
+	private static UserDetails user(String name) {
+		return User.withUsername(name)
+			.password("{noop}" + Operator.PASSWORD)
+			.roles(name.toUpperCase(Locale.ROOT))
+			.build();
 	}
 
 	@Configuration(proxyBeanMethods = false)
-	@EnableAutoConfiguration(exclude = { TomcatReactiveWebServerAutoConfiguration.class,
-			TomcatReactiveManagementContextAutoConfiguration.class })
 	static class Application {
 
 		@Bean
@@ -146,8 +145,8 @@ final class OperatedReplica extends RunningApplication {
 		}
 
 		@Bean
-		InMemoryUserDetailsManager accounts() {
-			return new InMemoryUserDetailsManager(users());
+		UserDetailsService accounts() {
+			return OperatedReplica::user;
 		}
 
 	}
@@ -164,8 +163,8 @@ final class OperatedReplica extends RunningApplication {
 		}
 
 		@Bean
-		MapReactiveUserDetailsService accounts() {
-			return new MapReactiveUserDetailsService(users());
+		ReactiveUserDetailsService accounts() {
+			return (name) -> Mono.just(user(name));
 		}
 
 	}

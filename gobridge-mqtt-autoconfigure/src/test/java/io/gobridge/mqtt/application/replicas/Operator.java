@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.application.replicas;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,6 +29,8 @@ public record Operator(int port, String user) {
 
 	static final String LETTERS = "mqttdeadletters";
 
+	private static final Duration POLL = Duration.ofMillis(50);
+
 	private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
 	public Answer get(String path) {
@@ -51,7 +54,7 @@ public record Operator(int port, String user) {
 	 * leader's view of the default session.
 	 */
 	JsonNode awaitLeader() {
-		return await("the leader's view")
+		return await("the leader's view").pollInterval(POLL)
 			.until(() -> get("mqtt/default?view=leader"),
 					(answer) -> answer.status() == 200
 							&& answer.json().path("state").asString().matches("ACTIVE|DEGRADED"))
@@ -60,7 +63,7 @@ public record Operator(int port, String user) {
 
 	/** Waits until this many dead letters are stored, and returns their first page. */
 	JsonNode awaitDeadLetters(int count) {
-		return await(count + " dead letters")
+		return await(count + " dead letters").pollInterval(POLL)
 			.until(() -> get(LETTERS).json(), (page) -> page.path("stored").asInt(-1) == count)
 			.path("deadLetters");
 	}

@@ -1,7 +1,10 @@
 package io.gobridge.mqtt.application.replicas;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
@@ -20,7 +23,7 @@ import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -28,6 +31,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -38,19 +42,28 @@ import static org.awaitility.Awaitility.await;
 @Tag("promise")
 class ReleasedReplicaTests {
 
-	private final Routes routes = new Routes();
+	private static final List<String> RELEASES = List.of("c43941ba", "2658347e", "5448114b", "1113f8de", "36cca5e2");
 
+	/** The releases run side by side, since each takeover waits for a lease to expire. */
 	@ParameterizedTest
-	@CsvSource({ "c43941ba, H2", "c43941ba, POSTGRESQL", "c43941ba, MARIADB", "2658347e, H2", "2658347e, POSTGRESQL",
-			"2658347e, MARIADB", "5448114b, H2", "5448114b, POSTGRESQL", "5448114b, MARIADB", "1113f8de, H2",
-			"1113f8de, POSTGRESQL", "1113f8de, MARIADB", "36cca5e2, H2", "36cca5e2, POSTGRESQL", "36cca5e2, MARIADB" })
-	void leaseBacklogAndPauseAreTakenOver(String release, DatabaseKind kind) {
-		DataSource database = kind.createAsOf(release);
+	@EnumSource
+	void leaseBacklogAndPauseAreTakenOver(DatabaseKind kind) {
+		Map<String, CompletableFuture<Void>> takeovers = new LinkedHashMap<>();
+		for (String release : RELEASES) {
+			DataSource database = kind.createAsOf(release);
+			takeovers.put(release, CompletableFuture.runAsync(() -> takeOver(release, kind, database),
+					(task) -> new Thread(task, release).start()));
+		}
+		assertSoftly((softly) -> takeovers.forEach(
+				(release, takeover) -> softly.assertThatCode(takeover::join).as(release).doesNotThrowAnyException()));
+	}
+
+	private void takeOver(String release, DatabaseKind kind, DataSource database) {
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/replica")).execute(database);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			TestApplication.runner(MqttJdbcAutoConfiguration.class)
 				.withBean(DataSource.class, () -> database)
-				.withBean(Routes.class, () -> this.routes)
+				.withBean(Routes.class, Routes::new)
 				.withPropertyValues("spring.application.name=Zähler 1", "gobridge.mqtt.client-id=meters",
 						"gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.preset=replicated",
 						"gobridge.mqtt.jdbc.initialize-schema=never")
@@ -64,20 +77,20 @@ class ReleasedReplicaTests {
 	}
 
 	private void assertContinues(ApplicationContext context) {
-		awaitHandled("first at QoS 0", "second at QoS 1");
+		awaitHandled(context, "first at QoS 0", "second at QoS 1");
 		assertThat(context.getBean(MqttRouteRegistry.class).routes())
 			.extracting(MqttRouteSnapshot::id, MqttRouteSnapshot::state)
 			.contains(tuple("alarms", RouteState.PAUSED));
 		SessionEngine engine = context.getBean(SessionEngines.class).get("default");
 		engine.parts().pauses().resume("alarms").join();
-		awaitHandled("first at QoS 0", "second at QoS 1", "alarm at QoS 1");
+		awaitHandled(context, "first at QoS 0", "second at QoS 1", "alarm at QoS 1");
 		assertThat(engine.degradations().current()).extracting(Degradation::reason)
 			.doesNotContain(Degradation.Reason.INBOX_DAMAGED, Degradation.Reason.INBOX_STRANDED);
 	}
 
-	private void awaitHandled(String... messages) {
+	private void awaitHandled(ApplicationContext context, String... messages) {
 		await().atMost(Duration.ofMinutes(1))
-			.untilAsserted(() -> assertThat(this.routes.handled).containsExactly(messages));
+			.untilAsserted(() -> assertThat(context.getBean(Routes.class).handled).containsExactly(messages));
 	}
 
 	static class Routes {

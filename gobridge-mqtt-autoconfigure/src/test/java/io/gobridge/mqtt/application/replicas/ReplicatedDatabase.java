@@ -11,7 +11,7 @@ abstract class ReplicatedDatabase implements AutoCloseable {
 	final TcpTap link;
 
 	ReplicatedDatabase(int port) {
-		this.link = TcpTap.to(port);
+		this.link = TcpTap.unrecorded(port);
 	}
 
 	/** Returns the JDBC URL for applications, which leads through {@code link}. */

@@ -19,6 +19,8 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 
 	private final DelegatingDataSource current;
 
+	private final PollingTemplate jdbc;
+
 	private PostgreSql primary;
 
 	private PostgreSql standby;
@@ -34,6 +36,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 		this.primary = primary;
 		this.servers.add(primary);
 		this.current = new DelegatingDataSource(primary.dataSource());
+		this.jdbc = new PollingTemplate(this.current);
 	}
 
 	@Override
@@ -43,7 +46,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 
 	@Override
 	ReadingTable createTable(String name) {
-		return ReadingTable.create(new JdbcTemplate(this.current), name);
+		return ReadingTable.create(this.jdbc, name);
 	}
 
 	public PostgreSql primary() {
@@ -60,7 +63,7 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 	 */
 	public PostgreSql catchUp() {
 		if (this.standby == null) {
-			this.relay = TcpTap.to(Metering.port(this.primary));
+			this.relay = TcpTap.unrecorded(Metering.port(this.primary));
 			this.standby = PostgreSql.startStandby(this.relay.port());
 			this.servers.add(this.standby);
 		}
@@ -83,10 +86,9 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 	 * replica polls more often than the leader renews, so it sees some of them.
 	 */
 	public void awaitLeaseRenewals() {
-		JdbcTemplate jdbc = new JdbcTemplate(this.current);
 		String beat = "SELECT BEAT FROM GOBRIDGE_SESSION_LEASE";
-		long before = jdbc.queryForObject(beat, Long.class);
-		Awaitility.await().until(() -> jdbc.queryForObject(beat, Long.class) >= before + 8);
+		long before = this.jdbc.queryForObject(beat, Long.class);
+		Awaitility.await().until(() -> this.jdbc.queryForObject(beat, Long.class) >= before + 8);
 	}
 
 	void holdReplication() {
@@ -113,12 +115,14 @@ public final class StreamingPostgreSql extends ReplicatedDatabase {
 		this.primary = this.standby;
 		this.standby = null;
 		this.current.setTargetDataSource(this.primary.dataSource());
+		this.jdbc.disconnect();
 		this.link.redirect(Metering.port(this.primary));
 	}
 
 	@Override
 	public void close() {
 		super.close();
+		this.jdbc.disconnect();
 		if (this.relay != null) {
 			this.relay.close();
 		}
