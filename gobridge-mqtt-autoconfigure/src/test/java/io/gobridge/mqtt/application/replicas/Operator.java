@@ -63,9 +63,10 @@ public record Operator(int port, String user) {
 
 	/** Waits until this many dead letters are stored, and returns their first page. */
 	JsonNode awaitDeadLetters(int count) {
-		return await(count + " dead letters").pollInterval(POLL)
-			.until(() -> get(LETTERS).json(), (page) -> page.path("stored").asInt(-1) == count)
-			.path("deadLetters");
+		await(count + " dead letters").pollInterval(POLL)
+			.until(() -> get(LETTERS).json().path("stored").asInt(-1) == count);
+		// That answer may have listed the dead letters before it counted them.
+		return get(LETTERS).json().path("deadLetters");
 	}
 
 	<T> HttpResponse<T> send(String method, String path, String json, BodyHandler<T> body) {
