@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.application.Engines;
+import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreOwner;
-import io.gobridge.mqtt.broker.Ports;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -194,7 +194,7 @@ class SessionEngineTests implements Turn {
 	}
 
 	private static SessionEngine engine() {
-		return Engines.create("mqtt://127.0.0.1:" + Ports.free(), "test", UnaryOperator.identity()).engine();
+		return TestEngine.create("mqtt://127.0.0.1:" + Ports.free(), "test", UnaryOperator.identity()).engine();
 	}
 
 	private Stream<SessionEngine> both() {

@@ -15,8 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Engines;
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.BrokerMatrix;
 import io.gobridge.mqtt.broker.Difference;
@@ -28,6 +26,7 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.ConnAck;
@@ -119,7 +118,7 @@ class BrokerContractTests {
 				received.add(text(delivery.payload()));
 			})
 			.build();
-		try (Engines engine = create("once-" + qos, UnaryOperator.identity(), route)) {
+		try (TestEngine engine = create("once-" + qos, UnaryOperator.identity(), route)) {
 			engine.start();
 			await().until(() -> engine.session().state().compareTo(SessionState.ACTIVE) >= 0);
 			differs(Difference.GRANTS_QOS_1, engine.session().state() == SessionState.DEGRADED);
@@ -138,7 +137,7 @@ class BrokerContractTests {
 	void overlappingRoutesHandleNoCopyForEachOther() {
 		List<String> exact = new CopyOnWriteArrayList<>();
 		List<String> wild = new CopyOnWriteArrayList<>();
-		try (Engines engine = engine("overlap", collect("overlap/1", exact), collect("overlap/+", wild))) {
+		try (TestEngine engine = engine("overlap", collect("overlap/1", exact), collect("overlap/+", wild))) {
 			List<String> sent = numbers(20);
 			sent.forEach((text) -> this.peer.publish("overlap/1", 1, text));
 			this.peer.publish("overlap/2", 1, "end");
@@ -161,7 +160,8 @@ class BrokerContractTests {
 	void aTopicWithDotsReachesItsRoute() {
 		assumeTrue(!this.kind.has(Difference.REFUSES_DOTS), () -> this.kind + " refuses such a topic");
 		List<String> topics = new CopyOnWriteArrayList<>();
-		try (Engines engine = engine("dots", route("spBv1.0/+/v2.1/#", (delivery) -> topics.add(delivery.topic())))) {
+		try (TestEngine engine = engine("dots",
+				route("spBv1.0/+/v2.1/#", (delivery) -> topics.add(delivery.topic())))) {
 			this.peer.publish("spBv1.0/g/v2.1/node", 1, "x");
 			await().until(() -> !topics.isEmpty());
 			awaitSettled(engine);
@@ -177,7 +177,7 @@ class BrokerContractTests {
 				() -> this.kind + " refuses none of it");
 		List<String> received = new CopyOnWriteArrayList<>();
 		this.peer.subscribe("refusal/out", 1);
-		try (Engines engine = create("refusal", UnaryOperator.identity(), collect("refusal/v1.0", received),
+		try (TestEngine engine = create("refusal", UnaryOperator.identity(), collect("refusal/v1.0", received),
 				collect("refusal/a b", received), collect("refusal/in", received))) {
 			engine.start();
 			await().untilAsserted(() -> assertThat(engine.engine().reconciler().snapshot().problems()).hasSize(2));
@@ -199,7 +199,7 @@ class BrokerContractTests {
 	void aRouteForEverythingGetsNoTopicsOfTheBroker(@TempDir Path folder) {
 		assumeTrue(this.kind.has(Difference.LEAKS_DOLLAR_TOPICS), () -> this.kind + " sends none");
 		List<String> topics = new CopyOnWriteArrayList<>();
-		try (Installation engine = Installation.version(this.tap.url(), "all", folder)
+		try (TestEngine engine = TestEngine.version(this.tap.url(), "all", folder)
 			.protocol(protocol())
 			.routes(route("#", (delivery) -> topics.add(delivery.topic())))
 			.build()
@@ -218,7 +218,7 @@ class BrokerContractTests {
 		assumeTrue(mqtt5(), "Over MQTT 3.1.1 nothing tells that the broker rewrites topics");
 		List<String> dotted = new CopyOnWriteArrayList<>();
 		List<String> wide = new CopyOnWriteArrayList<>();
-		try (Engines engine = engine("both", collect("both/v1.0/#", dotted), collect("both/#", wide))) {
+		try (TestEngine engine = engine("both", collect("both/v1.0/#", dotted), collect("both/#", wide))) {
 			for (String text : numbers(2)) {
 				this.peer.publish("both/v1.0/x", 1, text);
 				await().until(() -> wide.contains(text) && dotted.contains(text));
@@ -234,7 +234,7 @@ class BrokerContractTests {
 		List<String> one = new CopyOnWriteArrayList<>();
 		List<String> other = new CopyOnWriteArrayList<>();
 		if (this.kind.has(Difference.NO_SHARED_SUBSCRIPTIONS)) {
-			try (Engines engine = create("member", UnaryOperator.identity(), member(one), collect("alone", other))) {
+			try (TestEngine engine = create("member", UnaryOperator.identity(), member(one), collect("alone", other))) {
 				engine.start();
 				await().until(() -> engine.session().state() == SessionState.DEGRADED);
 				assertThat(engine.engine().reconciler().snapshot().problems()).singleElement()
@@ -245,7 +245,8 @@ class BrokerContractTests {
 			}
 			return;
 		}
-		try (Engines first = engine("member-1", member(one)); Engines second = engine("member-2", member(other))) {
+		try (TestEngine first = engine("member-1", member(one));
+				TestEngine second = engine("member-2", member(other))) {
 			List<String> sent = numbers(100);
 			sent.forEach((text) -> this.peer.publish("shared/" + text, 1, text));
 			await().until(() -> one.size() + other.size() >= sent.size());
@@ -263,8 +264,8 @@ class BrokerContractTests {
 		assumeTrue(mqtt5() && !this.kind.has(Difference.NO_SHARED_SUBSCRIPTIONS), "It has no shared filters");
 		List<String> one = new CopyOnWriteArrayList<>();
 		List<String> other = new CopyOnWriteArrayList<>();
-		try (Engines first = engine("spread-1", member("spread", one));
-				Engines second = engine("spread-2", member("spread", other))) {
+		try (TestEngine first = engine("spread-1", member("spread", one));
+				TestEngine second = engine("spread-2", member("spread", other))) {
 			List<String> sent = numbers(200);
 			sent.forEach((text) -> this.peer.publish("spread/device", 1, text));
 			await().until(() -> one.size() + other.size() >= sent.size());
@@ -277,7 +278,7 @@ class BrokerContractTests {
 	@Test
 	void caseB01AndB03WhatWasQueuedWhileTheApplicationWasAwayArrives() {
 		CountDownLatch never = new CountDownLatch(1);
-		try (Engines first = engine("away", (builder) -> builder.drainTimeout(Duration.ofMillis(100)),
+		try (TestEngine first = engine("away", (builder) -> builder.drainTimeout(Duration.ofMillis(100)),
 				route("away/#", (delivery) -> never.await()))) {
 			publish("away/x", 0, 100);
 			awaitMarker(first);
@@ -289,7 +290,7 @@ class BrokerContractTests {
 		publish("away/x", 100, 300);
 		List<String> received = new CopyOnWriteArrayList<>();
 		CountDownLatch release = new CountDownLatch(1);
-		try (Engines engine = engine("away", (builder) -> builder.receiveMaximum(20), route("away/#", (delivery) -> {
+		try (TestEngine engine = engine("away", (builder) -> builder.receiveMaximum(20), route("away/#", (delivery) -> {
 			release.await();
 			received.add(text(delivery.payload()));
 		}))) {
@@ -311,7 +312,7 @@ class BrokerContractTests {
 	}
 
 	/** The answer comes behind whatever the broker was willing to send before. */
-	private static void awaitMarker(Engines engine) {
+	private static void awaitMarker(TestEngine engine) {
 		engine.template().publish("marker", "marker", PublishOptions.builder().qos(1).build()).join();
 	}
 
@@ -328,7 +329,7 @@ class BrokerContractTests {
 			release.await();
 		});
 		// The handler does not end, so that a reconnect waits as long as it may.
-		try (Engines engine = engine("again-" + qos, (builder) -> builder.drainTimeout(Duration.ofMillis(300)),
+		try (TestEngine engine = engine("again-" + qos, (builder) -> builder.drainTimeout(Duration.ofMillis(300)),
 				route)) {
 			numbers(5).forEach((text) -> this.peer.publish(topic, Math.min(qos, highestQos()), text));
 			await().until(() -> received.size() == 1);
@@ -357,7 +358,7 @@ class BrokerContractTests {
 	void aRetainedMessageComesWithASubscription() {
 		List<String> received = new CopyOnWriteArrayList<>();
 		this.peer.publishRetained("retained/x", 1, "old");
-		try (Engines engine = engine("retained", route("retained/#",
+		try (TestEngine engine = engine("retained", route("retained/#",
 				(delivery) -> received.add(text(delivery.payload()) + (delivery.retained() ? " (retained)" : ""))))) {
 			if (!this.kind.has(Difference.NO_RETAINED_FOR_WILDCARDS)) {
 				// A broker may look for it only after the SUBACK.
@@ -404,11 +405,11 @@ class BrokerContractTests {
 		}
 	}
 
-	private void breakConnection(@Nullable Long delay, Consumer<Engines> then) {
+	private void breakConnection(@Nullable Long delay, Consumer<TestEngine> then) {
 		ConnectRequest.Will will = new ConnectRequest.Will("will/x", "gone".getBytes(StandardCharsets.UTF_8), 1, false,
 				delay);
 		try (TcpTap wire = TcpTap.to(this.broker.port());
-				Engines engine = Engines.create(wire.url(), "will", (builder) -> protocol(builder).will(will))) {
+				TestEngine engine = TestEngine.create(wire.url(), "will", (builder) -> protocol(builder).will(will))) {
 			engine.start();
 			engine.awaitActive();
 			if (delay != null) {
@@ -422,7 +423,7 @@ class BrokerContractTests {
 
 	@Test
 	void whatIsAnnouncedIsRespected() {
-		try (Engines engine = engine("limits")) {
+		try (TestEngine engine = engine("limits")) {
 			ConnAck ack = engine.session().snapshot().connAck();
 			assertThat(ack).isNotNull();
 			Long largest = ack.maximumPacketSize();
@@ -443,7 +444,7 @@ class BrokerContractTests {
 	void publishesAtEveryQosAlsoFromAHandlerThatWaits() {
 		this.peer.subscribe("out/#", highestQos());
 		@SuppressWarnings("resource")
-		Engines[] engine = new Engines[1];
+		TestEngine[] engine = new TestEngine[1];
 		MqttRouteDefinition route = MqttRouteDefinition.builder("relay").topic("in/#").handler((delivery) -> {
 			for (int qos = 0; qos <= 2; qos++) {
 				engine[0].template()
@@ -469,7 +470,7 @@ class BrokerContractTests {
 		List<String> received = new CopyOnWriteArrayList<>();
 		MqttRouteDefinition route = route("burst/#", (delivery) -> received.add(text(delivery.payload())));
 		engine("burst", route).close();
-		try (Engines engine = engine("burst", route)) {
+		try (TestEngine engine = engine("burst", route)) {
 			PublishOptions options = PublishOptions.builder().qos(2).timeout(REDELIVERY).build();
 			List<String> sent = numbers(300);
 			sent.stream()
@@ -485,7 +486,7 @@ class BrokerContractTests {
 	void aRemovedRouteGetsNothingMoreAndTheOthersContinue() {
 		List<String> removed = new CopyOnWriteArrayList<>();
 		List<String> kept = new CopyOnWriteArrayList<>();
-		try (Engines engine = engine("removal", collect("removal/old", removed), collect("removal/kept", kept))) {
+		try (TestEngine engine = engine("removal", collect("removal/old", removed), collect("removal/kept", kept))) {
 			this.peer.publish("removal/old", 1, "before");
 			await().until(() -> removed.contains("before"));
 			engine.registry().unregister("removal/old").join();
@@ -507,16 +508,16 @@ class BrokerContractTests {
 	@Test
 	void aSubscriptionThatNobodyKnowsOfLosesNothingOfTheOthers(@TempDir Path folder) {
 		List<String> handled = new CopyOnWriteArrayList<>();
-		Installation.Version version = Installation.version(this.broker.url(), "orphan", folder)
+		TestEngine.Version version = TestEngine.version(this.broker.url(), "orphan", folder)
 			.protocol(protocol())
-			.routes(Installation.route("orphan/wanted", (delivery) -> handled.add(text(delivery.payload()))));
+			.routes(TestEngine.route("orphan/wanted", (delivery) -> handled.add(text(delivery.payload()))));
 		version.build().active().close();
 		PlainClient stranger = PlainClient.connect(this.broker.port(), "orphan", false);
 		stranger.subscribe("orphan/stale", 1);
 		stranger.close();
 		this.peer.publish("orphan/stale", 1, "stale");
 		this.peer.publish("orphan/wanted", 1, "wanted");
-		try (Installation next = version.build().active()) {
+		try (TestEngine next = version.build().active()) {
 			await().until(() -> handled.contains("wanted"));
 			await().until(() -> next.engine().router().snapshot().unsettled() == 0);
 		}
@@ -525,7 +526,7 @@ class BrokerContractTests {
 	@Test
 	void whoeverTakesTheSessionOverEndsTheConnectionAndItComesBack() {
 		List<String> received = new CopyOnWriteArrayList<>();
-		try (Engines engine = engine("taken", collect("taken/#", received))) {
+		try (TestEngine engine = engine("taken", collect("taken/#", received))) {
 			// The session is back within 20 ms, which may be ahead of the intruder's
 			// CONNACK.
 			CompletableFuture<Void> intruded = new CompletableFuture<>();
@@ -546,8 +547,8 @@ class BrokerContractTests {
 		assumeTrue(!this.kind.has(Difference.HANGS_ON_A_REPEATED_PUBLISH),
 				() -> this.kind + " would answer nobody any more");
 		List<String> received = new CopyOnWriteArrayList<>();
-		try (Engines engine = engine("restart", collect("restart/#", received));
-				Engines publisher = engine("restart-publisher")) {
+		try (TestEngine engine = engine("restart", collect("restart/#", received));
+				TestEngine publisher = engine("restart-publisher")) {
 			List<String> sent = numbers(1000);
 			List<CompletableFuture<?>> published = new ArrayList<>();
 			for (String text : sent) {
@@ -573,7 +574,7 @@ class BrokerContractTests {
 	@Test
 	void stopsInTimeAndCanBeStartedAgain() throws Exception {
 		List<String> received = new CopyOnWriteArrayList<>();
-		Engines engine = engine("twice", (builder) -> builder.drainTimeout(Duration.ofMinutes(10)),
+		TestEngine engine = engine("twice", (builder) -> builder.drainTimeout(Duration.ofMinutes(10)),
 				collect("twice/#", received));
 		this.peer.publish("twice/x", 1, "one");
 		await().until(() -> received.contains("one"));
@@ -593,21 +594,21 @@ class BrokerContractTests {
 		}
 	}
 
-	private Engines engine(String clientId, MqttRouteDefinition... routes) {
+	private TestEngine engine(String clientId, MqttRouteDefinition... routes) {
 		return engine(clientId, UnaryOperator.identity(), routes);
 	}
 
-	private Engines engine(String clientId, UnaryOperator<SessionSettings.Builder> settings,
+	private TestEngine engine(String clientId, UnaryOperator<SessionSettings.Builder> settings,
 			MqttRouteDefinition... routes) {
-		Engines engine = create(clientId, settings, routes);
+		TestEngine engine = create(clientId, settings, routes);
 		engine.start();
 		engine.awaitActive();
 		return engine;
 	}
 
-	private Engines create(String clientId, UnaryOperator<SessionSettings.Builder> settings,
+	private TestEngine create(String clientId, UnaryOperator<SessionSettings.Builder> settings,
 			MqttRouteDefinition... routes) {
-		return Engines.create(this.tap.url(), clientId, (builder) -> settings.apply(protocol(builder)), routes);
+		return TestEngine.create(this.tap.url(), clientId, (builder) -> settings.apply(protocol(builder)), routes);
 	}
 
 	private SessionSettings.Builder protocol(SessionSettings.Builder builder) {
@@ -631,7 +632,7 @@ class BrokerContractTests {
 		return this.kind.protocolVersion() == 5;
 	}
 
-	private static void awaitSettled(Engines engine) {
+	private static void awaitSettled(TestEngine engine) {
 		await().until(() -> engine.router().snapshot().unsettled() == 0);
 	}
 

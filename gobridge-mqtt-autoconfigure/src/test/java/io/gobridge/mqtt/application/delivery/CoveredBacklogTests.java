@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.router.support.WaitingTopic;
@@ -53,7 +53,7 @@ class CoveredBacklogTests {
 
 	private static void arrivesWhenTheRouteDoes(String url, int port) throws Exception {
 		List<String> handled = new CopyOnWriteArrayList<>();
-		try (Engines engine = Engines.withGrace(url, "covered", GRACE, List.of("late/#"));
+		try (TestEngine engine = TestEngine.storeless(url, "covered").grace(GRACE).declared("late/#").build();
 				TestClient peer = TestClient.connect(port)) {
 			engine.start();
 			engine.awaitActive();

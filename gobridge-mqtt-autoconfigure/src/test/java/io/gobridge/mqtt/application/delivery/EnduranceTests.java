@@ -11,12 +11,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.session.SessionState;
@@ -67,7 +67,7 @@ class EnduranceTests {
 			.topic("reconnects/#")
 			.handler((delivery) -> handled.incrementAndGet())
 			.build();
-		try (Engines engine = Engines.start(broker.url(), "reconnects", route);
+		try (TestEngine engine = TestEngine.start(broker.url(), "reconnects", route);
 				TestClient peer = TestClient.connect(broker.port())) {
 			for (int i = 0; i < 5; i++) {
 				engine.session().reconnect().join();
@@ -117,7 +117,7 @@ class EnduranceTests {
 			handled.incrementAndGet();
 		}).build();
 		try (PacketTap tap = PacketTap.to(broker.port());
-				Engines engine = Engines.create(tap.url(), "slow",
+				TestEngine engine = TestEngine.create(tap.url(), "slow",
 						(builder) -> builder.keepAlive(Duration.ofSeconds(KEEP_ALIVE_SECONDS)), route);
 				TestClient peer = TestClient.connect(broker.port())) {
 			engine.start();
@@ -159,7 +159,7 @@ class EnduranceTests {
 				handled.incrementAndGet();
 			}
 		}).build();
-		try (Engines engine = Engines.start(broker.url(), "flood", route);
+		try (TestEngine engine = TestEngine.start(broker.url(), "flood", route);
 				TestClient peer = TestClient.connect(broker.port())) {
 			byte[] payload = "flood".repeat(20).getBytes(StandardCharsets.UTF_8);
 			RouterStatistics statistics = engine.router().statistics();
@@ -189,7 +189,7 @@ class EnduranceTests {
 		MqttRouteDefinition route = MqttRouteDefinition.builder("stuck").topic("stuck/#").handler((delivery) -> {
 			new CountDownLatch(1).await();
 		}).build();
-		Engines engine = Engines.create(broker.url(), "stuck",
+		TestEngine engine = TestEngine.create(broker.url(), "stuck",
 				(builder) -> builder.drainTimeout(Duration.ofMillis(300)), route);
 		engine.start();
 		engine.awaitActive();
@@ -201,7 +201,7 @@ class EnduranceTests {
 		assertThat(stopped).succeedsWithin(Duration.ofSeconds(30));
 		// The message is left to the broker, and the next life gets it.
 		List<String> received = new CopyOnWriteArrayList<>();
-		try (Engines next = Engines.start(broker.url(), "stuck",
+		try (TestEngine next = TestEngine.start(broker.url(), "stuck",
 				MqttRouteDefinition.builder("next")
 					.topic("stuck/#")
 					.handler((delivery) -> received.add(new String(delivery.payload(), StandardCharsets.UTF_8)))

@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.support.RouterStatistics;
@@ -51,7 +51,7 @@ class InboundStallTests {
 
 	@Test
 	void oversizedPayloadBecomesCutDeadLetter() {
-		try (Installation app = version().build().active()) {
+		try (TestEngine app = version().build().active()) {
 			this.client.publish("in/1", 1, new byte[400 << 10]);
 			this.client.publish("in/2", 1, new byte[5 << 20]);
 			awaitSettled(app);
@@ -64,7 +64,7 @@ class InboundStallTests {
 
 	@Test
 	void oversizedPropertiesAreNotMistakenForPayload() {
-		try (Installation app = version().build().active()) {
+		try (TestEngine app = version().build().active()) {
 			this.client.publish("in/1", 1, new byte[10], (publish) -> {
 				var properties = publish.userProperties();
 				for (int i = 0; i < 10; i++) {
@@ -82,7 +82,7 @@ class InboundStallTests {
 
 	@Test
 	void windowOfOversizedPayloadsDoesNotBlockLaterMessages() {
-		try (Installation app = version().build().active()) {
+		try (TestEngine app = version().build().active()) {
 			for (int i = 0; i < 192; i++) {
 				this.client.publish("in/large", 1, new byte[400 << 10]);
 			}
@@ -110,7 +110,7 @@ class InboundStallTests {
 				throw new IllegalStateException("bad");
 			})
 			.build();
-		try (Installation app = version().protocol(SessionProtocol.MQTT_3_1_1)
+		try (TestEngine app = version().protocol(SessionProtocol.MQTT_3_1_1)
 			.maxRedeliveries(1)
 			.routes(route)
 			.build()
@@ -125,13 +125,13 @@ class InboundStallTests {
 		}
 	}
 
-	private void awaitNoRedelivery(Installation app) {
+	private void awaitNoRedelivery(TestEngine app) {
 		await().until(() -> app.engine().router().snapshot().unsettled() == 0);
 		assertThat(app.engine().router().statistics().failureCount("r", RouterStatistics.FailureOutcome.REDELIVERED))
 			.isOne();
 	}
 
-	private void awaitSettled(Installation app) {
+	private void awaitSettled(TestEngine app) {
 		int before = this.handled.get();
 		this.client.publish("in/last", 1, "x");
 		await().until(() -> this.handled.get() > before && app.engine().router().snapshot().unsettled() == 0);
@@ -141,9 +141,9 @@ class InboundStallTests {
 		return this.letters.find(this.letters.list(null, 1).get(0).id()).orElseThrow();
 	}
 
-	private Installation.Version version() {
-		return Installation.version(this.broker.url(), "app", this.folder)
-			.routes(Installation.route("in/#", (delivery) -> this.handled.incrementAndGet()))
+	private TestEngine.Version version() {
+		return TestEngine.version(this.broker.url(), "app", this.folder)
+			.routes(TestEngine.route("in/#", (delivery) -> this.handled.incrementAndGet()))
 			.decorated(UnaryOperator.identity(), (store) -> {
 				this.letters = store;
 				return store;

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionProtocol;
 
@@ -65,7 +65,7 @@ record KilledProcess(ChildProcess process, Path records) {
 			buffer.putInt(Integer.parseInt(new String(delivery.payload(), StandardCharsets.UTF_8))).flip();
 			records.write(buffer);
 		}).build();
-		Engines.create(args[0], args[1], (builder) -> builder.protocol(SessionProtocol.valueOf(args[4])), route)
+		TestEngine.create(args[0], args[1], (builder) -> builder.protocol(SessionProtocol.valueOf(args[4])), route)
 			.start();
 		while (true) {
 			// Until it is killed.

@@ -6,11 +6,11 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.PublishOptions;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ class OpenExchangesTests {
 	void theNextProcessCompletesThemAndPublishes() throws IOException {
 		try (MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 0").start()) {
 			leaveOpen(broker.port());
-			try (Engines engine = Engines.start(broker.url(), "me")) {
+			try (TestEngine engine = TestEngine.start(broker.url(), "me")) {
 				assertThat(engine.template().publish("out", "x")).failsWithin(Duration.ofSeconds(10))
 					.withThrowableThat()
 					.havingCause()

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,9 +70,9 @@ class ResumedBacklogTests {
 				.add(Integer.parseInt(text.trim()));
 			this.count.incrementAndGet();
 		}).build();
-		Engines.start(url, client, route).close();
+		TestEngine.start(url, client, route).close();
 		publish(port, qos);
-		try (Engines engines = Engines.holding(url, client, BOUND, route)) {
+		try (TestEngine engines = TestEngine.storeless(url, client, route).maxHeldBytes(BOUND).build()) {
 			engines.start();
 			await().atMost(Duration.ofSeconds(60))
 				.pollInterval(Duration.ofMillis(20))

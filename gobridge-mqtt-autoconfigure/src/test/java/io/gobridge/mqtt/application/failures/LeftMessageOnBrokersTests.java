@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.ArtemisBroker;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
@@ -148,13 +148,12 @@ class LeftMessageOnBrokersTests {
 					handled.add(text(delivery));
 				})
 				.build();
-			MqttRouteDefinition other = Installation.route(when + "/other/#",
-					(delivery) -> handled.add(text(delivery)));
+			MqttRouteDefinition other = TestEngine.route(when + "/other/#", (delivery) -> handled.add(text(delivery)));
 			try (PacketTap tap = PacketTap.to(port()); TestClient peer = TestClient.connect(port())) {
-				Installation.Version version = Installation.version(tap.url(), when, this.folder.resolve(when))
+				TestEngine.Version version = TestEngine.version(tap.url(), when, this.folder.resolve(when))
 					.maxRedeliveries(sendsOn() ? 3 : 1)
 					.routes(same, other);
-				Installation engine = version.build().active();
+				TestEngine engine = version.build().active();
 				if (when.equals("queued")) {
 					engine.close();
 				}
@@ -168,7 +167,7 @@ class LeftMessageOnBrokersTests {
 				if (when.equals("queued")) {
 					engine = version.build().started();
 				}
-				try (Installation running = engine) {
+				try (TestEngine running = engine) {
 					await().atMost(Duration.ofSeconds(60))
 						.pollInterval(Duration.ofMillis(5))
 						.until(() -> tap.acknowledged().containsAll(good));

@@ -12,11 +12,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
@@ -94,7 +94,7 @@ class PoisonMessageTests {
 	 */
 	private long run(int port, String clientId, OnFailure onFailure, int failures) {
 		Site site = new Site(clientId, failures);
-		Installation.Version version = Installation
+		TestEngine.Version version = TestEngine
 			.version("mqtt://127.0.0.1:" + port, clientId, this.folder.resolve(clientId))
 			.routes(MqttRouteDefinition.builder(ROUTE)
 				.topic(clientId + "/#")
@@ -103,7 +103,7 @@ class PoisonMessageTests {
 				.build());
 		version.build().active().close();
 		site.publish(port);
-		try (Installation installation = version.build()) {
+		try (TestEngine installation = version.build()) {
 			long begin = System.nanoTime();
 			installation.start();
 			await().atMost(Duration.ofSeconds(120))

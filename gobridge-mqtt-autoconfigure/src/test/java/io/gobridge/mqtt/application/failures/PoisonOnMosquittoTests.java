@@ -7,12 +7,12 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Property;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class PoisonOnMosquittoTests {
 	@Test
 	void endsOneConnectionAndIsSettledOnTheNextAlsoInTheNextProcess() throws Exception {
 		try (MosquittoBroker broker = MosquittoBroker.run()) {
-			try (Engines first = Engines.start(broker.url(), "me", this.route)) {
+			try (TestEngine first = TestEngine.start(broker.url(), "me", this.route)) {
 				publish(broker.url());
 				await().until(() -> this.handled.contains("good"));
 				await().until(() -> first.router().statistics().poisonCount(Poison.MALFORMED) == 2);
@@ -48,7 +48,7 @@ class PoisonOnMosquittoTests {
 				assertThat(first.session().statistics().rejected()).isOne();
 				assertThat(first.session().statistics().reconnects()).isOne();
 			}
-			try (Engines second = Engines.start(broker.url(), "me", this.route)) {
+			try (TestEngine second = TestEngine.start(broker.url(), "me", this.route)) {
 				this.handled.clear();
 				publish(broker.url());
 				await().until(() -> this.handled.contains("good"));

@@ -5,12 +5,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +43,7 @@ class UnreadableMessageTests {
 		byte[] unreadable = Packets.packet(PacketType.PUBLISH, flags, bytes(body));
 		try (ScriptedBroker broker = ScriptedBroker.run()
 			.respondWith(Responder.connack(Packets.connack().sessionPresent().build()).or(Responder.standard()));
-				Engines engine = Engines.start(broker.url(), "unreadable", route())) {
+				TestEngine engine = TestEngine.start(broker.url(), "unreadable", route())) {
 			ScriptedConnection first = broker.accept();
 			first.send(unreadable);
 			first.expectDisconnect();
@@ -65,7 +65,7 @@ class UnreadableMessageTests {
 		byte[] large = Packets.publish("t").qos(1, 6).payload(new byte[1 << 20]).build();
 		try (ScriptedBroker broker = ScriptedBroker.run()
 			.respondWith(Responder.connack(Packets.connack().sessionPresent().build()).or(Responder.standard()));
-				Engines engine = Engines.start(broker.url(), "oversized", route())) {
+				TestEngine engine = TestEngine.start(broker.url(), "oversized", route())) {
 			ScriptedConnection first = broker.accept();
 			first.send(large, Packets.publish("t").qos(1, 7).payload("behind").build());
 			first.expectPuback(6);

@@ -6,18 +6,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Engines;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionState;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -62,8 +61,8 @@ class SharedSubscriptionFailureTests {
 	 * considers it connected. Then cuts that member's connection, and runs the check.
 	 */
 	private void withAFailedMember(TestBroker broker, TcpTap tap, Runnable check) {
-		try (Engines survivor = Engines.start(broker.url(), "survivor", route(this.ofTheSurvivor));
-				Engines failed = Engines.start(tap.url(), "failed", route(this.ofTheFailed));
+		try (TestEngine survivor = TestEngine.start(broker.url(), "survivor", route(this.ofTheSurvivor));
+				TestEngine failed = TestEngine.start(tap.url(), "failed", route(this.ofTheFailed));
 				TestClient publisher = TestClient.connect(broker.port())) {
 			tap.drop(TcpTap.Direction.TO_CLIENT);
 			JOBS.forEach((job) -> publisher.publish("jobs", 1, job));

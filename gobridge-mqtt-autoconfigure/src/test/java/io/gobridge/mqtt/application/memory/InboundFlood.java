@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Property;
@@ -34,6 +33,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.BatchRouteHandler;
@@ -69,17 +69,17 @@ final class InboundFlood implements AutoCloseable {
 
 	private final Semaphore probes = new Semaphore(0);
 
-	private final Installation.Version version;
+	private final TestEngine.Version version;
 
 	private final Path folder;
 
-	private Installation app;
+	private TestEngine app;
 
 	private ScriptedConnection peer;
 
 	private InboundFlood(Path folder) {
 		this.folder = folder;
-		this.version = Installation.version(this.broker.url(), "app", folder);
+		this.version = TestEngine.version(this.broker.url(), "app", folder);
 	}
 
 	public static void main(String[] args) throws IOException {
@@ -221,7 +221,7 @@ final class InboundFlood implements AutoCloseable {
 	private void reconnects(MqttRouteDefinitionBuilder route) {
 		start(route);
 		Semaphore fast = new Semaphore(0);
-		this.app.register(Installation.route("in/#", (delivery) -> fast.release()));
+		this.app.register(TestEngine.route("in/#", (delivery) -> fast.release()));
 		for (int connection = 0; connection < 5; connection++) {
 			this.peer.close();
 			accept(Packets.connack().sessionPresent());
@@ -236,7 +236,7 @@ final class InboundFlood implements AutoCloseable {
 	private void webSocketFrame(MqttRouteDefinitionBuilder route) {
 		this.gate.complete(null);
 		try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-			this.app = Installation.version("ws://127.0.0.1:" + server.getLocalPort(), "app", this.folder)
+			this.app = TestEngine.version("ws://127.0.0.1:" + server.getLocalPort(), "app", this.folder)
 				.routes(route.build())
 				.build()
 				.started();
@@ -305,7 +305,7 @@ final class InboundFlood implements AutoCloseable {
 	}
 
 	private void start(MqttRouteDefinitionBuilder route) {
-		this.app = this.version.routes(route.build(), Installation.route("probe", (delivery) -> this.probes.release()))
+		this.app = this.version.routes(route.build(), TestEngine.route("probe", (delivery) -> this.probes.release()))
 			.build()
 			.started();
 		accept(Packets.connack());

@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.EmbeddedStores;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.OutboxStorage;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.outbox.OutboxStatistics;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
@@ -60,8 +60,8 @@ class DurablePublishTests {
 		this.broker.close();
 	}
 
-	private Installation installation(String client, Path store) {
-		return Installation.version(this.broker.url(), client, store).outbox(EMBEDDED).build();
+	private TestEngine installation(String client, Path store) {
+		return TestEngine.version(this.broker.url(), client, store).outbox(EMBEDDED).build();
 	}
 
 	private List<String> received(String topic) {
@@ -74,7 +74,7 @@ class DurablePublishTests {
 
 	@Test
 	void isStoredSentAndLeavesTheStore(@TempDir Path store) throws Exception {
-		try (Installation application = installation("simple", store).active()) {
+		try (TestEngine application = installation("simple", store).active()) {
 			MqttTemplate template = application.engine().template();
 			DurablePublish publish = template.publishDurably("durable/simple", "one",
 					PublishOptions.builder().qos(2).build());
@@ -92,14 +92,14 @@ class DurablePublishTests {
 	@Test
 	void whatWasStoredWithoutAConnectionIsSentByTheNextProcessInOrder(@TempDir Path store) throws Exception {
 		List<String> sent = IntStream.range(0, 1000).mapToObj(Integer::toString).toList();
-		try (Installation application = installation("later", store)) {
+		try (TestEngine application = installation("later", store)) {
 			application.engine().openPublishing();
 			List<CompletableFuture<Void>> stored = new ArrayList<>();
 			sent.forEach((number) -> stored
 				.add(application.engine().template().publishDurably("durable/later", number, DURABLE).stored()));
 			CompletableFuture.allOf(stored.toArray(CompletableFuture<?>[]::new)).get(60, TimeUnit.SECONDS);
 		}
-		try (Installation application = installation("later", store).active()) {
+		try (TestEngine application = installation("later", store).active()) {
 			await().atMost(Duration.ofSeconds(30)).until(() -> received("durable/later").size() >= sent.size());
 			assertThat(received("durable/later")).isEqualTo(sent);
 			await().until(() -> confirmed(application) == sent.size());
@@ -107,7 +107,7 @@ class DurablePublishTests {
 		assertThat(stored(store)).isZero();
 	}
 
-	private static long confirmed(Installation application) {
+	private static long confirmed(TestEngine application) {
 		OutboxStatistics outbox = application.engine().parts().outbox();
 		return (outbox != null) ? outbox.count(OutboxStatistics.Outcome.CONFIRMED) : -1;
 	}

@@ -13,7 +13,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.OutboxStorage;
@@ -111,7 +110,7 @@ final class KilledPublisher {
 		FileChannel rolledBack = append(store.resolve("rolled-back"));
 		int first = (int) (given.size() / Integer.BYTES) + 1;
 		PGSimpleDataSource dataSource = new PGSimpleDataSource();
-		Installation.Version version = Installation.version(args[0], args[1], store)
+		TestEngine.Version version = TestEngine.version(args[0], args[1], store)
 			.outbox(new OutboxChoice(args[3].isEmpty() ? OutboxStorage.EMBEDDED : OutboxStorage.JDBC, "app/default",
 					1_000_000, false));
 		if (!args[3].isEmpty()) {
@@ -121,7 +120,7 @@ final class KilledPublisher {
 			};
 			version.database(new JdbcStores(dataSource, nothing, dataSource, nothing, "", SessionClock.SYSTEM));
 		}
-		Installation installation = version.build().started();
+		TestEngine installation = version.build().started();
 		MqttTemplate template = installation.engine().template();
 		int last = Integer.parseInt(args[4]);
 		if (!args[3].isEmpty()) {

@@ -12,10 +12,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.publish.PublishOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,7 +44,7 @@ class PublishThroughRestartsTests {
 		Set<String> arrived = new HashSet<>();
 		Queue<String> confirmed = new ConcurrentLinkedQueue<>();
 		try (MosquittoBroker broker = MosquittoBroker.builder().persistent().config("max_queued_messages 0").start();
-				Engines engine = Engines.start(broker.url(), "restarts")) {
+				TestEngine engine = TestEngine.start(broker.url(), "restarts")) {
 			TestClient consumer = consume(broker);
 			List<Thread> threads = new ArrayList<>();
 			for (int i = 0; i < THREADS; i++) {

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Property;
@@ -17,6 +16,7 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.publish.MqttRequestException;
 import io.gobridge.mqtt.publish.MqttRequestException.Kind;
 import io.gobridge.mqtt.publish.RequestStatistics;
@@ -53,16 +53,16 @@ class RequestPacketsTests {
 				: answering(connack).answer(packet);
 	}
 
-	private Installation start(ScriptedBroker broker) {
-		return Installation.version(broker.url(), "asker", this.folder).build().active();
+	private TestEngine start(ScriptedBroker broker) {
+		return TestEngine.version(broker.url(), "asker", this.folder).build().active();
 	}
 
-	private static CompletableFuture<String> request(Installation installation, String topic) {
+	private static CompletableFuture<String> request(TestEngine installation, String topic) {
 		return installation.engine().template().request(topic, "question", String.class);
 	}
 
 	/** Proves that nothing else was published before it. */
-	private static void marker(Installation installation, ScriptedConnection connection) {
+	private static void marker(TestEngine installation, ScriptedConnection connection) {
 		installation.engine().template().publish("marker", null).join();
 		assertThat(published(connection)).last().isEqualTo("marker");
 	}
@@ -103,7 +103,7 @@ class RequestPacketsTests {
 	void theTopicIsThatOfTheBrokerWhereItHandsOneOut() {
 		try (ScriptedBroker broker = ScriptedBroker.run()
 			.respondWith(answering(Packets.connack().with(Property.RESPONSE_INFORMATION, "given/7")));
-				Installation asker = start(broker)) {
+				TestEngine asker = start(broker)) {
 			ScriptedConnection connection = broker.accept();
 			assertThat(connection.packets(PacketType.CONNECT)
 				.get(0)
@@ -126,7 +126,7 @@ class RequestPacketsTests {
 	@Test
 	void noRequestIsSentBeforeTheSuback() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(withoutSuback(Packets.connack()));
-				Installation asker = start(broker)) {
+				TestEngine asker = start(broker)) {
 			ScriptedConnection connection = broker.accept();
 			CompletableFuture<String> future = request(asker, "a");
 			ReceivedPacket.Subscribe subscribe = awaitSubscribe(connection);
@@ -142,7 +142,7 @@ class RequestPacketsTests {
 	@Test
 	void afterALostSessionTheNextRequestWaitsForTheSubackAndOpenOnesFail() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(answering(Packets.connack()));
-				Installation asker = start(broker)) {
+				TestEngine asker = start(broker)) {
 			ScriptedConnection first = broker.accept();
 			CompletableFuture<String> open = request(asker, "a");
 			awaitPublish(first, "a");
@@ -165,7 +165,7 @@ class RequestPacketsTests {
 	@Test
 	void inAResumedSessionOpenRequestsWaitAndNewOnesDoNot() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(answering(Packets.connack()));
-				Installation asker = start(broker)) {
+				TestEngine asker = start(broker)) {
 			ScriptedConnection first = broker.accept();
 			CompletableFuture<String> open = request(asker, "a");
 			ReceivedPacket.Publish request = awaitPublish(first, "a");
@@ -187,7 +187,7 @@ class RequestPacketsTests {
 		Responder responder = (packet) -> (packet.type() == PacketType.SUBSCRIBE)
 				? Optional.of(Packets.suback(packet.subscribe().packetId(), code.get()))
 				: answering(Packets.connack()).answer(packet);
-		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(responder); Installation asker = start(broker)) {
+		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(responder); TestEngine asker = start(broker)) {
 			ScriptedConnection connection = broker.accept();
 			for (int i = 1; i <= 2; i++) {
 				MqttRequestException failure = failure(request(asker, "a"));
@@ -208,7 +208,7 @@ class RequestPacketsTests {
 	@Test
 	void foreignAndLateRepliesAreAcknowledgedAndNothingFollowsFromThem() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(answering(Packets.connack()));
-				Installation asker = start(broker)) {
+				TestEngine asker = start(broker)) {
 			ScriptedConnection connection = broker.accept();
 			CompletableFuture<String> future = request(asker, "a");
 			ReceivedPacket.Publish request = awaitPublish(connection, "a");
@@ -245,7 +245,7 @@ class RequestPacketsTests {
 			.handler((delivery) -> seen.add(new String(delivery.payload(), StandardCharsets.UTF_8)))
 			.build();
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(answering(Packets.connack()));
-				Installation asker = Installation.version(broker.url(), "asker", this.folder)
+				TestEngine asker = TestEngine.version(broker.url(), "asker", this.folder)
 					.routes(all)
 					.build()
 					.active()) {
@@ -278,14 +278,14 @@ class RequestPacketsTests {
 	@Test
 	void whatAnEarlierProcessHasLeftIsUnsubscribedAndItsRepliesAreNoDeadLetters() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(answering(Packets.connack()))) {
-			Installation first = start(broker);
+			TestEngine first = start(broker);
 			ScriptedConnection connection = broker.accept();
 			request(first, "a");
 			ReceivedPacket.Publish request = awaitPublish(connection, "a");
 			first.close();
 			connection.close();
 			broker.respondWith(answering(Packets.connack().sessionPresent()));
-			try (Installation second = start(broker)) {
+			try (TestEngine second = start(broker)) {
 				ScriptedConnection next = broker.accept();
 				reply(next, request, 1, "too late");
 				next.awaitPacket("PUBACK", (packet) -> packet.type() == PacketType.PUBACK);
@@ -303,7 +303,7 @@ class RequestPacketsTests {
 	@Test
 	void aStopEndsOpenRequests() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(answering(Packets.connack()))) {
-			Installation asker = start(broker);
+			TestEngine asker = start(broker);
 			CompletableFuture<String> open = request(asker, "a");
 			awaitPublish(broker.accept(), "a");
 			asker.close();

@@ -12,14 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-import io.gobridge.mqtt.application.Engines;
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttRequestException;
@@ -109,7 +108,7 @@ class RequestsOnBrokersTests {
 		}
 
 		/** Answers with what it was asked, and when that is published. */
-		private static void serve(Engines engine, String topic) {
+		private static void serve(TestEngine engine, String topic) {
 			engine.registry()
 				.register(MqttRouteDefinition.builder("echo")
 					.topic(topic)
@@ -135,8 +134,8 @@ class RequestsOnBrokersTests {
 			long begun = System.nanoTime();
 			try (TcpTap askerTap = TcpTap.to(port());
 					TcpTap serverTap = TcpTap.to(port());
-					Engines server = Engines.start(serverTap.url(), "many-server");
-					Engines asker = Engines.start(askerTap.url(), "many-asker")) {
+					TestEngine server = TestEngine.start(serverTap.url(), "many-server");
+					TestEngine asker = TestEngine.start(askerTap.url(), "many-asker")) {
 				serve(server, "many/echo");
 				Semaphore room = new Semaphore(IN_FLIGHT);
 				for (int i = 0; i < REQUESTS; i++) {
@@ -176,8 +175,9 @@ class RequestsOnBrokersTests {
 
 		@Test
 		void anEphemeralSessionAsksToo() {
-			try (Engines server = Engines.start(url(), "ephemeral-server");
-					Engines asker = Engines.create(url(), "", (settings) -> settings.mode(SessionMode.EPHEMERAL))) {
+			try (TestEngine server = TestEngine.start(url(), "ephemeral-server");
+					TestEngine asker = TestEngine.create(url(), "",
+							(settings) -> settings.mode(SessionMode.EPHEMERAL))) {
 				serve(server, "ephemeral/echo");
 				asker.start();
 				asker.awaitActive();
@@ -189,12 +189,12 @@ class RequestsOnBrokersTests {
 
 		@Test
 		void aHandlerThatFailsAnswersWithAnErrorAndItsMessageIsADeadLetter() {
-			try (Installation server = Installation.version(url(), "error-server", this.folder.resolve("server"))
-				.routes(Installation.route("error/ask", (delivery) -> {
+			try (TestEngine server = TestEngine.version(url(), "error-server", this.folder.resolve("server"))
+				.routes(TestEngine.route("error/ask", (delivery) -> {
 					throw new IllegalStateException("secret");
 				}))
 				.build()
-				.active(); Engines asker = Engines.start(url(), "error-asker")) {
+				.active(); TestEngine asker = TestEngine.start(url(), "error-asker")) {
 				Throwable thrown = catchThrowable(
 						() -> asker.template().request("error/ask", "question", String.class).join());
 				assertThat(thrown.getCause()).isInstanceOfSatisfying(MqttRequestException.class, (failure) -> {
@@ -235,13 +235,13 @@ class RequestsOnBrokersTests {
 		void whatIsAskedByAProcessThatDiesLeavesNothingBehind() {
 			try (TestClient peer = TestClient.connect(port())) {
 				peer.subscribe("gone/ask", 1);
-				Installation first = Installation.version(url(), "gone", this.folder.resolve("gone")).build().active();
+				TestEngine first = TestEngine.version(url(), "gone", this.folder.resolve("gone")).build().active();
 				first.engine().template().request("gone/ask", "question", String.class);
 				await().until(() -> peer.count() == 1);
 				first.awaitLedger("gone/replies/0");
 				first.close();
 				peer.publish("gone/replies/0", 1, "too late");
-				try (Installation second = Installation.version(url(), "gone", this.folder.resolve("gone"))
+				try (TestEngine second = TestEngine.version(url(), "gone", this.folder.resolve("gone"))
 					.build()
 					.active()) {
 					second.awaitLedger();

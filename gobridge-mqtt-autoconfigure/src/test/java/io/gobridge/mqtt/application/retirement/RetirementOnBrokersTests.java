@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
 
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.BrokerMatrix;
 import io.gobridge.mqtt.broker.Difference;
@@ -23,6 +22,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.Retirements;
@@ -93,9 +93,9 @@ class RetirementOnBrokersTests {
 
 	@Test
 	void whatWaitsIsKeptAndTheSessionIsGone() {
-		MqttRouteDefinition old = Installation.route("old/#", (delivery) -> {
+		MqttRouteDefinition old = TestEngine.route("old/#", (delivery) -> {
 		});
-		MqttRouteDefinition other = Installation.route("other/#", (delivery) -> {
+		MqttRouteDefinition other = TestEngine.route("other/#", (delivery) -> {
 		});
 		MqttRouteDefinition jobs = MqttRouteDefinition.builder("jobs")
 			.topic("jobs/#")
@@ -105,7 +105,7 @@ class RetirementOnBrokersTests {
 			.build();
 		try (PacketTap tap = PacketTap.to(this.broker.port());
 				TestClient publisher = TestClient.connect(this.broker.port())) {
-			Installation.version(tap.url(), "old", this.folder).routes(old, other, jobs).build().active().close();
+			TestEngine.version(tap.url(), "old", this.folder).routes(old, other, jobs).build().active().close();
 			publish(publisher, "old/", BACKLOG);
 			publish(publisher, "jobs/", JOBS);
 			publisher.publish("other/1", this.kind.has(Difference.GRANTS_QOS_1) ? 1 : 2, "other");

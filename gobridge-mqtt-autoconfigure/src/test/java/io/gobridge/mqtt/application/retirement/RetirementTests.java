@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.broker.KeptSession;
@@ -29,6 +28,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.retire.Claim;
 import io.gobridge.mqtt.retire.FastClock;
 import io.gobridge.mqtt.retire.RetirementState;
@@ -91,7 +91,7 @@ class RetirementTests {
 	/** An older version that has subscribed to something and is gone. */
 	private void leftBehind() {
 		this.broker.autoRespond();
-		Installation.version(this.broker.url(), "old", this.folder).routes(Installation.route("old/#", (delivery) -> {
+		TestEngine.version(this.broker.url(), "old", this.folder).routes(TestEngine.route("old/#", (delivery) -> {
 		})).build().active().close();
 	}
 
@@ -373,7 +373,7 @@ class RetirementTests {
 			reached(retirements, RetirementState.EMPTYING);
 			await().atMost(PATIENCE).until(() -> this.broker.connections().size() == 2);
 		}, "gobridge.mqtt.router.unmatched-grace=1m");
-		try (Installation next = Installation.version(this.broker.url(), "old", this.folder).build().started()) {
+		try (TestEngine next = TestEngine.version(this.broker.url(), "old", this.folder).build().started()) {
 			next.await(SessionState.MIGRATION_REQUIRED);
 		}
 	}

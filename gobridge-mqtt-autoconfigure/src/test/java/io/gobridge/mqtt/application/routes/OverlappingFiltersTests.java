@@ -4,13 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Property;
 import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,8 +27,8 @@ class OverlappingFiltersTests {
 
 	private final List<String> wild = new CopyOnWriteArrayList<>();
 
-	private Engines start(String url) {
-		return Engines.start(url, "overlap", route("exact", "h/1", this.exact), route("wild", "h/+", this.wild));
+	private TestEngine start(String url) {
+		return TestEngine.start(url, "overlap", route("exact", "h/1", this.exact), route("wild", "h/+", this.wild));
 	}
 
 	private static MqttRouteDefinition route(String id, String topic, List<String> handled) {
@@ -61,7 +61,7 @@ class OverlappingFiltersTests {
 
 	@Test
 	void oneCopyWithOneOfTwoIdentifiersIsAcknowledgedWhenBothHaveHandledIt() {
-		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond(); Engines engine = start(broker.url())) {
+		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond(); TestEngine engine = start(broker.url())) {
 			ScriptedConnection connection = broker.accept();
 			int named = identifier(connection, "h/1");
 			connection.send(message("first", 1, named));
@@ -78,7 +78,7 @@ class OverlappingFiltersTests {
 
 	@Test
 	void aCopyForEachIdentifierIsHandledOnceForEach() {
-		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond(); Engines engine = start(broker.url())) {
+		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond(); TestEngine engine = start(broker.url())) {
 			ScriptedConnection connection = broker.accept();
 			for (int i = 1; i < 6; i += 2) {
 				connection.send(message("m" + i, i, identifier(connection, "h/1")),
@@ -94,7 +94,7 @@ class OverlappingFiltersTests {
 
 	@Test
 	void copiesThatNameAllFiltersAreForTheRoutesOfAll() {
-		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond(); Engines engine = start(broker.url())) {
+		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond(); TestEngine engine = start(broker.url())) {
 			ScriptedConnection connection = broker.accept();
 			for (int packetId = 1; packetId <= 2; packetId++) {
 				connection.send(Packets.publish("h/1")

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +35,7 @@ class RunTimeRoutesTests {
 		List<String> stays = new CopyOnWriteArrayList<>();
 		List<String> goes = new CopyOnWriteArrayList<>();
 		try (MosquittoBroker broker = MosquittoBroker.builder().start();
-				Engines engine = Engines.start(broker.url(), "run-time", collect("stays", "stays/#", stays));
+				TestEngine engine = TestEngine.start(broker.url(), "run-time", collect("stays", "stays/#", stays));
 				TestClient peer = TestClient.connect(broker.port())) {
 			for (int round = 0; round < 3; round++) {
 				goes.clear();

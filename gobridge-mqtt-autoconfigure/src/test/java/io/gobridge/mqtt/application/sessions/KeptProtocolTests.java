@@ -11,13 +11,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
@@ -48,10 +48,10 @@ class KeptProtocolTests {
 	@TempDir
 	private Path folder;
 
-	private Installation.Version version(String url, SessionProtocol protocol) {
-		return Installation.version(url, "kept", this.folder)
+	private TestEngine.Version version(String url, SessionProtocol protocol) {
+		return TestEngine.version(url, "kept", this.folder)
 			.protocol(protocol)
-			.routes(Installation.route("t",
+			.routes(TestEngine.route("t",
 					(delivery) -> this.handled.add(new String(delivery.payload(), StandardCharsets.UTF_8))));
 	}
 
@@ -62,19 +62,19 @@ class KeptProtocolTests {
 			version(broker.url(), SessionProtocol.MQTT_3_1_1).build().active().close();
 			List<String> sent = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
 			sent.forEach((text) -> peer.publish("t", 1, text));
-			try (Installation contradicting = version(broker.url(), SessionProtocol.MQTT_5).build().started()) {
+			try (TestEngine contradicting = version(broker.url(), SessionProtocol.MQTT_5).build().started()) {
 				contradicting.await(SessionState.MIGRATION_REQUIRED);
 			}
 			assertThat(this.handled).isEmpty();
-			try (Installation found = version(broker.url(), SessionProtocol.AUTO).build().active()) {
+			try (TestEngine found = version(broker.url(), SessionProtocol.AUTO).build().active()) {
 				assertThat(protocol(found)).isEqualTo(ProtocolVersion.MQTT_3_1_1);
 				await().until(() -> this.handled.size() >= sent.size());
 				assertThat(this.handled).containsExactlyElementsOf(sent);
 			}
-			try (Installation fresh = version(broker.url(), SessionProtocol.MQTT_5).cleanStart().build().active()) {
+			try (TestEngine fresh = version(broker.url(), SessionProtocol.MQTT_5).cleanStart().build().active()) {
 				assertThat(protocol(fresh)).isEqualTo(ProtocolVersion.MQTT_5);
 			}
-			try (Installation next = version(broker.url(), SessionProtocol.MQTT_5).build().active()) {
+			try (TestEngine next = version(broker.url(), SessionProtocol.MQTT_5).build().active()) {
 				assertThat(next.ledger()).containsExactly("t");
 			}
 		}
@@ -85,7 +85,7 @@ class KeptProtocolTests {
 	void aProcessThatEndsBeforeItHasSubscribedDecidesNothing() {
 		try (ScriptedBroker broker = ScriptedBroker.run()) {
 			Unfinished ledger = new Unfinished();
-			try (Installation killed = version(broker.url(), SessionProtocol.AUTO).decorated(ledger::before, (s) -> s)
+			try (TestEngine killed = version(broker.url(), SessionProtocol.AUTO).decorated(ledger::before, (s) -> s)
 				.build()
 				.started()) {
 				refuse(broker);
@@ -95,7 +95,7 @@ class KeptProtocolTests {
 				assertThat(older.packets()).hasSize(1);
 				older.close();
 			}
-			try (Installation next = version(broker.url(), SessionProtocol.AUTO).build().started()) {
+			try (TestEngine next = version(broker.url(), SessionProtocol.AUTO).build().started()) {
 				ScriptedConnection upgraded = broker.accept();
 				assertThat(upgraded.handshake(Packets.connack().sessionPresent()).version()).isEqualTo(5);
 				upgraded.autoRespond();
@@ -104,7 +104,7 @@ class KeptProtocolTests {
 				refuse(broker);
 				awaitRefusal(next);
 			}
-			try (Installation last = version(broker.url(), SessionProtocol.AUTO).build().started()) {
+			try (TestEngine last = version(broker.url(), SessionProtocol.AUTO).build().started()) {
 				refuse(broker);
 				awaitRefusal(last);
 			}
@@ -118,12 +118,12 @@ class KeptProtocolTests {
 		refused.close();
 	}
 
-	private static void awaitRefusal(Installation decided) {
+	private static void awaitRefusal(TestEngine decided) {
 		await().untilAsserted(() -> assertThat(decided.session().snapshot().lastError())
 			.contains("does not speak MQTT 5 any more, and the session does not change its protocol"));
 	}
 
-	private static ProtocolVersion protocol(Installation installation) {
+	private static ProtocolVersion protocol(TestEngine installation) {
 		return Objects.requireNonNull(installation.session().snapshot().connAck()).protocol();
 	}
 

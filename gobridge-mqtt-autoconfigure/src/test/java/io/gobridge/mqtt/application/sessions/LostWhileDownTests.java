@@ -2,9 +2,9 @@ package io.gobridge.mqtt.application.sessions;
 
 import java.nio.file.Path;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.session.event.MqttSessionLostEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,11 +22,11 @@ class LostWhileDownTests {
 	@Test
 	void theNextProcessKnowsByItsLedgerThatMessagesAreGone(@TempDir Path folder) {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(Responder.standard())) {
-			try (Installation first = installation(broker, folder).active()) {
+			try (TestEngine first = installation(broker, folder).active()) {
 				first.awaitLedger("t");
 				assertThat(first.events).noneMatch(MqttSessionLostEvent.class::isInstance);
 			}
-			try (Installation second = installation(broker, folder).active()) {
+			try (TestEngine second = installation(broker, folder).active()) {
 				await().untilAsserted(() -> assertThat(second.events).filteredOn(MqttSessionLostEvent.class::isInstance)
 					.singleElement()
 					.satisfies((event) -> {
@@ -38,8 +38,8 @@ class LostWhileDownTests {
 		}
 	}
 
-	private static Installation installation(ScriptedBroker broker, Path folder) {
-		return Installation.version(broker.url(), "lost", folder).routes(Installation.route("t", (delivery) -> {
+	private static TestEngine installation(ScriptedBroker broker, Path folder) {
+		return TestEngine.version(broker.url(), "lost", folder).routes(TestEngine.route("t", (delivery) -> {
 		})).build();
 	}
 

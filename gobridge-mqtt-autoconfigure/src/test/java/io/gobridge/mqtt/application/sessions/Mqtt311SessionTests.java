@@ -9,13 +9,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttRequestException;
 import io.gobridge.mqtt.publish.PublishOptions;
@@ -53,7 +53,7 @@ class Mqtt311SessionTests {
 	private final CountDownLatch release = new CountDownLatch(1);
 
 	@SuppressWarnings("NullAway.Init")
-	private Engines engine;
+	private TestEngine engine;
 
 	@AfterEach
 	void stop() {
@@ -109,7 +109,7 @@ class Mqtt311SessionTests {
 
 	@Test
 	void cleanStartTakesAConnectionThatEndsTheOldSession() {
-		this.engine = Engines.create(this.broker.url(), "me",
+		this.engine = TestEngine.create(this.broker.url(), "me",
 				(settings) -> settings.protocol(SessionProtocol.MQTT_3_1_1).cleanStart(true), route());
 		this.engine.start();
 		ScriptedConnection first = this.broker.accept();
@@ -251,8 +251,8 @@ class Mqtt311SessionTests {
 		return connection;
 	}
 
-	private Engines create(UnaryOperator<SessionSettings.Builder> customizer) {
-		return Engines.create(this.broker.url(), "me",
+	private TestEngine create(UnaryOperator<SessionSettings.Builder> customizer) {
+		return TestEngine.create(this.broker.url(), "me",
 				(settings) -> customizer
 					.apply(settings.protocol(SessionProtocol.MQTT_3_1_1).drainTimeout(Duration.ofMillis(100))),
 				route());

@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Engines;
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.Packets;
 import io.gobridge.mqtt.broker.Property;
@@ -15,6 +13,7 @@ import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -51,15 +50,15 @@ class ReconnectPacketsTests {
 			.toList();
 	}
 
-	private static Engines start(ScriptedBroker broker, UnaryOperator<SessionSettings.Builder> settings) {
-		Engines engine = Engines.create(broker.url(), "packets", settings,
+	private static TestEngine start(ScriptedBroker broker, UnaryOperator<SessionSettings.Builder> settings) {
+		TestEngine engine = TestEngine.create(broker.url(), "packets", settings,
 				IntStream.range(0, ROUTES).mapToObj(ReconnectPacketsTests::route).toArray(MqttRouteDefinition[]::new));
 		engine.start();
 		engine.awaitActive();
 		return engine;
 	}
 
-	private static void reconnect(Engines engine) {
+	private static void reconnect(TestEngine engine) {
 		engine.session().reconnect().join();
 		engine.awaitActive();
 	}
@@ -79,7 +78,7 @@ class ReconnectPacketsTests {
 	@Test
 	void aDurableSessionAsksOnceForEachFilterAndForWhatIsLeftToRemove() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(refusingToUnsubscribe(false));
-				Engines engine = start(broker, UnaryOperator.identity())) {
+				TestEngine engine = start(broker, UnaryOperator.identity())) {
 			ScriptedConnection first = broker.accept();
 			assertThat(sent(first)).containsExactly("SUBSCRIBE 40");
 			engine.registry().unregister("r0").join();
@@ -96,7 +95,7 @@ class ReconnectPacketsTests {
 	@Test
 	void aNewSessionOfTheBrokerHasNothingToRemove() {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(refusingToUnsubscribe(false));
-				Engines engine = start(broker, (settings) -> settings.mode(SessionMode.EPHEMERAL))) {
+				TestEngine engine = start(broker, (settings) -> settings.mode(SessionMode.EPHEMERAL))) {
 			assertThat(sent(broker.accept())).containsExactly("SUBSCRIBE 40");
 			engine.registry().unregister("r0").join();
 			reconnect(engine);
@@ -109,7 +108,7 @@ class ReconnectPacketsTests {
 		byte[] connack = Packets.connack().with(Property.SUBSCRIPTION_IDENTIFIERS_AVAILABLE, 0).build();
 		try (ScriptedBroker broker = ScriptedBroker.run()
 			.respondWith(Responder.connack(connack).or(Responder.standard()));
-				Engines engine = start(broker, UnaryOperator.identity())) {
+				TestEngine engine = start(broker, UnaryOperator.identity())) {
 			assertThat(sent(broker.accept())).containsExactly("SUBSCRIBE 5");
 			reconnect(engine);
 			ScriptedConnection second = broker.accept();
@@ -126,7 +125,7 @@ class ReconnectPacketsTests {
 	@Test
 	void aStopAsksNothingOfTheBrokerAndForgetsNothing(@TempDir Path folder) {
 		try (ScriptedBroker broker = ScriptedBroker.run().respondWith(refusingToUnsubscribe(false))) {
-			Installation first = Installation.version(broker.url(), "stopped", folder)
+			TestEngine first = TestEngine.version(broker.url(), "stopped", folder)
 				.routes(route(0), route(1), route(2))
 				.build()
 				.active();
@@ -141,7 +140,7 @@ class ReconnectPacketsTests {
 				.extracting(ReceivedPacket::type)
 				.containsExactly(PacketType.DISCONNECT);
 			broker.respondWith(connack(true).or(Responder.standard()));
-			try (Installation second = Installation.version(broker.url(), "stopped", folder)
+			try (TestEngine second = TestEngine.version(broker.url(), "stopped", folder)
 				.routes(route(0), route(1), route(2))
 				.build()
 				.active()) {

@@ -3,8 +3,8 @@ package io.gobridge.mqtt.application.sessions;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.actuate.MqttSessionHealthIndicator;
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class SessionThreadFailureTests {
 	@Test
 	void isDownUntilTheSessionIsRestarted() {
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond();
-				Engines app = Engines.start(broker.url(), "app")) {
+				TestEngine app = TestEngine.start(broker.url(), "app")) {
 			MqttSessionHealthIndicator indicator = new MqttSessionHealthIndicator(app.engine().parts(),
 					SessionClock.SYSTEM);
 			SessionLoop loop = (SessionLoop) ReflectionTestUtils.getField(app.session(), "loop");

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
@@ -56,7 +56,7 @@ class BacklogOnNatsTests {
 			(annotated ? application(broker).withBean(Removed.class) : application(broker)).run((context) -> {
 				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 				if (!annotated) {
-					context.getBean(MqttRouteRegistry.class).register(Installation.route("removed/#", (delivery) -> {
+					context.getBean(MqttRouteRegistry.class).register(TestEngine.route("removed/#", (delivery) -> {
 					})).join();
 				}
 			});

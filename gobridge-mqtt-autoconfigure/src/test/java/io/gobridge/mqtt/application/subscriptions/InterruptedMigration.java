@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.ReceivedPacket;
@@ -24,6 +23,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.message.AckMode;
@@ -91,7 +91,7 @@ final class InterruptedMigration implements AutoCloseable {
 		boolean together = false;
 		for (int attempt = 1; !together; attempt++) {
 			assertThat(attempt).as("connections, with only %s pinned", pinned).isLessThan(7);
-			try (Installation old = oldVersion(pinned)) {
+			try (TestEngine old = oldVersion(pinned)) {
 				old.active();
 				together = arePinned(pinned);
 			}
@@ -118,8 +118,8 @@ final class InterruptedMigration implements AutoCloseable {
 		}
 	}
 
-	private Installation oldVersion(Set<String> pinned) {
-		return Installation.version(this.tap.url(), this.clientId, this.store)
+	private TestEngine oldVersion(Set<String> pinned) {
+		return TestEngine.version(this.tap.url(), this.clientId, this.store)
 			.routes(pinning("a/#", null, pinned), pinning("b/#", null, pinned), pinning("c/#", "g", pinned))
 			.build();
 	}

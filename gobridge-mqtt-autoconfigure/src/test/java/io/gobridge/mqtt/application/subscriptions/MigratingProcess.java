@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.harness.ChildApplication;
 import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
@@ -126,9 +126,9 @@ final class MigratingProcess implements AutoCloseable {
 		System.setOut(System.err);
 		String prefix = args[2];
 		Moments moments = new Moments(Integer.parseInt(args[4]));
-		Installation installation = Installation.version(args[0], args[1], Path.of(args[3]))
-			.routes(Installation.route(prefix + "a/#", MigratingProcess::handle),
-					Installation.route(prefix + "d/#", MigratingProcess::handle))
+		TestEngine installation = TestEngine.version(args[0], args[1], Path.of(args[3]))
+			.routes(TestEngine.route(prefix + "a/#", MigratingProcess::handle),
+					TestEngine.route(prefix + "d/#", MigratingProcess::handle))
 			.decorated((ledger) -> new HaltingLedger(ledger, moments),
 					(letters) -> new HaltingDeadLetters(letters, moments))
 			.build();

@@ -11,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.actuate.MqttEndpoint;
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.autoconfigure.MqttEndpointAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttHealthAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -20,6 +19,7 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
@@ -144,7 +144,7 @@ class MigrationOnBrokersTests {
 		}
 
 		private static MqttRouteDefinition collecting(String filter, List<String> handled) {
-			return Installation.route(filter, (delivery) -> handled.add(text(delivery.payload())));
+			return TestEngine.route(filter, (delivery) -> handled.add(text(delivery.payload())));
 		}
 
 		private static MqttRouteDefinition pinning(String filter, @Nullable String group, List<String> pinned) {
@@ -156,8 +156,8 @@ class MigrationOnBrokersTests {
 				.build();
 		}
 
-		private Installation.Version version(PacketTap tap, String clientId) {
-			return Installation.version(tap.url(), clientId, this.folder.resolve(clientId)).grace(GRACE);
+		private TestEngine.Version version(PacketTap tap, String clientId) {
+			return TestEngine.version(tap.url(), clientId, this.folder.resolve(clientId)).grace(GRACE);
 		}
 
 		/** Another client library, which keeps no ledger, was here before. */
@@ -216,7 +216,7 @@ class MigrationOnBrokersTests {
 				// HiveMQ sends nothing new while something is unacknowledged.
 				List.of("a", "b", "c")
 					.forEach((topic) -> peer.publish("drained/" + topic + "/1", 1, "pinned-" + topic));
-				try (Installation old = oldVersion(tap, pinned)) {
+				try (TestEngine old = oldVersion(tap, pinned)) {
 					old.active();
 					// Nor does it look for shared messages then.
 					await().atMost(PATIENCE).until(() -> pinned.containsAll(List.of("pinned-a", "pinned-b")));
@@ -243,7 +243,7 @@ class MigrationOnBrokersTests {
 					assertThat(version.handled).contains("pinned-a");
 				}, "gobridge.mqtt.dead-letter.store=none");
 				List<String> drained = new CopyOnWriteArrayList<>();
-				try (Installation restored = version(tap, "drained").withoutDeadLetters()
+				try (TestEngine restored = version(tap, "drained").withoutDeadLetters()
 					.routes(collecting("drained/a/#", drained), collecting("drained/b/#", drained),
 							MqttRouteDefinition.builder("c")
 								.topic("drained/c/#")
@@ -259,7 +259,7 @@ class MigrationOnBrokersTests {
 				}
 				assertThat(drained).containsAll(
 						tap.acknowledged().stream().filter((payload) -> payload.matches("pinned-[bc]")).toList());
-				try (Installation renewed = version(tap, "drained").withoutDeadLetters()
+				try (TestEngine renewed = version(tap, "drained").withoutDeadLetters()
 					.routes(collecting("drained/a/#", drained), collecting("drained/d/#", drained))
 					.build()
 					.started()) {
@@ -269,7 +269,7 @@ class MigrationOnBrokersTests {
 			}
 		}
 
-		private Installation oldVersion(PacketTap tap, List<String> pinned) {
+		private TestEngine oldVersion(PacketTap tap, List<String> pinned) {
 			return version(tap, "drained").withoutDeadLetters()
 				.routes(pinning("drained/a/#", null, pinned), pinning("drained/b/#", null, pinned),
 						pinning("drained/c/#", "g", pinned))
@@ -281,12 +281,12 @@ class MigrationOnBrokersTests {
 			try (PacketTap tap = PacketTap.to(port()); TestClient peer = TestClient.connect(port())) {
 				List<String> pinned = new CopyOnWriteArrayList<>();
 				List<String> handled = new CopyOnWriteArrayList<>();
-				try (Installation old = version(tap, "shared").routes(pinning("shared/#", "g", pinned)).build()) {
+				try (TestEngine old = version(tap, "shared").routes(pinning("shared/#", "g", pinned)).build()) {
 					old.active();
 					peer.publish("shared/1", 1, "pinned");
 					await().atMost(PATIENCE).until(() -> pinned.size() == 1);
 				}
-				try (Installation next = version(tap, "shared").routes(collecting("shared-marker", handled)).build()) {
+				try (TestEngine next = version(tap, "shared").routes(collecting("shared-marker", handled)).build()) {
 					next.start();
 					next.awaitLedger("shared-marker");
 					peer.publish("shared-marker", 1, "marker");
@@ -318,7 +318,7 @@ class MigrationOnBrokersTests {
 		}
 
 		private void failsWithoutABaseline(PacketTap tap, String clientId) {
-			try (Installation unknowing = version(tap, clientId)
+			try (TestEngine unknowing = version(tap, clientId)
 				.routes(collecting(clientId + "/a/#", new CopyOnWriteArrayList<>()))
 				.build()
 				.started()) {
@@ -332,7 +332,7 @@ class MigrationOnBrokersTests {
 			unknownPast("property", (tap) -> {
 				failsWithoutABaseline(tap, "property");
 				List<String> handled = new CopyOnWriteArrayList<>();
-				try (Installation told = version(tap, "property").baseline("property/a/#", "property/stale/#")
+				try (TestEngine told = version(tap, "property").baseline("property/a/#", "property/stale/#")
 					.routes(collecting("property/a/#", handled))
 					.build()
 					.started()) {
@@ -343,7 +343,7 @@ class MigrationOnBrokersTests {
 			});
 		}
 
-		private static long deadLetters(Installation installation) {
+		private static long deadLetters(TestEngine installation) {
 			return installation.engine()
 				.router()
 				.statistics()
@@ -371,7 +371,7 @@ class MigrationOnBrokersTests {
 			unknownPast("clean", (tap) -> {
 				failsWithoutABaseline(tap, "clean");
 				List<String> handled = new CopyOnWriteArrayList<>();
-				try (Installation clean = version(tap, "clean").unknownHistory(UnknownHistory.CLEAN)
+				try (TestEngine clean = version(tap, "clean").unknownHistory(UnknownHistory.CLEAN)
 					.routes(collecting("clean/a/#", handled))
 					.build()
 					.started(); TestClient peer = TestClient.connect(port())) {
@@ -382,7 +382,7 @@ class MigrationOnBrokersTests {
 				}
 				assertThat(handled).containsExactly("marker");
 				assertThat(tap.delivered()).doesNotContain("nobody");
-				try (Installation again = version(tap, "clean").unknownHistory(UnknownHistory.CLEAN)
+				try (TestEngine again = version(tap, "clean").unknownHistory(UnknownHistory.CLEAN)
 					.routes(collecting("clean/a/#", handled))
 					.build(); TestClient peer = TestClient.connect(port())) {
 					peer.publish("clean/a/1", 1, "while away");
@@ -402,7 +402,7 @@ class MigrationOnBrokersTests {
 					peer.publish("mixed/wanted/1", 1, "wanted-" + i);
 				}
 				List<String> handled = new CopyOnWriteArrayList<>();
-				try (Installation next = version(tap, "mixed").receiveMaximum(20)
+				try (TestEngine next = version(tap, "mixed").receiveMaximum(20)
 					.baseline("mixed/stale/#", "mixed/stale/1", "$share/g/mixed/stale/+", "mixed/wanted/#")
 					.routes(collecting("mixed/wanted/#", handled))
 					.build()) {
@@ -456,7 +456,7 @@ class MigrationOnBrokersTests {
 				}
 				wanted.add("marker");
 				List<String> handled = new CopyOnWriteArrayList<>();
-				try (Installation forgetful = version(tap, "orphan").forgetful()
+				try (TestEngine forgetful = version(tap, "orphan").forgetful()
 					.receiveMaximum(20)
 					.routes(collecting("orphan/wanted/#", handled))
 					.build()

@@ -5,12 +5,12 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.reconcile.Orphan;
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.reconcile.SubscriptionState;
@@ -63,7 +63,7 @@ class ReconcileOnBrokersTests {
 
 		@Test
 		void aLowerQosDegradesTheSession() {
-			try (Engines engine = Engines.create("mqtt://127.0.0.1:" + this.broker.port(), "lower",
+			try (TestEngine engine = TestEngine.create("mqtt://127.0.0.1:" + this.broker.port(), "lower",
 					UnaryOperator.identity(), route("lower", 2), route("fine", 1))) {
 				engine.start();
 				await().until(() -> engine.session().state() == SessionState.DEGRADED);
@@ -130,7 +130,7 @@ class ReconcileOnBrokersTests {
 			return tap.packets(TcpTap.Direction.TO_BROKER).stream().filter((packet) -> packet.type() == type).count();
 		}
 
-		private static <E extends MqttSessionEvent> E event(Engines engine, Class<E> type, Predicate<E> which) {
+		private static <E extends MqttSessionEvent> E event(TestEngine engine, Class<E> type, Predicate<E> which) {
 			return await()
 				.until(() -> engine.events.stream().filter(type::isInstance).map(type::cast).filter(which).findFirst(),
 						(found) -> found.isPresent())
@@ -142,7 +142,7 @@ class ReconcileOnBrokersTests {
 			MqttRouteDefinition[] routes = IntStream.range(0, MANY)
 				.mapToObj((i) -> route("many/" + i + "/+", 1))
 				.toArray(MqttRouteDefinition[]::new);
-			try (TcpTap tap = TcpTap.to(port()); Engines engine = Engines.start(tap.url(), "many", routes)) {
+			try (TcpTap tap = TcpTap.to(port()); TestEngine engine = TestEngine.start(tap.url(), "many", routes)) {
 				long first = duration(engine, 1);
 				assertThat(sent(tap, PacketType.SUBSCRIBE)).isEqualTo(MANY);
 				engine.registry().register(route("many/more", 1)).get();
@@ -159,7 +159,7 @@ class ReconcileOnBrokersTests {
 			}
 		}
 
-		private static long duration(Engines engine, long epoch) {
+		private static long duration(TestEngine engine, long epoch) {
 			MqttSessionConnectedEvent connected = event(engine, MqttSessionConnectedEvent.class,
 					(event) -> event.epoch() == epoch);
 			MqttReconciledEvent reconciled = event(engine, MqttReconciledEvent.class,
@@ -169,7 +169,7 @@ class ReconcileOnBrokersTests {
 
 		@Test
 		void anApplicationThatOnlyPublishesAsksForNothing() {
-			try (TcpTap tap = TcpTap.to(port()); Engines engine = Engines.start(tap.url(), "sender")) {
+			try (TcpTap tap = TcpTap.to(port()); TestEngine engine = TestEngine.start(tap.url(), "sender")) {
 				engine.template().publish("sender/x", "payload").join();
 				engine.session().reconnect().join();
 				engine.awaitActive();
@@ -187,7 +187,8 @@ class ReconcileOnBrokersTests {
 		@Test
 		void anOrphanOfAnEphemeralSessionIsRemovedAsFarAsTheBrokerCan() {
 			try (TcpTap tap = TcpTap.to(port());
-					Engines engine = Engines.create(tap.url(), "orphan", Scenarios::ephemeral, route("wanted/#", 1))) {
+					TestEngine engine = TestEngine.create(tap.url(), "orphan", Scenarios::ephemeral,
+							route("wanted/#", 1))) {
 				engine.start();
 				engine.awaitActive();
 				engine.engine().reconciler().orphans().orphaned("stale/1", new int[0]);

@@ -15,9 +15,9 @@ import com.hivemq.extension.sdk.api.parameter.ExtensionStartOutput;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStopInput;
 import com.hivemq.extension.sdk.api.parameter.ExtensionStopOutput;
 import com.hivemq.extension.sdk.api.services.Services;
-import io.gobridge.mqtt.application.Engines;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSubscriptionRefusedEvent;
@@ -40,7 +40,7 @@ class RefusedOnHiveMqTests {
 		Authorization authorization = new Authorization();
 		List<String> received = new CopyOnWriteArrayList<>();
 		try (HiveMqBroker broker = HiveMqBroker.builder().inMemory().extension(authorization).start();
-				Engines engine = Engines.create(broker.url(), "refused", UnaryOperator.identity(),
+				TestEngine engine = TestEngine.create(broker.url(), "refused", UnaryOperator.identity(),
 						collect("a", received), collect("forbidden", received), collect("z", received))) {
 			engine.start();
 			await().atMost(Duration.ofSeconds(30)).until(() -> engine.session().state() == SessionState.DEGRADED);

@@ -12,13 +12,13 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.BrokerKind;
 import io.gobridge.mqtt.broker.BrokerMatrix;
 import io.gobridge.mqtt.broker.Difference;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.session.SessionProtocol;
@@ -81,11 +81,11 @@ class RemovalBehindBacklogTests {
 	@Test
 	void queuedMessagesBecomeDeadLettersAfterARestartInTheMiddleOfTheBacklog() {
 		assumeTrue(this.kind == BrokerKind.RABBITMQ_4, "Needs RabbitMQ 4: one queue and a window of 10");
-		Installation.Version version = version("restart").grace(Duration.ofMillis(200));
+		TestEngine.Version version = version("restart").grace(Duration.ofMillis(200));
 		version.routes(route("kept/#"), route("old/#")).build().active().close();
 		publish("kept/", 3000);
 		List<String> removed = publish("old/", 30);
-		try (Installation next = version.routes(route("kept/#")).build().started()) {
+		try (TestEngine next = version.routes(route("kept/#")).build().started()) {
 			// Lets the handler take one message per poll, so that a backlog remains after
 			// the filter is unsubscribed.
 			await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(50)).until(() -> {
@@ -94,7 +94,7 @@ class RemovalBehindBacklogTests {
 			});
 		}
 		this.permits.release(10_000);
-		try (Installation last = version.build().started()) {
+		try (TestEngine last = version.build().started()) {
 			await().atMost(Duration.ofMinutes(1)).until(() -> this.handled.size() == 3000);
 			last.awaitLedger("kept/#");
 		}
@@ -107,14 +107,14 @@ class RemovalBehindBacklogTests {
 	 */
 	@Test
 	void queuedMessagesBecomeDeadLettersWhenSeveralFiltersCompeteForASmallWindow() {
-		Installation.Version version = version("small").receiveMaximum(20).grace(Duration.ofSeconds(3));
+		TestEngine.Version version = version("small").receiveMaximum(20).grace(Duration.ofSeconds(3));
 		version.routes(route("a/#"), route("b/#"), route("c/#"), route("v1.0/#")).build().active().close();
 		publish("a/", 60);
 		List<String> first = publish("b/", 60);
 		List<String> second = publish("c/", 60);
 		List<String> dotted = publish("v1.0/", 60);
 		this.permits.release(10_000);
-		try (Installation next = version.routes(route("a/#")).build().started()) {
+		try (TestEngine next = version.routes(route("a/#")).build().started()) {
 			next.awaitLedger("a/#");
 			assertThat(this.handled).hasSize(60);
 			publish("v1.0/unsubscribed/", 1);
@@ -139,13 +139,13 @@ class RemovalBehindBacklogTests {
 	@ValueSource(strings = { "a/live", "b/live" })
 	void queuedMessagesBecomeDeadLettersAlthoughTrafficNeverPauses(String liveTopic) {
 		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: it deletes a queue with its subscription");
-		Installation.Version version = version("busy-" + liveTopic.charAt(0)).receiveMaximum(20)
+		TestEngine.Version version = version("busy-" + liveTopic.charAt(0)).receiveMaximum(20)
 			.grace(Duration.ofMillis(100));
 		version.routes(route("a/#"), route("b/#"), route("c/#")).build().active().close();
 		publish("a/", 400);
 		List<String> removed = new ArrayList<>(publish("b/", 300));
 		removed.addAll(publish("c/", 300));
-		try (Installation next = version.routes(route("a/#")).build().started()) {
+		try (TestEngine next = version.routes(route("a/#")).build().started()) {
 			publishUntil(liveTopic, () -> next.session().state() == SessionState.ACTIVE);
 		}
 		removed.removeAll(deadLetters());
@@ -159,7 +159,7 @@ class RemovalBehindBacklogTests {
 	@Test
 	void queuedMessagesBecomeDeadLettersOverMqtt311IfTheBrokerIsNamed() {
 		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: it deletes a queue with its subscription");
-		Installation.Version version = version("named").protocol(SessionProtocol.MQTT_3_1_1)
+		TestEngine.Version version = version("named").protocol(SessionProtocol.MQTT_3_1_1)
 			.brokerType(BrokerType.ARTEMIS)
 			.receiveMaximum(20)
 			.grace(Duration.ofMillis(100));
@@ -167,7 +167,7 @@ class RemovalBehindBacklogTests {
 		publish("n/a/", 100);
 		List<String> removed = new ArrayList<>(publish("n/b/", 100));
 		removed.addAll(publish("n/c/", 100));
-		try (Installation next = version.routes(route("n/a/#")).build().started()) {
+		try (TestEngine next = version.routes(route("n/a/#")).build().started()) {
 			publishUntil("n/a/live", () -> next.session().state() == SessionState.ACTIVE);
 		}
 		assertThat(deadLetters()).containsAll(removed);
@@ -183,13 +183,13 @@ class RemovalBehindBacklogTests {
 	void theBrokerTypeDecidesWhetherTrafficKeepsAFilter(SessionProtocol protocol, BrokerType type, boolean stays,
 			CapturedOutput log) {
 		assumeTrue(this.kind == BrokerKind.ARTEMIS, "Needs Artemis: its CONNACK is what the type overrides");
-		Installation.Version version = version("typed-" + type).protocol(protocol)
+		TestEngine.Version version = version("typed-" + type).protocol(protocol)
 			.brokerType(type)
 			.receiveMaximum(1)
 			.grace(Duration.ofMillis(100));
 		version.routes(route(type + "/a"), route(type + "/b")).build().active().close();
 		String warning = "'" + type + "/b' stays subscribed";
-		try (Installation next = version.routes(route(type + "/a")).build().started()) {
+		try (TestEngine next = version.routes(route(type + "/a")).build().started()) {
 			publishUntil(type + "/b",
 					() -> next.session().state() == SessionState.ACTIVE || log.getOut().contains(warning));
 			assertThat(log.getOut().contains(warning)).isEqualTo(stays);
@@ -202,9 +202,9 @@ class RemovalBehindBacklogTests {
 	 */
 	@Test
 	void aFilterWithLiveTrafficIsRemoved() {
-		Installation.Version version = version("live").grace(Duration.ofSeconds(1));
+		TestEngine.Version version = version("live").grace(Duration.ofSeconds(1));
 		version.routes(route("stays/#"), route("goes/#")).build().active().close();
-		try (Installation next = version.routes(route("stays/#")).build().started()) {
+		try (TestEngine next = version.routes(route("stays/#")).build().started()) {
 			publishUntil("goes/live", () -> next.session().state() == SessionState.ACTIVE);
 			next.awaitLedger("stays/#");
 		}
@@ -214,10 +214,10 @@ class RemovalBehindBacklogTests {
 	@CsvSource({ "v2/0/#,v2.0/#,v2.0/", "v3.0/#,v3/0/#,v3.0/" })
 	void aFilterSurvivesTheRemovalOfItsOtherSpelling(String before, String after, String prefix) {
 		assumeTrue(this.kind == BrokerKind.RABBITMQ_4, "Needs RabbitMQ 4: a dot is a slash");
-		Installation.Version version = version("respelled-" + prefix.charAt(1)).grace(Duration.ofMillis(200));
+		TestEngine.Version version = version("respelled-" + prefix.charAt(1)).grace(Duration.ofMillis(200));
 		version.routes(route(before)).build().active().close();
 		this.permits.release(10_000);
-		try (Installation next = version.routes(route(after)).build().started()) {
+		try (TestEngine next = version.routes(route(after)).build().started()) {
 			next.awaitLedger(after);
 			List<String> sent = publish(prefix, 1);
 			await().untilAsserted(() -> assertThat(this.handled).containsAll(sent));
@@ -237,13 +237,13 @@ class RemovalBehindBacklogTests {
 		}
 	}
 
-	private Installation.Version version(String clientId) {
-		return Installation.version(broker.url(), clientId, this.folder)
+	private TestEngine.Version version(String clientId) {
+		return TestEngine.version(broker.url(), clientId, this.folder)
 			.protocol((this.kind.protocolVersion() == 5) ? SessionProtocol.MQTT_5 : SessionProtocol.MQTT_3_1_1);
 	}
 
 	private MqttRouteDefinition route(String filter) {
-		return Installation.route(filter, (delivery) -> {
+		return TestEngine.route(filter, (delivery) -> {
 			this.permits.acquire();
 			this.handled.add(new String(delivery.payload(), StandardCharsets.UTF_8));
 		});

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.application.Installation;
 import io.gobridge.mqtt.broker.ArtemisBroker;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.HiveMqBroker;
@@ -25,6 +24,7 @@ import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.session.SessionProtocol;
@@ -199,7 +199,7 @@ class UpgradeOnBrokersTests {
 		private Set<String> removed(String client, @Nullable String group) {
 			List<String> handled = new CopyOnWriteArrayList<>();
 			String filter = client + "-removed";
-			MqttRouteDefinition wanted = Installation.route(client + "-wanted/#",
+			MqttRouteDefinition wanted = TestEngine.route(client + "-wanted/#",
 					(delivery) -> handled.add(text(delivery.payload())));
 			MqttRouteDefinition removed = MqttRouteDefinition.builder("removed")
 				.topic(filter + "/#")
@@ -208,7 +208,7 @@ class UpgradeOnBrokersTests {
 				})
 				.build();
 			try (PacketTap tap = PacketTap.to(port()); TestClient publisher = TestClient.connect(port())) {
-				Installation.Version version = version(tap, client).grace(GRACE);
+				TestEngine.Version version = version(tap, client).grace(GRACE);
 				version.routes(wanted, removed).build().active().close();
 				for (int i = 0; i < REMOVED; i++) {
 					publisher.publish(filter + "/" + i % 7, 1, "removed-" + i);
@@ -216,7 +216,7 @@ class UpgradeOnBrokersTests {
 						publisher.publish(client + "-wanted/1", 1, "wanted-" + i);
 					}
 				}
-				try (Installation next = version.routes(wanted).build().started()) {
+				try (TestEngine next = version.routes(wanted).build().started()) {
 					next.awaitLedger(client + "-wanted/#");
 					await().atMost(PATIENCE).until(() -> handled.size() >= WANTED);
 					await().atMost(PATIENCE).until(() -> next.engine().router().snapshot().unsettled() == 0);
@@ -242,17 +242,16 @@ class UpgradeOnBrokersTests {
 		 */
 		@Test
 		void whatComesBehindALongBacklogIsNotDropped() {
-			MqttRouteDefinition wanted = Installation.route("backlog-wanted/#",
+			MqttRouteDefinition wanted = TestEngine.route("backlog-wanted/#",
 					(delivery) -> LockSupport.parkNanos(Duration.ofMillis(10).toNanos()));
-			MqttRouteDefinition removed = Installation.route("backlog-removed/#", (delivery) -> {
+			MqttRouteDefinition removed = TestEngine.route("backlog-removed/#", (delivery) -> {
 			});
 			try (PacketTap tap = PacketTap.to(port()); TestClient publisher = TestClient.connect(port())) {
-				Installation.Version version = version(tap, "backlog").grace(Duration.ofMillis(200))
-					.withoutDeadLetters();
+				TestEngine.Version version = version(tap, "backlog").grace(Duration.ofMillis(200)).withoutDeadLetters();
 				version.routes(wanted, removed).build().active().close();
 				IntStream.range(0, 600).forEach((i) -> publisher.publish("backlog-wanted/1", 1, "wanted"));
 				publisher.publish("backlog-removed/1", 1, "removed");
-				try (Installation next = version.routes(wanted).build().started()) {
+				try (TestEngine next = version.routes(wanted).build().started()) {
 					if (keepsWhatWaits()) {
 						next.await(SessionState.MIGRATION_REQUIRED);
 					}
@@ -264,8 +263,8 @@ class UpgradeOnBrokersTests {
 			}
 		}
 
-		private Installation.Version version(PacketTap tap, String client) {
-			return Installation.version(tap.url(), client, this.folder.resolve(client)).protocol(protocol());
+		private TestEngine.Version version(PacketTap tap, String client) {
+			return TestEngine.version(tap.url(), client, this.folder.resolve(client)).protocol(protocol());
 		}
 
 		private static String text(byte[] payload) {
@@ -288,14 +287,13 @@ class UpgradeOnBrokersTests {
 			Duration delay = FULL ? Duration.ofSeconds(3) : Duration.ofMillis(200);
 			List<String> handled = new CopyOnWriteArrayList<>();
 			List<String> published = new CopyOnWriteArrayList<>();
-			MqttRouteDefinition early = Installation.route("early/#", (delivery) -> {
+			MqttRouteDefinition early = TestEngine.route("early/#", (delivery) -> {
 			});
-			MqttRouteDefinition late = Installation.route("late/#",
-					(delivery) -> handled.add(text(delivery.payload())));
+			MqttRouteDefinition late = TestEngine.route("late/#", (delivery) -> handled.add(text(delivery.payload())));
 			ScheduledExecutorService publishing = Executors.newSingleThreadScheduledExecutor();
 			try (PacketTap tap = PacketTap.to(port()); TestClient publisher = TestClient.connect(port())) {
-				Installation.Version version = version(tap, "late").grace(DEFAULT_GRACE).routes(early);
-				try (Installation first = version.build().active()) {
+				TestEngine.Version version = version(tap, "late").grace(DEFAULT_GRACE).routes(early);
+				try (TestEngine first = version.build().active()) {
 					first.register(late);
 				}
 				Runnable publish = () -> {
@@ -305,7 +303,7 @@ class UpgradeOnBrokersTests {
 				};
 				for (int restart = 0; restart < restarts; restart++) {
 					IntStream.range(0, 50).forEach((i) -> publish.run());
-					try (Installation next = version.build()) {
+					try (TestEngine next = version.build()) {
 						ScheduledFuture<?> live = publishing.scheduleAtFixedRate(publish, 0, 10, TimeUnit.MILLISECONDS);
 						next.active();
 						await().atMost(PATIENCE).until(() -> next.engine().router().snapshot().pending() > 0);
@@ -373,9 +371,9 @@ class UpgradeOnBrokersTests {
 					second.add(route);
 				}
 			}
-			Installation.Version version = Installation.version(tap.url(), "upgraded", folder);
+			TestEngine.Version version = TestEngine.version(tap.url(), "upgraded", folder);
 			version.routes(first.toArray(MqttRouteDefinition[]::new)).build().active().close();
-			try (Installation next = version.routes(second.toArray(MqttRouteDefinition[]::new)).build().started()) {
+			try (TestEngine next = version.routes(second.toArray(MqttRouteDefinition[]::new)).build().started()) {
 				String[] filters = second.stream().map(MqttRouteDefinition::id).sorted().toArray(String[]::new);
 				next.awaitLedger(filters);
 				List<CompletableFuture<Void>> changes = new ArrayList<>();
@@ -403,7 +401,7 @@ class UpgradeOnBrokersTests {
 	}
 
 	private static MqttRouteDefinition longRoute(String name) {
-		return Installation.route("a/filter/that/is/about/as/long/as/a/filter/of/a/plant/may/be/" + name + "/+/value",
+		return TestEngine.route("a/filter/that/is/about/as/long/as/a/filter/of/a/plant/may/be/" + name + "/+/value",
 				(delivery) -> {
 				});
 	}

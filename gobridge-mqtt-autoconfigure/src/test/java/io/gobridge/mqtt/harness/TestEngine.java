@@ -1,18 +1,19 @@
-package io.gobridge.mqtt.application;
+package io.gobridge.mqtt.harness;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.EnginePorts;
 import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.LedgerStorage;
 import io.gobridge.mqtt.engine.OutboxChoice;
@@ -21,6 +22,9 @@ import io.gobridge.mqtt.engine.SessionOrigin;
 import io.gobridge.mqtt.engine.SessionStore;
 import io.gobridge.mqtt.engine.StoreSettings;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
+import io.gobridge.mqtt.plan.Demand;
+import io.gobridge.mqtt.publish.MqttTemplate;
+import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.BrokerType;
@@ -29,11 +33,14 @@ import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.AckOrder;
+import io.gobridge.mqtt.route.PayloadReader;
+import io.gobridge.mqtt.router.ReceiveObservations;
+import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.ApplicationThreads;
+import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionMode;
@@ -42,16 +49,26 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
+import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
+import io.gobridge.mqtt.transaction.ApplicationPools;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.messaging.converter.StringMessageConverter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 /**
- * One version of an application, with one session and its store, without Boot. Closing it
- * leaves the session at the broker and the store on the disk for the next version.
+ * The engine of one session, without Spring. Closing it leaves the session at the broker
+ * and the store on the disk for the next version.
  */
-public final class Installation implements AutoCloseable {
+public final class TestEngine implements AutoCloseable {
+
+	private static final SessionStore NO_STORE = new SessionStore(null, null, null, (operations) -> null, null, null,
+			null, null);
 
 	public final Queue<MqttSessionEvent> events = new ConcurrentLinkedQueue<>();
 
@@ -61,42 +78,52 @@ public final class Installation implements AutoCloseable {
 
 	private final SessionEngine engine;
 
-	private Installation(Version version) {
+	private TestEngine(Version version) {
 		this.stores = new SessionStores(() -> version.database, null);
 		this.registry = new DefaultMqttRouteRegistry(List.of(version.name), version.name);
 		version.routes.forEach(this.registry::declare);
-		SessionSettings session = SessionSettings.builder(version.name)
-			.clientId(version.clientId)
-			.addresses(version.url)
-			.mode(version.mode)
-			.protocol(version.protocol)
-			.receiveMaximum(version.receiveMaximum)
-			.cleanStart(version.cleanStart)
-			.drainTimeout(Duration.ofMillis(300))
-			.reconnect(new ReconnectSettings(Duration.ofMillis(20), Duration.ofMillis(200), 2))
-			.build();
-		boolean durable = version.mode.isDurable();
-		EngineSettings settings = new EngineSettings(session, NetworkSettings.DIRECT,
-				new RouterSettings(version.name, durable, version.receiveMaximum, Long.MAX_VALUE, AckOrder.RECEIVED,
-						OnFailure.DEAD_LETTER, version.grace,
-						new RouterSettings.Retry(0, Duration.ofMillis(10), 2.0, Duration.ofMillis(100)),
-						version.maxRedeliveries, Duration.ofMinutes(1), false, false, new InboundMemory(1),
-						RouterSettings.Inbox.OFF, RouterSettings.Outages.DEFAULT),
-				new ReconcileSettings(KeyPrefix.ofConfigured(version.name), durable, Duration.ofSeconds(30), 8,
-						version.grace, Duration.ofSeconds(10), Duration.ofHours(1), false, version.brokerType),
-				PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, version.clientId, "0"), true,
-				new LaneSettings(new ApplicationThreads().lanes(version.name), version.receiveMaximum, 1024, 1),
-				List.of(), false,
-				new StoreSettings(version.store, LedgerStorage.EMBEDDED, version.baseline, version.unknownHistory,
-						version.deadLetters, "dead", 10_000, null),
-				version.outbox, null, null, null, false, version.receiveMaximum, SessionOrigin.ofConfigured(session));
-		SessionStore store = version.remembers ? this.stores.of(settings) : Engines.NO_STORE;
+		version.registered.forEach(this.registry::register);
+		EngineSettings settings = version.settings();
+		SessionStore store = version.remembers ? this.stores.of(settings) : NO_STORE;
 		this.engine = new SessionEngine(settings, version.decorate(store), null,
-				Engines.ports(this.registry, this.events::add));
+				new EnginePorts(this.registry, new StringMessageConverter(),
+						new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(), null)::read,
+						List.of(), ReceiveObservations.NONE, PublishObservations.NONE, this.events::add, null,
+						SessionClock.SYSTEM, ApplicationPools.NONE, new ApplicationThreads()));
 	}
 
+	/**
+	 * Describes a durable session with a store. A message that fails becomes a dead
+	 * letter at once.
+	 */
 	public static Version version(String url, String clientId, Path store) {
-		return new Version(url, clientId, store);
+		return new Version(url, clientId, store).receiveMaximum(192);
+	}
+
+	/**
+	 * Describes a durable session without a store, whose routes count as registered at
+	 * run time. It drops a message after three retries.
+	 */
+	public static Version storeless(String url, String clientId, MqttRouteDefinition... routes) {
+		Version version = new Version(url, clientId, Path.of("unused")).forgetful().withoutDeadLetters();
+		version.registered = List.of(routes);
+		version.router.onFailure(OnFailure.DROP).retry(retries(3));
+		return version.grace(Duration.ofSeconds(30)).session((session) -> session.drainTimeout(Duration.ofSeconds(5)));
+	}
+
+	/** Builds a {@link #storeless} engine. */
+	public static TestEngine create(String url, String clientId, UnaryOperator<SessionSettings.Builder> session,
+			MqttRouteDefinition... routes) {
+		return storeless(url, clientId, routes).session(session).build();
+	}
+
+	/** Starts a {@link #storeless} engine, and waits until it is active. */
+	public static TestEngine start(String url, String clientId, MqttRouteDefinition... routes) {
+		return storeless(url, clientId, routes).build().active();
+	}
+
+	private static RouterSettings.Retry retries(int count) {
+		return new RouterSettings.Retry(count, Duration.ofMillis(10), 2.0, Duration.ofMillis(100));
 	}
 
 	/**
@@ -111,15 +138,19 @@ public final class Installation implements AutoCloseable {
 		this.engine.applicationReady();
 	}
 
-	public Installation started() {
+	public TestEngine started() {
 		start();
 		return this;
 	}
 
-	public Installation active() {
+	public TestEngine active() {
 		start();
-		await(SessionState.ACTIVE);
+		awaitActive();
 		return this;
+	}
+
+	public void awaitActive() {
+		await(SessionState.ACTIVE);
 	}
 
 	public void await(SessionState state) {
@@ -156,22 +187,21 @@ public final class Installation implements AutoCloseable {
 		return this.engine.session();
 	}
 
+	public MqttTemplate template() {
+		return this.engine.template();
+	}
+
+	public Router router() {
+		return this.engine.router();
+	}
+
 	public DefaultMqttRouteRegistry registry() {
 		return this.registry;
 	}
 
 	@Override
 	public void close() {
-		CountDownLatch stopped = new CountDownLatch(1);
-		this.engine.stop().thenRun(stopped::countDown);
-		try {
-			if (!stopped.await(20, TimeUnit.SECONDS)) {
-				throw new IllegalStateException("The session does not stop");
-			}
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		assertThat(this.engine.stop()).as("the stop").succeedsWithin(Duration.ofSeconds(20));
 		this.engine.close();
 		this.stores.close();
 	}
@@ -187,23 +217,23 @@ public final class Installation implements AutoCloseable {
 
 		private final Path store;
 
+		private final TestRouter router = new TestRouter().onFailure(OnFailure.DEAD_LETTER)
+			.retry(retries(0))
+			.maxRedeliveries(3);
+
 		private String name = "default";
 
 		private List<MqttRouteDefinition> routes = List.of();
 
 		private Duration grace = Duration.ofMillis(700);
 
-		private SessionMode mode = SessionMode.PERSISTENT;
-
-		private SessionProtocol protocol = SessionProtocol.MQTT_5;
-
 		private BrokerType brokerType = BrokerType.AUTO;
 
-		private int receiveMaximum = 192;
+		private Function<SessionSettings.Builder, SessionSettings.Builder> session = Function.identity();
 
-		private int maxRedeliveries = 3;
+		private List<MqttRouteDefinition> registered = List.of();
 
-		private boolean cleanStart;
+		private List<Demand> declared = List.of();
 
 		private boolean remembers = true;
 
@@ -242,14 +272,26 @@ public final class Installation implements AutoCloseable {
 			return this;
 		}
 
-		public Version mode(SessionMode mode) {
-			this.mode = mode;
+		/** Sets filters that are wanted without a route. */
+		public Version declared(String... filters) {
+			this.declared = Stream.of(filters)
+				.map((filter) -> new Demand("declared", TopicFilter.of(filter), 1, false, false,
+						RetainHandling.DEFAULT))
+				.toList();
 			return this;
 		}
 
-		public Version protocol(SessionProtocol protocol) {
-			this.protocol = protocol;
+		public Version session(UnaryOperator<SessionSettings.Builder> change) {
+			this.session = this.session.andThen(change);
 			return this;
+		}
+
+		public Version mode(SessionMode mode) {
+			return session((session) -> session.mode(mode));
+		}
+
+		public Version protocol(SessionProtocol protocol) {
+			return session((session) -> session.protocol(protocol));
 		}
 
 		public Version brokerType(BrokerType brokerType) {
@@ -258,18 +300,21 @@ public final class Installation implements AutoCloseable {
 		}
 
 		public Version receiveMaximum(int receiveMaximum) {
-			this.receiveMaximum = receiveMaximum;
-			return this;
+			return session((session) -> session.receiveMaximum(receiveMaximum));
 		}
 
 		public Version maxRedeliveries(int maxRedeliveries) {
-			this.maxRedeliveries = maxRedeliveries;
+			this.router.maxRedeliveries(maxRedeliveries);
+			return this;
+		}
+
+		public Version maxHeldBytes(long bytes) {
+			this.router.maxHeldBytes(bytes);
 			return this;
 		}
 
 		public Version cleanStart() {
-			this.cleanStart = true;
-			return this;
+			return session((session) -> session.cleanStart(true));
 		}
 
 		/** Keeps no ledger and no dead letters. */
@@ -309,8 +354,29 @@ public final class Installation implements AutoCloseable {
 			return this;
 		}
 
-		public Installation build() {
-			return new Installation(this);
+		public TestEngine build() {
+			return new TestEngine(this);
+		}
+
+		private EngineSettings settings() {
+			SessionSettings.Builder defaults = SessionSettings.builder(this.name)
+				.clientId(this.clientId)
+				.addresses(this.url)
+				.drainTimeout(Duration.ofMillis(300))
+				.reconnect(new ReconnectSettings(Duration.ofMillis(20), Duration.ofMillis(200), 2));
+			SessionSettings session = this.session.apply(defaults).build();
+			boolean durable = session.mode().isDurable();
+			int window = session.receiveMaximum();
+			this.router.session(this.name).durable(durable).receiveMaximum(window).grace(this.grace);
+			return new EngineSettings(session, NetworkSettings.DIRECT,
+					this.router.memory(new InboundMemory(1)).settings(),
+					new ReconcileSettings(KeyPrefix.ofConfigured(this.name), durable, Duration.ofSeconds(30), 8,
+							this.grace, Duration.ofSeconds(10), Duration.ofHours(1), false, this.brokerType),
+					PublishSettings.DEFAULT, new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"), true,
+					new LaneSettings(new ApplicationThreads().lanes(this.name), window, 1024, 1), this.declared, false,
+					new StoreSettings(this.store, LedgerStorage.EMBEDDED, this.baseline, this.unknownHistory,
+							this.deadLetters, "dead", 10_000, null),
+					this.outbox, null, null, null, false, window, SessionOrigin.ofConfigured(session));
 		}
 
 		private SessionStore decorate(SessionStore store) {
