@@ -91,7 +91,7 @@ final class ReceivingTrack extends Track {
 				lastCount = count;
 				lastChange = now;
 			}
-			else if (now - lastChange > ((count > 0) ? STILL_NANOS : TIMEOUT.toNanos())) {
+			else if (now - lastChange > ((count > 0 && this.workload.qos() == 0) ? STILL_NANOS : TIMEOUT.toNanos())) {
 				return lastChange;
 			}
 		}

@@ -103,8 +103,7 @@ class EndToEndTests {
 	private static EndToEndOptions options(String... settings) {
 		Properties properties = new Properties();
 		// Starting JVMs is most of the time, and no rate is checked.
-		properties.setProperty("bench.app.args", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m "
-				+ "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
+		properties.setProperty("bench.app.args", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m");
 		for (String setting : settings) {
 			String[] pair = setting.split("=", 2);
 			properties.setProperty("bench." + pair[0], pair[1]);
