@@ -16,6 +16,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ShortLeases;
 import io.gobridge.mqtt.replica.lease.ArrivalTable;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
@@ -72,6 +73,7 @@ class ReleasedProvidedSessionTests {
 		// The message "copy" reuses a stored key with another payload, so it becomes a
 		// second dead letter.
 		this.application.replicated(restore(release, kind))
+			.withBean(ShortLeases.class)
 			.run((context) -> assertContinues(context, 2, "first at QoS 0", "second at QoS 1"));
 	}
 

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.ShortLeases;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
@@ -62,6 +63,7 @@ class ReleasedReplicaTests {
 		new ResourceDatabasePopulator(false, false, "UTF-8", kind.released(release + "/replica")).execute(database);
 		try (ScriptedBroker broker = ScriptedBroker.run().autoRespond()) {
 			TestApplication.runner(MqttJdbcAutoConfiguration.class)
+				.withBean(ShortLeases.class)
 				.withBean(DataSource.class, () -> database)
 				.withBean(Routes.class, Routes::new)
 				.withPropertyValues("spring.application.name=Zähler 1", "gobridge.mqtt.client-id=meters",
