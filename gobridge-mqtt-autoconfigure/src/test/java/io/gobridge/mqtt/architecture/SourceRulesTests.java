@@ -45,6 +45,20 @@ class SourceRulesTests {
 				.noneMatch((line) -> line.contains("Thread.sleep(") || line.contains("@Disabled")));
 	}
 
+	@ParameterizedTest
+	@CsvSource(delimiter = ';', textBlock = """
+			new SpringApplication\\w*\\(|SpringApplication\\.run; TestApplication
+			"java\\.home"; ChildJvm
+			new Router\\(; TestRouter
+			""")
+	void onlyTheHarnessStartsApplicationsJvmsAndRouters(String call, String place) {
+		Pattern pattern = Pattern.compile(call);
+		assertThat(sources("src/test/java"))
+			.filteredOn((source) -> lines(source).stream().anyMatch(pattern.asPredicate()))
+			.extracting((source) -> source.getFileName().toString())
+			.containsExactly(place + ".java");
+	}
+
 	/** Names of drivers, and of databases within a sentence, may be anywhere. */
 	@ParameterizedTest
 	@CsvSource(delimiter = ';', textBlock = """

@@ -61,6 +61,13 @@ class JavaSnippetsTests {
 		Map<String, JavaFileObject> sources = new LinkedHashMap<>();
 		sources.put("Given", new Source("given.Given", given, new Snippet(GIVEN.toString(), 0, "java", given)));
 		for (Snippet snippet : Snippet.of("java")) {
+			if (snippet.page().equals("CONTRIBUTING.md")) {
+				// Its examples are tests of this build.
+				String name = TYPE.matcher(snippet.text()).results().findFirst().orElseThrow().group(1);
+				assertThat(Snippet.read(Path.of("src/test/java/io/gobridge/mqtt/harness", name + ".java")))
+					.contains(snippet.text());
+				continue;
+			}
 			JavaFileObject source = source(snippet, imports);
 			sources.put(source.getName(), source);
 		}

@@ -3,12 +3,10 @@ package io.gobridge.mqtt.harness;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -16,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -39,80 +36,6 @@ public final class ChildProcess implements AutoCloseable {
 		this.log = log;
 		this.process = process;
 		this.output = new BufferedReader(process.inputReader(StandardCharsets.UTF_8));
-	}
-
-	/**
-	 * Starts a process.
-	 * @param prefix what the command begins with, such as a shell that sets limits
-	 * @param classPath the class path
-	 * @param main the main class
-	 * @param arguments its arguments
-	 * @return the process
-	 */
-	public static ChildProcess start(List<String> prefix, String classPath, Class<?> main, String... arguments) {
-		return start(prefix, List.of("-Xmx128m", "-XX:-UsePerfData", "-cp", classPath), ProcessBuilder.Redirect.INHERIT,
-				main, arguments);
-	}
-
-	/**
-	 * Starts a process.
-	 * @param prefix what the command begins with
-	 * @param options options of the virtual machine, with its class path
-	 * @param errors where its standard error goes
-	 * @param main the main class
-	 * @param arguments its arguments
-	 * @return the process
-	 */
-	public static ChildProcess start(List<String> prefix, List<String> options, ProcessBuilder.Redirect errors,
-			Class<?> main, String... arguments) {
-		List<String> command = new ArrayList<>(prefix);
-		command.addAll(command(options, main.getName()));
-		command.addAll(List.of(arguments));
-		try {
-			return new ChildProcess(new ProcessBuilder(command).redirectError(errors).start(), null);
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-	}
-
-	/**
-	 * Returns the command for a virtual machine that starts quickly.
-	 * @param options its options, with its class path
-	 * @param main the name of the main class
-	 * @return the command, to which arguments may be added
-	 */
-	public static List<String> command(List<String> options, String main) {
-		List<String> command = new ArrayList<>();
-		command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-		command.add("-XX:TieredStopAtLevel=1");
-		command.addAll(OS.WINDOWS.isCurrentOs() ? List.of("@" + argumentFile(options)) : options);
-		command.add(main);
-		return command;
-	}
-
-	/** Windows limits a command to 32,767 characters, which the class path can exceed. */
-	private static Path argumentFile(List<String> options) {
-		try {
-			Path file = Files.createTempFile("java", ".arguments");
-			file.toFile().deleteOnExit();
-			return Files.write(file,
-					options.stream().map((option) -> '"' + option.replace("\\", "\\\\") + '"').toList(),
-					Charset.forName(System.getProperty("native.encoding")));
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
-	}
-
-	/**
-	 * Starts a process with the class path of this one.
-	 * @param main the main class
-	 * @param arguments its arguments
-	 * @return the process
-	 */
-	public static ChildProcess start(Class<?> main, String... arguments) {
-		return start(List.of(), System.getProperty("java.class.path"), main, arguments);
 	}
 
 	/**

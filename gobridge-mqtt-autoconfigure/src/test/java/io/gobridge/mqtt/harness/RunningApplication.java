@@ -52,7 +52,7 @@ public class RunningApplication implements AutoCloseable {
 	}
 
 	public Health health() {
-		return new MqttSessionHealthIndicator(engine().parts(), SessionClock.SYSTEM).health();
+		return new MqttSessionHealthIndicator(engine().parts(), bean(SessionClock.class)).health();
 	}
 
 	public List<Degradation.Reason> problems() {

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.OutboxStorage;
 import io.gobridge.mqtt.harness.ChildJvm;
 import io.gobridge.mqtt.harness.ChildProcess;
+import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PublishOptions;
