@@ -18,7 +18,7 @@ import io.gobridge.mqtt.deadletter.Redrive;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.store.EmbeddedStore;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +38,7 @@ class RedriveOperationTests {
 
 	private final AtomicReference<DeadLetter> redriven = new AtomicReference<>();
 
+	@AutoClose
 	private EmbeddedStore embedded;
 
 	private MqttDeadLettersEndpoint endpoint;
@@ -64,11 +65,6 @@ class RedriveOperationTests {
 				FixedSessions.deadLetters(List.of(store), Map.of("default", redrive), (filter) -> (topic) -> true,
 						Runnable::run, InstantSource.system(), System::nanoTime),
 				Duration.ofSeconds(30), List.of(), Show.WHEN_AUTHORIZED, Set.of("OPERATOR"));
-	}
-
-	@AfterEach
-	void close() {
-		this.embedded.close();
 	}
 
 	@Test

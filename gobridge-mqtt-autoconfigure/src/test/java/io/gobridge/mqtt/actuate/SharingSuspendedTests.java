@@ -11,8 +11,6 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AutoClose;
@@ -25,6 +23,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,7 +49,7 @@ class SharingSuspendedTests {
 			.withPropertyValues("spring.application.name=meters", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.store.path=" + folder, "management.endpoints.web.exposure.include=mqtt")
 			.run((context) -> {
-				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+				awaitActive(context);
 				assertThat(suspended(context)).isNull();
 				assertThat(meter(context)).isZero();
 

@@ -18,6 +18,7 @@ import io.gobridge.mqtt.broker.Responder;
 import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -30,7 +31,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -410,7 +410,7 @@ class ActuatorAutoConfigurationTests {
 
 	}
 
-	private record Recorder(List<String> observed) implements ObservationHandler<Observation.Context> {
+	private record Recorder(List<String> observed) implements CatchAllObservationHandler {
 
 		@Override
 		public void onStop(Observation.Context context) {
@@ -418,11 +418,6 @@ class ActuatorAutoConfigurationTests {
 			context.getLowCardinalityKeyValues()
 				.forEach((value) -> text.append(" ").append(value.getKey()).append("=").append(value.getValue()));
 			this.observed.add(text.toString());
-		}
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
 		}
 
 	}

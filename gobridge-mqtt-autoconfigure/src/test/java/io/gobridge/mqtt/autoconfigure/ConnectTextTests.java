@@ -12,8 +12,6 @@ import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,6 +26,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MapPropertySource;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -103,7 +102,7 @@ class ConnectTextTests {
 				.run((context) -> {
 					await().untilAsserted(() -> assertThat(output).contains("credentials provider"));
 					current.set(new MqttCredentials("meter", "hush"));
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 				});
 		}
 		assertThat(output.getAll()).containsOnlyOnce("gobridge.mqtt.username has a line feed")

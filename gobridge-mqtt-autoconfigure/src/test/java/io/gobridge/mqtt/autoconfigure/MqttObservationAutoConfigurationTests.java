@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.engine.DeliveryContextAccessor;
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.MqttPublishContext;
@@ -14,7 +15,6 @@ import io.micrometer.common.KeyValues;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.observation.GlobalObservationConvention;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;
 
@@ -113,7 +113,7 @@ class MqttObservationAutoConfigurationTests {
 		return names.started;
 	}
 
-	static final class Names implements ObservationHandler<Observation.Context> {
+	static final class Names implements CatchAllObservationHandler {
 
 		private final List<String> started = new ArrayList<>();
 
@@ -121,11 +121,6 @@ class MqttObservationAutoConfigurationTests {
 		public void onStart(Observation.Context context) {
 			context.getLowCardinalityKeyValues()
 				.forEach((key) -> this.started.add(context.getName() + " " + key.getKey() + " " + key.getValue()));
-		}
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
 		}
 
 	}

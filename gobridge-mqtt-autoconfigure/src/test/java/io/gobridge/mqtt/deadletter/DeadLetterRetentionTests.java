@@ -12,7 +12,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterRetention.Rule;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.EmbeddedStore;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,6 +36,7 @@ class DeadLetterRetentionTests {
 
 	private final CompletableFuture<Void> handling = new CompletableFuture<>();
 
+	@AutoClose
 	private EmbeddedStore embedded;
 
 	private DeadLetterStore store;
@@ -50,11 +51,6 @@ class DeadLetterRetentionTests {
 		this.store = new EmbeddedDeadLetterStore(this.embedded, 1000, "gobridge.mqtt.");
 		this.letters = FixedSessions.deadLetters(List.of(this.store), Map.of("short", (letter) -> this.handling),
 				(filter) -> (topic) -> true, Runnable::run, this.clock::now, this.clock::nanoTime);
-	}
-
-	@AfterEach
-	void close() {
-		this.embedded.close();
 	}
 
 	@Test

@@ -13,7 +13,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.MeteredDatabase;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,16 +38,10 @@ class LargeDeadLetterTableTests {
 
 	private final SteppedClock clock = new SteppedClock();
 
+	@AutoClose
 	private MeteredDatabase database;
 
 	private JdbcDeadLetterStore store;
-
-	@AfterEach
-	void close() throws SQLException {
-		if (this.database != null) {
-			this.database.close();
-		}
-	}
 
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })

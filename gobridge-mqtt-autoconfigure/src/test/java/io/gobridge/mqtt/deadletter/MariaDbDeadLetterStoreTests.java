@@ -8,7 +8,7 @@ import io.gobridge.mqtt.store.EnabledIfMariaDb;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.TestDatabase;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,17 +19,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class MariaDbDeadLetterStoreTests extends JdbcDeadLetterContractTests {
 
+	@AutoClose
 	private static MariaDb server;
 
 	@BeforeAll
 	static void start() {
 		server = MariaDb.start();
 		TestDatabase.create(server.dataSource(), MariaDb.platform());
-	}
-
-	@AfterAll
-	static void stop() {
-		server.close();
 	}
 
 	@Override

@@ -4,7 +4,7 @@ import io.gobridge.mqtt.store.EnabledIfMariaDb;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.TestDatabase;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
@@ -14,17 +14,13 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 @Tag("slow")
 class MariaDbRetryStoreTests extends RetryStoreContractTests {
 
+	@AutoClose
 	private static MariaDb server;
 
 	@BeforeAll
 	static void start() {
 		server = MariaDb.start();
 		TestDatabase.create(server.dataSource(), MariaDb.platform());
-	}
-
-	@AfterAll
-	static void stop() {
-		server.close();
 	}
 
 	@Override

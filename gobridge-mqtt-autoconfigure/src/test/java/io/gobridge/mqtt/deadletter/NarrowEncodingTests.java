@@ -35,9 +35,7 @@ import io.gobridge.mqtt.replica.volume.InboxCatalog;
 import io.gobridge.mqtt.replica.volume.InboxVolume;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.OutboundPublish;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.TestDatabase;
@@ -53,6 +51,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -117,7 +116,7 @@ class NarrowEncodingTests {
 				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.dead-letter.store=jdbc",
 						"gobridge.mqtt.route.retry.max-retries=0", "spring.application.name=plants")
 				.run((context) -> {
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 					ScriptedConnection connection = broker.connections().get(0);
 					connection.send(Packets.publish(TOPIC).qos(1, 1).payload("1").build());
 					await().until(() -> connection.packets(PacketType.PUBACK).size() == 1);

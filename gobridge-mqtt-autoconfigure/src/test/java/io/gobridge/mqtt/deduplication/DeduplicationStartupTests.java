@@ -1,8 +1,6 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,10 +10,11 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.harness.DataSources;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.integration.MqttRouteMessageProducer;
 import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.InvalidRouteException;
@@ -44,7 +43,6 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.channel.QueueChannel;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.messaging.Message;
@@ -108,15 +106,7 @@ class DeduplicationStartupTests {
 	@Test
 	void aDatabaseThatIsDownAtTheStartGetsTheTableLater() {
 		AtomicBoolean down = new AtomicBoolean(true);
-		with(new DelegatingDataSource(this.database) {
-			@Override
-			public Connection getConnection() throws SQLException {
-				if (down.get()) {
-					throw new SQLException("Connection refused", "08001");
-				}
-				return super.getConnection();
-			}
-		}).withBean(Readings.class).run((context) -> {
+		with(DataSources.refusingWhile(this.database, down::get)).withBean(Readings.class).run((context) -> {
 			assertThatThrownBy(() -> isDuplicate(context, "readings", "{\"id\":1}"))
 				.matches(DatabaseFailures::isUnavailable)
 				.hasRootCauseMessage("Connection refused");
@@ -298,17 +288,7 @@ class DeduplicationStartupTests {
 		return new JdbcTemplate(database).queryForObject("select count(*) from GOBRIDGE_MESSAGE_KEY", Integer.class);
 	}
 
-	record Delivery(String topic, byte[] payload) implements BareDelivery {
-
-		@Override
-		public int qos() {
-			return 1;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
-		}
+	record Delivery(String topic, byte[] payload) implements FirstDelivery {
 
 		@Override
 		public String session() {

@@ -32,8 +32,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -75,12 +74,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("slow")
 class DeduplicationTests {
 
+	@AutoClose
 	private static MosquittoBroker broker;
 
 	private static ConfigurableApplicationContext context;
 
 	private static JdbcTemplate jdbc;
 
+	@AutoClose
 	private final TestClient peer = TestClient.connect(broker.port());
 
 	private final Map<String, long[]> before = new HashMap<>();
@@ -96,11 +97,6 @@ class DeduplicationTests {
 	@BeforeAll
 	static void startBroker() {
 		broker = MosquittoBroker.run();
-	}
-
-	@AfterAll
-	static void stopBroker() {
-		broker.close();
 	}
 
 	@BeforeParameterizedClassInvocation
@@ -160,11 +156,6 @@ class DeduplicationTests {
 		context.getBean(MqttRouteRegistry.class)
 			.routes()
 			.forEach((route) -> this.before.put(route.id(), counts(route.id())));
-	}
-
-	@AfterEach
-	void disconnect() {
-		this.peer.close();
 	}
 
 	@Test

@@ -2,13 +2,14 @@ package io.gobridge.mqtt.deduplication;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.harness.DataSources;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,10 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-
-import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
-import io.gobridge.mqtt.store.DatabaseKind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -105,13 +102,7 @@ class KeyAliasTests {
 	@Test
 	void onlyKeysWithAnAliasAreLookedUpFirstAndABatchOnlyOnce() {
 		AtomicInteger transactions = new AtomicInteger();
-		KeyedRoutes.application(new DelegatingDataSource(DatabaseKind.H2.createEmpty()) {
-			@Override
-			public Connection getConnection() throws SQLException {
-				transactions.incrementAndGet();
-				return super.getConnection();
-			}
-		}).run((context) -> {
+		KeyedRoutes.application(DataSources.counting(DatabaseKind.H2.createEmpty(), transactions)).run((context) -> {
 			KeyedRoutes routes = new KeyedRoutes(context);
 			routes.registerRaw("readings");
 			transactions.set(0);

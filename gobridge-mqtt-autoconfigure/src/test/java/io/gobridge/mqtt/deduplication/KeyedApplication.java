@@ -18,12 +18,11 @@ import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -62,7 +61,7 @@ public final class KeyedApplication {
 						"gobridge.mqtt.route.deduplication-retention=36500d")
 				.withPropertyValues(properties)
 				.run((context) -> {
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 					ScriptedConnection connection = broker.connections().get(0);
 					for (int id = 1; id <= topics.size(); id++) {
 						connection.send(Packets.publish(topics.get(id - 1))

@@ -43,6 +43,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.messaging.handler.annotation.SendTo;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -168,7 +169,7 @@ class ReplyAtStopTests {
 		this.deadLetters.failures.set(Integer.MAX_VALUE);
 		application(true).run((context) -> {
 			MqttSession session = context.getBean(MqttSession.class);
-			await().until(() -> session.state() == SessionState.ACTIVE);
+			awaitActive(session);
 			session.stop().thenCompose((stopped) -> session.start()).join();
 			request(context, "deduplicated", 1);
 			leaveReplyUnanswered();
@@ -214,7 +215,7 @@ class ReplyAtStopTests {
 
 	private MqttSession request(ApplicationContext context, String topic, int qos) {
 		MqttSession session = context.getBean(MqttSession.class);
-		await().until(() -> session.state() == SessionState.ACTIVE);
+		awaitActive(session);
 		this.peer.publish(topic, qos, "request");
 		await().until(this.responder.called::isDone);
 		return session;

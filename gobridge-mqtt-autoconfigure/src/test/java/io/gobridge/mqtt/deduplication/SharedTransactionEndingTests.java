@@ -2,14 +2,11 @@ package io.gobridge.mqtt.deduplication;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
@@ -25,16 +22,13 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.MariaDb;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -54,45 +48,20 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  */
 @EnabledIfMosquitto
 @Tag("slow")
-class SharedTransactionEndingTests {
+class SharedTransactionEndingTests extends HangingCallFixture {
 
 	@AutoClose
 	private static final MosquittoBroker BROKER = MosquittoBroker.run();
 
-	private final Semaphore reached = new Semaphore(0);
-
-	private final Semaphore proceed = new Semaphore(0);
-
 	private final AtomicBoolean first = new AtomicBoolean(true);
-
-	private SharingApplication application;
 
 	@AutoClose
 	private @Nullable TcpTap tap;
-
-	private Consumer<GenericApplicationContext> beans = (context) -> {
-	};
-
-	@TempDir
-	Path folder;
 
 	private void start(boolean inbox, String... settings) {
 		this.application = new SharingApplication(BROKER, DatabaseKind.H2.createEmpty(), false, this.beans,
 				Stream.concat(Stream.of("inbox.enabled=" + inbox, "store.path=" + this.folder), Stream.of(settings))
 					.toArray(String[]::new));
-	}
-
-	@AfterEach
-	void stop() {
-		this.proceed.release(100);
-		if (this.application != null) {
-			this.application.close();
-		}
-	}
-
-	private void hang() {
-		this.reached.release();
-		this.proceed.acquireUninterruptibly();
 	}
 
 	private void hangOnceIn(int message) {

@@ -1,15 +1,12 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.sql.SQLTransientConnectionException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -25,15 +22,12 @@ import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.router.inbox.SkipResult;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -49,24 +43,12 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
-class SharedTransactionFlowTests {
+class SharedTransactionFlowTests extends HangingCallFixture {
 
 	@AutoClose
 	private static final MosquittoBroker BROKER = MosquittoBroker.run();
 
-	private final Semaphore reached = new Semaphore(0);
-
-	private final Semaphore proceed = new Semaphore(0);
-
-	private SharingApplication application;
-
 	private DatabaseKind kind = DatabaseKind.H2;
-
-	private Consumer<GenericApplicationContext> beans = (context) -> {
-	};
-
-	@TempDir
-	Path folder;
 
 	private void start(String... settings) {
 		this.application = new SharingApplication(BROKER, this.kind.createEmpty(), false, this.beans, settings);
@@ -74,19 +56,6 @@ class SharedTransactionFlowTests {
 
 	private void startWithInbox(String setting) {
 		start("inbox.enabled=true", "store.path=" + this.folder, setting);
-	}
-
-	@AfterEach
-	void stop() {
-		this.proceed.release(100);
-		if (this.application != null) {
-			this.application.close();
-		}
-	}
-
-	private void hang() {
-		this.reached.release();
-		this.proceed.acquireUninterruptibly();
 	}
 
 	private static List<String> ofDevices(int count, String... devices) {

@@ -1,17 +1,14 @@
 package io.gobridge.mqtt.deduplication;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 import javax.sql.DataSource;
@@ -34,11 +31,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -57,41 +52,22 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
-class SharedTransactionSettingsTests {
+class SharedTransactionSettingsTests extends HangingCallFixture {
 
 	@AutoClose
 	private static final MosquittoBroker BROKER = MosquittoBroker.run();
 
-	private final Semaphore reached = new Semaphore(0);
-
-	private final Semaphore proceed = new Semaphore(0);
-
-	private SharingApplication application;
-
 	private DataSource database = DatabaseKind.H2.createEmpty();
-
-	private Consumer<GenericApplicationContext> beans = (context) -> {
-	};
-
-	@TempDir
-	Path folder;
 
 	private void start(String... settings) {
 		this.application = new SharingApplication(BROKER, this.database, false, this.beans, settings);
 	}
 
 	@AfterEach
+	@Override
 	void stop() {
-		this.proceed.release(100);
-		if (this.application != null) {
-			this.application.close();
-			this.application = null;
-		}
-	}
-
-	private void hang() {
-		this.reached.release();
-		this.proceed.acquireUninterruptibly();
+		super.stop();
+		this.application = null;
 	}
 
 	private static List<String> ofDevices(int count, int devices) {

@@ -16,7 +16,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +50,7 @@ class SharedTransactionTests {
 
 	private final AtomicBoolean first = new AtomicBoolean(true);
 
+	@AutoClose
 	private SharingApplication application;
 
 	@Parameter(0)
@@ -66,13 +66,6 @@ class SharedTransactionTests {
 	void start() {
 		this.application = new SharingApplication(BROKER, this.kind.createEmpty(), this.jpa, (context) -> {
 		}, "routes.readings.deduplicate-by=" + (this.keys ? "payload.id" : ""));
-	}
-
-	@AfterEach
-	void stop() {
-		if (this.application != null) {
-			this.application.close();
-		}
 	}
 
 	@Test

@@ -13,8 +13,6 @@ import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.router.inbox.SkipResult;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -27,6 +25,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -109,10 +108,6 @@ class SkippedBatchTests {
 
 	private static RedriveResult redrive(ApplicationContext context, SkipResult.Skipped skipped) {
 		return context.getBean(MqttDeadLetters.class).redrive(skipped.deadLetter()).join();
-	}
-
-	private static void awaitActive(ApplicationContext context) {
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 	}
 
 	private List<Integer> rows() {

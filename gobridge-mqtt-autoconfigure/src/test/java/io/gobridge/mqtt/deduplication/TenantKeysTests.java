@@ -9,6 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.harness.DataSources;
+import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
+import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,10 +31,6 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-
-import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
-import io.gobridge.mqtt.store.DatabaseKind;
-import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -104,15 +104,7 @@ class TenantKeysTests {
 	@Test
 	void aTenantThatIsDownGetsItsTableLater(CapturedOutput output) {
 		AtomicBoolean down = new AtomicBoolean(true);
-		DataSource failing = new DelegatingDataSource(this.south) {
-			@Override
-			public Connection getConnection() throws SQLException {
-				if (down.get()) {
-					throw new SQLException("Connection refused", "08001");
-				}
-				return super.getConnection();
-			}
-		};
+		DataSource failing = DataSources.refusingWhile(this.south, down::get);
 		KeyedRoutes.application(router(Map.of("north", this.north, "south", failing), null)).run((context) -> {
 			KeyedRoutes routes = new KeyedRoutes(context);
 			routes.registerRaw("readings");

@@ -26,6 +26,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.messaging.handler.annotation.SendTo;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -58,7 +59,7 @@ class UnsentReplyTests {
 			application.run((context) -> {
 				MqttSession session = context.getBean(MqttSession.class);
 				Responder responder = context.getBean(Responder.class);
-				await().until(() -> session.state() == SessionState.ACTIVE);
+				awaitActive(session);
 				peer.publish("in", 1, "request");
 				await().until(responder.called::isDone);
 				tap.refuse();

@@ -5,7 +5,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
-import org.junit.jupiter.api.AfterEach;
+import io.gobridge.mqtt.broker.PacketType;
+import io.gobridge.mqtt.broker.Packets;
+import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.broker.ScriptedConnection;
+import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.store.DatabaseKind;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,17 +25,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-import io.gobridge.mqtt.broker.PacketType;
-import io.gobridge.mqtt.broker.Packets;
-import io.gobridge.mqtt.broker.ScriptedBroker;
-import io.gobridge.mqtt.broker.ScriptedConnection;
-import io.gobridge.mqtt.engine.SessionEngines;
-import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
-import io.gobridge.mqtt.store.DatabaseKind;
-
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,6 +36,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class WaitingCopyTests {
 
+	@AutoClose
 	private final ScriptedBroker broker = ScriptedBroker.run().autoRespond();
 
 	private final DataSource database = DatabaseKind.H2.createEmpty();
@@ -47,11 +47,6 @@ class WaitingCopyTests {
 
 	@TempDir
 	Path directory;
-
-	@AfterEach
-	void closeBroker() {
-		this.broker.close();
-	}
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
@@ -151,10 +146,6 @@ class WaitingCopyTests {
 		context.getBean(JdbcDeduplication.class).deleteExpired();
 		context.getBean(JdbcDeduplication.class).deleteExpired();
 		return KeyedRoutes.keys(this.database);
-	}
-
-	private static void awaitActive(ApplicationContext context) {
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 	}
 
 	private void send(int packet) {

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.documentation;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,11 +17,9 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,23 +31,14 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
-class ChangeRecipeTests extends PresetFixture {
+class ChangeRecipeTests extends DeviceFixture {
 
 	private static final String PAGE = "changes.md";
-
-	@AutoClose
-	private final MosquittoBroker broker = MosquittoBroker.run();
-
-	@AutoClose
-	private final TestClient device = TestClient.connect(this.broker.port());
 
 	/** The route and the topic of each handled message. */
 	private final List<String> handled = new CopyOnWriteArrayList<>();
 
 	private final String retirementCommand = Recipe.block(PAGE, "shell", ".retired");
-
-	@TempDir
-	private Path folder;
 
 	@BeforeEach
 	void assumePrograms() throws Exception {

@@ -16,8 +16,6 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +36,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
@@ -255,7 +254,7 @@ class DeadLetterRecipeTests extends PresetFixture {
 			.mqtt("url=" + this.broker.url(), "store.path=" + this.store)
 			.start()
 			.context();
-		await().until(() -> this.context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		awaitActive(this.context);
 		this.actuator = new Actuator(
 				this.context.getEnvironment().getRequiredProperty("local.server.port", Integer.class), null);
 	}

@@ -1,19 +1,14 @@
 package io.gobridge.mqtt.documentation;
 
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -26,16 +21,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
-class DeviceAnswerRecipeTests extends PresetFixture {
-
-	@AutoClose
-	private final MosquittoBroker broker = MosquittoBroker.run();
-
-	@AutoClose
-	private final TestClient device = TestClient.connect(this.broker.port());
-
-	@TempDir
-	private Path folder;
+class DeviceAnswerRecipeTests extends DeviceFixture {
 
 	@Test
 	void eachCallerGetsTheAnswerToItsOwnCommand() throws Exception {

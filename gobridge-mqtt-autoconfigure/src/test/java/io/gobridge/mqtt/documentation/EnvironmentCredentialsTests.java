@@ -19,6 +19,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,7 +51,7 @@ class EnvironmentCredentialsTests {
 						"gobridge.mqtt.url=mqtt://127.0.0.1:" + broker.port(), "gobridge.mqtt.username=meter")
 				.run((context) -> {
 					MqttSession session = context.getBean(MqttSession.class);
-					await().until(() -> session.state() == SessionState.ACTIVE);
+					awaitActive(session);
 					// Spring Cloud's refresh replaces a property source in the same way.
 					context.getEnvironment().getPropertySources().replace("secrets", secrets("second"));
 					broker.changePassword("meter", "second");

@@ -11,8 +11,6 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -78,7 +77,7 @@ class ErasingRecipeTests extends PresetFixture {
 			.mqtt("url=" + this.broker.url(), "store.path=" + this.store)
 			.start()
 			.context();
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		awaitActive(context);
 		this.actuator = new Actuator(context.getEnvironment().getRequiredProperty("local.server.port", Integer.class),
 				null);
 		return context;

@@ -34,8 +34,8 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.MariaDb;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +78,7 @@ class FailureRecipeTests {
 			}
 			""";
 
+	@AutoClose
 	private static URLClassLoader recipes;
 
 	private final MosquittoBroker broker = MosquittoBroker.run();
@@ -100,11 +101,6 @@ class FailureRecipeTests {
 		this.tap.close();
 		this.peer.close();
 		this.broker.close();
-	}
-
-	@AfterAll
-	static void close() throws IOException {
-		recipes.close();
 	}
 
 	@ParameterizedTest

@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.documentation;
 
-import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -25,12 +24,10 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +48,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -62,6 +60,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @ValueSource(strings = "none")
 class InterceptorRecipeTests extends PresetFixture {
 
+	@AutoClose
 	private static URLClassLoader recipes;
 
 	private final MosquittoBroker broker = MosquittoBroker.run();
@@ -83,11 +82,6 @@ class InterceptorRecipeTests extends PresetFixture {
 	void stopBroker() {
 		this.peer.close();
 		this.broker.close();
-	}
-
-	@AfterAll
-	static void close() throws IOException {
-		recipes.close();
 	}
 
 	@ParameterizedTest
@@ -210,10 +204,6 @@ class InterceptorRecipeTests extends PresetFixture {
 					AutoConfigurations.of(JacksonAutoConfiguration.class, GoBridgeMqttAutoConfiguration.class))
 			.withPropertyValues("spring.application.name=recipe", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.store.path=" + this.folder, "gobridge.mqtt.route.retry.initial-interval=1ms");
-	}
-
-	private static void awaitActive(ApplicationContext context) {
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 	}
 
 	private static RouteRegistration route(ApplicationContext context, String id) {

@@ -16,8 +16,6 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import io.gobridge.mqtt.store.MariaDb;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +31,7 @@ import org.springframework.boot.liquibase.autoconfigure.LiquibaseAutoConfigurati
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -78,7 +77,7 @@ class LiquibaseRecipeTests {
 					.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.preset=" + preset)
 					.run((context) -> {
 						assertThat(context).hasNotFailed();
-						await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+						awaitActive(context);
 						peer.publish("readings", 1, "{\"number\": 1}");
 						peer.publish("readings", 1, "no reading");
 						await().until(() -> jdbc.queryForObject("SELECT COUNT(*) FROM GOBRIDGE_DEAD_LETTER",

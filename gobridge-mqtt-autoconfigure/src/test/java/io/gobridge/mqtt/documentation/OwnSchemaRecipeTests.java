@@ -15,8 +15,6 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +30,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -104,7 +103,7 @@ class OwnSchemaRecipeTests extends PresetFixture {
 				.withPropertyValues(keys)
 				.run((context) -> {
 					assertThat(context).hasNotFailed();
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 					device.publish("readings", 1, "{\"number\": 1}");
 					device.publish("readings", 1, "{\"number\": 1}");
 					device.publish("readings", 1, "no reading");

@@ -1,30 +1,24 @@
 package io.gobridge.mqtt.documentation;
 
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,16 +28,7 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIfMosquitto
 @Tag("slow")
-class PayloadClassRecipeTests extends PresetFixture {
-
-	@AutoClose
-	private final MosquittoBroker broker = MosquittoBroker.run();
-
-	@AutoClose
-	private final TestClient device = TestClient.connect(this.broker.port());
-
-	@TempDir
-	private Path folder;
+class PayloadClassRecipeTests extends DeviceFixture {
 
 	private final List<String> handled = new CopyOnWriteArrayList<>();
 
@@ -89,7 +74,7 @@ class PayloadClassRecipeTests extends PresetFixture {
 			.withPropertyValues("spring.application.name=climate", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.store.path=" + this.folder.resolve("store"))
 			.run((context) -> {
-				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+				awaitActive(context);
 				test.accept(context);
 			});
 	}

@@ -1,21 +1,16 @@
 package io.gobridge.mqtt.documentation;
 
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.util.List;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
-import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -27,16 +22,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
-class PayloadFieldRecipeTests extends PresetFixture {
-
-	@AutoClose
-	private final MosquittoBroker broker = MosquittoBroker.run();
-
-	@AutoClose
-	private final TestClient device = TestClient.connect(this.broker.port());
-
-	@TempDir
-	private Path folder;
+class PayloadFieldRecipeTests extends DeviceFixture {
 
 	private final String source = Recipe.block("payloads.md", "java", "class MachineEvents");
 

@@ -1,10 +1,8 @@
 package io.gobridge.mqtt.documentation;
 
-import java.nio.file.Path;
 import java.util.List;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
-import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterFilter;
@@ -13,12 +11,10 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.SessionState;
 import io.micrometer.core.instrument.MeterRegistry;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -34,16 +30,7 @@ import static org.awaitility.Awaitility.await;
 @EnabledIfMosquitto
 @Tag("slow")
 @ExtendWith(OutputCaptureExtension.class)
-class RemovedRouteRecipeTests extends PresetFixture {
-
-	@AutoClose
-	private final MosquittoBroker broker = MosquittoBroker.run();
-
-	@AutoClose
-	private final TestClient device = TestClient.connect(this.broker.port());
-
-	@TempDir
-	private Path folder;
+class RemovedRouteRecipeTests extends DeviceFixture {
 
 	@BeforeEach
 	void assumePrograms() throws Exception {

@@ -172,15 +172,11 @@ class ReplicaSwitchBackTests {
 	}
 
 	private static HttpAnswer get(RunningRecipe replica, String path) {
-		return HttpAnswer.to(port(replica), "GET", path, null, null);
+		return HttpAnswer.to(replica.port(), "GET", path, null, null);
 	}
 
 	private static HttpAnswer post(RunningRecipe replica, String path, String json) {
-		return HttpAnswer.to(port(replica), "POST", path, "application/json", json.replace('\'', '"'));
-	}
-
-	private static int port(RunningRecipe replica) {
-		return replica.context().getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+		return HttpAnswer.to(replica.port(), "POST", path, "application/json", json.replace('\'', '"'));
 	}
 
 	static class Readings {

@@ -16,10 +16,7 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.RouteState;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.PostgreSql;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +42,7 @@ import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
 import org.springframework.security.provisioning.InMemoryUserDetailsManager;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -60,6 +58,7 @@ class SecurityRecipeTests {
 
 	private static final String PAUSE = "mqtt/default/routes/doors/pause";
 
+	@AutoClose
 	private static URLClassLoader recipe;
 
 	@TempDir
@@ -76,11 +75,6 @@ class SecurityRecipeTests {
 	@BeforeAll
 	static void compile(@TempDir Path classes) {
 		recipe = Recipe.compile(classes, Recipe.block("security.md", "java", "SecurityFilterChain"));
-	}
-
-	@AfterAll
-	static void close() throws IOException {
-		recipe.close();
 	}
 
 	@Test
@@ -281,7 +275,7 @@ class SecurityRecipeTests {
 					.mqtt("url=" + broker.url(), "store.path=" + this.store)
 					.start()
 					.context()) {
-			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+			awaitActive(context);
 			peer.publish("doors/1", 1, "sesame");
 			MqttDeadLetters letters = context.getBean(MqttDeadLetters.class);
 			await().until(() -> letters.count() == 1);

@@ -18,8 +18,8 @@ import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +87,7 @@ class ServiceRecipeTests extends PresetFixture {
 
 	private static Path classes;
 
+	@AutoClose
 	private static URLClassLoader service;
 
 	private final MosquittoBroker broker = MosquittoBroker.run();
@@ -119,11 +120,6 @@ class ServiceRecipeTests extends PresetFixture {
 		this.meter.close();
 		this.broker.close();
 		this.database.close();
-	}
-
-	@AfterAll
-	static void close() throws IOException {
-		service.close();
 	}
 
 	@Test

@@ -9,8 +9,6 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,9 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static io.gobridge.mqtt.documentation.RecipeShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
@@ -50,7 +48,7 @@ class TrafficRecipeTests extends PresetFixture {
 					.mqtt("url=" + broker.url(), "store.path=" + this.folder)
 					.start()
 					.context()) {
-			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+			awaitActive(context);
 			device.publish("readings/north/roof", 1, "1");
 			device.publish("readings/north/cellar", 1, "2");
 			String recent = Recipe.block(PAGE, "shell", "/recent")

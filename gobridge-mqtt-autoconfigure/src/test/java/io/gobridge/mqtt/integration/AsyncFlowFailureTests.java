@@ -21,7 +21,6 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +52,7 @@ import org.springframework.messaging.SubscribableChannel;
 import org.springframework.messaging.support.ErrorMessage;
 import org.springframework.messaging.support.MessageBuilder;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.anyString;
@@ -239,7 +239,7 @@ class AsyncFlowFailureTests {
 						}
 					});
 					MqttSession session = context.getBean(MqttSession.class);
-					await().until(() -> session.state() == SessionState.ACTIVE);
+					awaitActive(session);
 					context.getBean(IntegrationFlowContext.class).registration(flow.apply(context)).register();
 					session.reconcile().get();
 					for (int i = 0; i < MESSAGES; i++) {

@@ -23,6 +23,7 @@ import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -36,7 +37,6 @@ import io.micrometer.common.KeyValue;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -80,6 +80,7 @@ import org.springframework.messaging.PollableChannel;
 import org.springframework.messaging.converter.AbstractMessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -140,10 +141,6 @@ abstract class ClientManagerContractTests {
 	/** Longer than usual: each test starts an application. */
 	private static ConditionFactory await() {
 		return Awaitility.await().atMost(Duration.ofSeconds(30));
-	}
-
-	private static void awaitActive(ApplicationContext context) {
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 	}
 
 	/** Subscribed to all that the adapters have asked for. */
@@ -848,17 +845,12 @@ abstract class ClientManagerContractTests {
 	/**
 	 * Notes the names of observations, those of Spring Integration by their components.
 	 */
-	record Recording(List<String> names) implements ObservationHandler<Observation.Context> {
+	record Recording(List<String> names) implements CatchAllObservationHandler {
 
 		@Override
 		public void onStop(Observation.Context context) {
 			KeyValue component = context.getLowCardinalityKeyValue("spring.integration.name");
 			this.names.add((component != null) ? component.getValue() : String.valueOf(context.getName()));
-		}
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
 		}
 
 	}

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.integration;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -13,11 +12,8 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionDisconnectedEvent;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.eclipse.paho.mqttv5.client.MqttClientException;
 import org.eclipse.paho.mqttv5.client.persist.MemoryPersistence;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -36,7 +32,9 @@ import org.springframework.integration.mqtt.event.MqttConnectionFailedEvent;
 import org.springframework.integration.mqtt.event.MqttSubscribedEvent;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests that our client manager publishes {@link MqttConnectionFailedEvent} as a
@@ -92,7 +90,7 @@ class ConnectionFailedEventTests {
 			// Shorten the timeout, whose default is ten seconds.
 			application(tap.url()).withPropertyValues("gobridge.mqtt.publish.ack-timeout=1s").run((context) -> {
 				MqttSession session = context.getBean(MqttSession.class);
-				await().until(() -> session.state() == SessionState.ACTIVE);
+				awaitActive(session);
 				tap.refuse();
 				tap.drop(TcpTap.Direction.TO_CLIENT);
 				context.getBean(MqttOperations.class).publish("out", "unanswered");
@@ -146,10 +144,6 @@ class ConnectionFailedEventTests {
 
 	private int connections() {
 		return this.listener.of(MqttSessionConnectedEvent.class).size();
-	}
-
-	private static ConditionFactory await() {
-		return Awaitility.await().atMost(Duration.ofSeconds(30));
 	}
 
 	@Configuration(proxyBeanMethods = false)

@@ -16,6 +16,7 @@ import com.hivemq.client.mqtt.mqtt5.datatypes.Mqtt5UserProperties;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.broker.HiveMqBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.publish.MqttRequestException;
@@ -26,10 +27,8 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -66,6 +65,7 @@ import org.springframework.messaging.converter.StringMessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.messaging.support.MessageBuilder;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -129,10 +129,6 @@ class MqttFlowTests {
 	/** Longer than usual: each test starts an application. */
 	private static ConditionFactory await() {
 		return Awaitility.await().atMost(Duration.ofSeconds(30));
-	}
-
-	private static void awaitActive(ApplicationContext context) {
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 	}
 
 	private static MqttRouteSnapshot route(ApplicationContext context) {
@@ -537,7 +533,7 @@ class MqttFlowTests {
 
 	}
 
-	private record Recording(List<String> names) implements ObservationHandler<Observation.Context> {
+	private record Recording(List<String> names) implements CatchAllObservationHandler {
 
 		@Override
 		public void onStop(Observation.Context context) {
@@ -547,11 +543,6 @@ class MqttFlowTests {
 				.map((value) -> " " + value.getValue())
 				.findFirst()
 				.orElse(""));
-		}
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
 		}
 
 	}

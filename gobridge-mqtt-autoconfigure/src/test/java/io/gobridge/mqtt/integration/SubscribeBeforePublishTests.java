@@ -15,10 +15,8 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.eclipse.paho.mqttv5.common.MqttSubscription;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +28,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -43,12 +42,8 @@ class SubscribeBeforePublishTests {
 	@TempDir
 	Path store;
 
+	@AutoClose
 	private final ScriptedBroker broker = ScriptedBroker.run();
-
-	@AfterEach
-	void closeBroker() {
-		this.broker.close();
-	}
 
 	private ApplicationContextRunner application() {
 		return TestApplication.runner(MqttIntegrationAutoConfiguration.class)
@@ -75,7 +70,7 @@ class SubscribeBeforePublishTests {
 		this.broker.respondWith(Responder.none());
 		application().run((context) -> {
 			ScriptedConnection connection = accept();
-			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+			awaitActive(context);
 			context.getBean(MqttRouteRegistry.class)
 				.register(MqttRouteDefinition.builder("late")
 					.topic("late")

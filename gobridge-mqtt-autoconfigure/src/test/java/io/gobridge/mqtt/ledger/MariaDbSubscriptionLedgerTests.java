@@ -5,7 +5,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.store.EnabledIfMariaDb;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.TestDatabase;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
@@ -13,17 +13,13 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class MariaDbSubscriptionLedgerTests extends DatabaseServerLedgerContractTests {
 
+	@AutoClose
 	private static MariaDb server;
 
 	@BeforeAll
 	static void start() {
 		server = MariaDb.start();
 		TestDatabase.create(server.dataSource(), MariaDb.platform());
-	}
-
-	@AfterAll
-	static void stop() {
-		server.close();
 	}
 
 	@Override

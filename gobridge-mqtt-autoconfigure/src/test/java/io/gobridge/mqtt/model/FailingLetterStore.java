@@ -1,18 +1,15 @@
 package io.gobridge.mqtt.model;
 
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
-import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.WriteOnlyDeadLetters;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /** A dead-letter store that may be full or down, and answers at once. */
-final class FailingLetterStore implements DeadLetterStore {
+final class FailingLetterStore implements WriteOnlyDeadLetters {
 
 	private final Consumer<DeadLetter> kept;
 
@@ -38,26 +35,6 @@ final class FailingLetterStore implements DeadLetterStore {
 				.failedFuture(new StoreException(StoreException.Kind.FULL, "model", "is full", "Delete some.", null));
 		}
 		return CompletableFuture.failedFuture(new IllegalStateException("The store is down"));
-	}
-
-	@Override
-	public List<DeadLetterMetadata> list(@Nullable String after, int limit) {
-		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public Optional<DeadLetter> find(String id) {
-		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public boolean delete(String id) {
-		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public long count() {
-		throw new UnsupportedOperationException();
 	}
 
 }

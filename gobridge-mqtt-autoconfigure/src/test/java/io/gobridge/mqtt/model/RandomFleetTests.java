@@ -9,16 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
+import io.gobridge.mqtt.harness.SilentLog;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -29,6 +26,7 @@ import static org.assertj.core.api.Assertions.fail;
  * by. {@code -Dmodel.runs} and {@code -Dmodel.seed} choose the runs.
  */
 @Tag("slow")
+@ExtendWith(SilentLog.class)
 class RandomFleetTests {
 
 	private static final int RUNS = 20;
@@ -36,21 +34,6 @@ class RandomFleetTests {
 	private static final int OUTAGE_RUNS = 10;
 
 	private static final int KEYS_OF_AN_OUTAGE = 5;
-
-	private static final Logger logger = (Logger) LoggerFactory.getLogger("io.gobridge.mqtt");
-
-	private @Nullable Level level;
-
-	@BeforeEach
-	void silenceExpectedWarnings() {
-		this.level = logger.getLevel();
-		logger.setLevel(Level.OFF);
-	}
-
-	@AfterEach
-	void restoreLogging() {
-		logger.setLevel(this.level);
-	}
 
 	@Test
 	void noGoodMessageWaitsLongerThanTheInterval() {

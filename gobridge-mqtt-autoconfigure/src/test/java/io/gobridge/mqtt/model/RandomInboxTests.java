@@ -9,18 +9,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
+import io.gobridge.mqtt.harness.SilentLog;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 
 import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,6 +35,7 @@ import static org.assertj.core.api.Assertions.fail;
  * work may be repeated but not lost.
  */
 @Tag("slow")
+@ExtendWith(SilentLog.class)
 class RandomInboxTests {
 
 	private static final int RUNS = 300;
@@ -47,21 +45,6 @@ class RandomInboxTests {
 	private static final int SKIP_RUNS = 20;
 
 	private static final int STEPS = 50;
-
-	private static final Logger logger = (Logger) LoggerFactory.getLogger("io.gobridge.mqtt");
-
-	private @Nullable Level level;
-
-	@BeforeEach
-	void silenceExpectedWarnings() {
-		this.level = logger.getLevel();
-		logger.setLevel(Level.OFF);
-	}
-
-	@AfterEach
-	void restoreLogging() {
-		logger.setLevel(this.level);
-	}
 
 	@Test
 	void noMessageIsLostMisroutedOrRepeated() {

@@ -3,14 +3,10 @@ package io.gobridge.mqtt.model;
 import java.util.List;
 import java.util.Random;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.gobridge.mqtt.harness.SilentLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -22,25 +18,10 @@ import static org.assertj.core.api.Assertions.fail;
  * with it.
  */
 @Tag("slow")
+@ExtendWith(SilentLog.class)
 class RandomInterleavingTests {
 
 	private static final int STEPS = 150;
-
-	private static final Logger logger = (Logger) LoggerFactory.getLogger("io.gobridge.mqtt");
-
-	private @Nullable Level level;
-
-	@BeforeEach
-	void beQuiet() {
-		// What is warned about is what the runs are made of.
-		this.level = logger.getLevel();
-		logger.setLevel(Level.OFF);
-	}
-
-	@AfterEach
-	void beLoudAgain() {
-		logger.setLevel(this.level);
-	}
 
 	@Test
 	void noMessageIsLostAndEveryCounterIsRight() {

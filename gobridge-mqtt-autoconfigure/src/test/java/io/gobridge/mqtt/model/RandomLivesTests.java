@@ -3,16 +3,12 @@ package io.gobridge.mqtt.model;
 import java.util.List;
 import java.util.Random;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.gobridge.mqtt.harness.SilentLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -25,25 +21,10 @@ import static org.assertj.core.api.Assertions.fail;
  * those that begin with it.
  */
 @Tag("slow")
+@ExtendWith(SilentLog.class)
 class RandomLivesTests {
 
 	private static final int STEPS = 160;
-
-	private static final Logger logger = (Logger) LoggerFactory.getLogger("io.gobridge.mqtt");
-
-	private @Nullable Level level;
-
-	@BeforeEach
-	void beQuiet() {
-		// What is warned about is what the runs are made of.
-		this.level = logger.getLevel();
-		logger.setLevel(Level.OFF);
-	}
-
-	@AfterEach
-	void beLoudAgain() {
-		logger.setLevel(this.level);
-	}
 
 	@ParameterizedTest(name = "inbox = {0}")
 	@ValueSource(booleans = { false, true })

@@ -1,22 +1,19 @@
 package io.gobridge.mqtt.model;
 
 import java.util.HashSet;
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
-import io.gobridge.mqtt.deadletter.DeadLetterStore;
+import io.gobridge.mqtt.harness.WriteOnlyDeadLetters;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Dead letters that survive the processes that write them, in a store that may be full or
  * away.
  */
-final class UnreliableDeadLetters implements DeadLetterStore {
+final class UnreliableDeadLetters implements WriteOnlyDeadLetters {
 
 	final StoreRequests requests;
 
@@ -50,21 +47,6 @@ final class UnreliableDeadLetters implements DeadLetterStore {
 			this.kept.add(copyOf(letter));
 			return null;
 		});
-	}
-
-	@Override
-	public List<DeadLetterMetadata> list(@Nullable String after, int limit) {
-		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public Optional<DeadLetter> find(String id) {
-		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public boolean delete(String id) {
-		throw new UnsupportedOperationException();
 	}
 
 	@Override

@@ -8,7 +8,7 @@ import io.gobridge.mqtt.store.EnabledIfMariaDb;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.TestDatabase;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @Tag("slow")
 class MariaDbOutboxTests extends JdbcOutboxContractTests {
 
+	@AutoClose
 	private static MariaDb server;
 
 	private static DataSource dataSource;
@@ -31,11 +32,6 @@ class MariaDbOutboxTests extends JdbcOutboxContractTests {
 		server = MariaDb.start();
 		dataSource = server.dataSource();
 		TestDatabase.create(dataSource, MariaDb.platform());
-	}
-
-	@AfterAll
-	static void stop() {
-		server.close();
 	}
 
 	@Override

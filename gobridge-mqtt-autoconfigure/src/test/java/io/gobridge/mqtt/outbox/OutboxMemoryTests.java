@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.DurablePublish;
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -25,7 +26,6 @@ import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.EmbeddedStore;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -186,12 +186,7 @@ class OutboxMemoryTests {
 		return (MqttPublishException) catchThrowable(future::join).getCause();
 	}
 
-	private final class CountingHandler implements ObservationHandler<Observation.Context> {
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
-		}
+	private final class CountingHandler implements CatchAllObservationHandler {
 
 		@Override
 		public void onStart(Observation.Context context) {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
@@ -125,7 +125,7 @@ class CallersOfPublishesTests {
 				observations, DurablePublishing.none("s"));
 	}
 
-	private final class Listener implements ObservationHandler<Observation.Context> {
+	private final class Listener implements CatchAllObservationHandler {
 
 		@Override
 		public void onScopeOpened(Observation.Context context) {
@@ -137,11 +137,6 @@ class CallersOfPublishesTests {
 		@Override
 		public void onStop(Observation.Context context) {
 			CallersOfPublishesTests.this.ended.add(String.valueOf(context.getName()));
-		}
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
 		}
 
 	}

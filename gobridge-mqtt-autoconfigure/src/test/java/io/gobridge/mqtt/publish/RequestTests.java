@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.message.DeliveryContext;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.MqttRequestException.Kind;
@@ -550,21 +550,11 @@ class RequestTests {
 	 * A message on a topic of replies.
 	 */
 	private record Reply(String topic, byte @Nullable [] correlationData, String text,
-			UserProperties userProperties) implements BareDelivery {
+			UserProperties userProperties) implements FirstDelivery {
 
 		@Override
 		public byte[] payload() {
 			return this.text.getBytes(StandardCharsets.UTF_8);
-		}
-
-		@Override
-		public int qos() {
-			return 1;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
 		}
 
 		@Override

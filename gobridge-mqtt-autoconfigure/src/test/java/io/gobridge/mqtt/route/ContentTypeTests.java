@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.gobridge.mqtt.engine.MqttConfigurationException;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.harness.TestApplication;
-import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.json.CborPayloadFormat;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
@@ -252,7 +252,7 @@ class ContentTypeTests {
 	record Reading(String roomName, double value) {
 	}
 
-	record Sent(byte[] payload, String contentType, boolean payloadIsUtf8) implements BareDelivery {
+	record Sent(byte[] payload, String contentType, boolean payloadIsUtf8) implements FirstDelivery {
 
 		Sent(byte[] payload) {
 			this(payload, null, false);
@@ -261,16 +261,6 @@ class ContentTypeTests {
 		@Override
 		public String topic() {
 			return "dev/1/state";
-		}
-
-		@Override
-		public int qos() {
-			return 1;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
 		}
 
 		@Override

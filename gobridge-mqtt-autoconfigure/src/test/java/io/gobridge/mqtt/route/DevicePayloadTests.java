@@ -25,7 +25,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -83,6 +83,7 @@ class DevicePayloadTests {
 
 	private static final String FRACTION_KEY = "spring.jackson.deserialization.accept-float-as-int=false";
 
+	@AutoClose
 	private static PayloadApplication application;
 
 	private final Handlers handlers = new Handlers();
@@ -90,11 +91,6 @@ class DevicePayloadTests {
 	@BeforeAll
 	static void start() {
 		application = new PayloadApplication(List.of());
-	}
-
-	@AfterAll
-	static void stop() {
-		application.close();
 	}
 
 	@ParameterizedTest(name = "{index}: {0}")

@@ -34,10 +34,8 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttOperations;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.assertj.core.api.InstanceOfAssertFactories;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +59,7 @@ import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.test.util.ReflectionTestUtils;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -78,6 +77,7 @@ class ForeignJsonTests {
 
 	private static final String WIND = "{\"wind_speed\":12.5,\"site\":\"roof\"}";
 
+	@AutoClose
 	private static PayloadApplication application;
 
 	private final ApplicationContextRunner runner = TestApplication.runner(JacksonAutoConfiguration.class)
@@ -87,11 +87,6 @@ class ForeignJsonTests {
 	@BeforeAll
 	static void start() {
 		application = new PayloadApplication(List.of());
-	}
-
-	@AfterAll
-	static void stop() {
-		application.close();
 	}
 
 	static List<Object> trees() throws Exception {
@@ -146,7 +141,7 @@ class ForeignJsonTests {
 				.withPropertyValues("gobridge.mqtt.url=" + broker.url(), "gobridge.mqtt.auto-startup=true",
 						"gobridge.mqtt.publish.outbox.store=embedded", "gobridge.mqtt.store.path=" + store)
 				.run((context) -> {
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 					MqttOperations mqtt = context.getBean(MqttOperations.class);
 					mqtt.publish("valve/plain", new ObjectMapper().readTree(JSON));
 					mqtt.publishDurably("valve/durable", new ObjectMapper().readTree(JSON));

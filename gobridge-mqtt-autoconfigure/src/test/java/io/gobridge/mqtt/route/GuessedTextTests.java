@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import org.assertj.core.api.InstanceOfAssertFactories;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -40,6 +40,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 @ExtendWith(OutputCaptureExtension.class)
 class GuessedTextTests {
 
+	@AutoClose
 	private static PayloadApplication application;
 
 	private final List<Object> handled = new ArrayList<>();
@@ -47,11 +48,6 @@ class GuessedTextTests {
 	@BeforeAll
 	static void start() {
 		application = new PayloadApplication(List.of());
-	}
-
-	@AfterAll
-	static void stop() {
-		application.close();
 	}
 
 	@ParameterizedTest

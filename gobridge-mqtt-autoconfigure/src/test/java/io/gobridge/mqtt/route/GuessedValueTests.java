@@ -31,7 +31,7 @@ import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.assertj.core.api.Assertions;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +74,7 @@ class GuessedValueTests {
 
 	private static final Date UTC = Date.from(Instant.parse("2026-07-01T07:17:52Z"));
 
+	@AutoClose
 	private static PayloadApplication application;
 
 	private final List<Object> handled = new ArrayList<>();
@@ -81,11 +82,6 @@ class GuessedValueTests {
 	@BeforeAll
 	static void start() {
 		application = new PayloadApplication(List.of());
-	}
-
-	@AfterAll
-	static void stop() {
-		application.close();
 	}
 
 	/** Each kind of guess, in each kind of payload, as JSON and as CBOR. */

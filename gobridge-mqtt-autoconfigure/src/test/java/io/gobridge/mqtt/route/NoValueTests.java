@@ -6,7 +6,7 @@ import java.util.Optional;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +26,7 @@ class NoValueTests {
 
 	private static final String UNKNOWN_KEY = "spring.jackson.datatype.enum.read-unknown-enum-values-as-null=true";
 
+	@AutoClose
 	private static PayloadApplication application;
 
 	private final List<Object> handled = new ArrayList<>();
@@ -33,11 +34,6 @@ class NoValueTests {
 	@BeforeAll
 	static void start() {
 		application = new PayloadApplication(List.of(Nones.class));
-	}
-
-	@AfterAll
-	static void stop() {
-		application.close();
 	}
 
 	@ParameterizedTest

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TestDelivery(String topic, byte[] payload, @Nullable String contentType, @Nullable String responseTopic,
 		byte @Nullable [] correlationData, @Nullable Duration messageExpiry,
-		UserProperties userProperties) implements BareDelivery {
+		UserProperties userProperties) implements FirstDelivery {
 
 	static final Instant RECEIVED_AT = Instant.parse("2026-03-01T12:00:00Z");
 
@@ -47,18 +47,8 @@ public record TestDelivery(String topic, byte[] payload, @Nullable String conten
 	}
 
 	@Override
-	public int qos() {
-		return 1;
-	}
-
-	@Override
 	public boolean retained() {
 		return true;
-	}
-
-	@Override
-	public boolean duplicate() {
-		return false;
 	}
 
 	@Override

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +121,7 @@ class ValueFreeConversionTests {
 
 	}
 
-	private record Text(String text) implements BareDelivery {
+	private record Text(String text) implements FirstDelivery {
 
 		@Override
 		public String topic() {
@@ -131,16 +131,6 @@ class ValueFreeConversionTests {
 		@Override
 		public byte[] payload() {
 			return this.text.getBytes(StandardCharsets.UTF_8);
-		}
-
-		@Override
-		public int qos() {
-			return 1;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
 		}
 
 		@Override

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,12 +24,8 @@ import static org.awaitility.Awaitility.await;
  */
 class PooledSessionLoopTests {
 
+	@AutoClose
 	private final SessionLoop loop = SessionLoop.pooled("looptest");
-
-	@AfterEach
-	void close() {
-		this.loop.close();
-	}
 
 	private <T> T get(CompletableFuture<T> future) throws Exception {
 		return future.get(60, TimeUnit.SECONDS);

@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.store;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.harness.DataSources;
 import io.gobridge.mqtt.runtime.ThreadShortage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -24,15 +21,7 @@ class StoreHomeTests {
 
 	private final AtomicInteger borrowed = new AtomicInteger();
 
-	private final DataSource source = new DelegatingDataSource(DatabaseKind.H2.createEmpty()) {
-
-		@Override
-		public Connection getConnection() throws SQLException {
-			StoreHomeTests.this.borrowed.incrementAndGet();
-			return super.getConnection();
-		}
-
-	};
+	private final DataSource source = DataSources.counting(DatabaseKind.H2.createEmpty(), this.borrowed);
 
 	private final List<Runnable> queue = new ArrayList<>();
 

@@ -29,6 +29,7 @@ import org.springframework.r2dbc.core.DatabaseClient;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -59,7 +60,7 @@ class ReactiveReadOnlyTests {
 				.run((context) -> {
 					MqttSession session = context.getBean(MqttSession.class);
 					DefaultMqttRouteRegistry routes = context.getBean(DefaultMqttRouteRegistry.class);
-					await().until(() -> session.state() == SessionState.ACTIVE);
+					awaitActive(session);
 					peer.publish("own", 1, "1");
 					await().until(() -> routes.find("single").snapshot().deadLettered() == 1
 							&& routes.find("batch").snapshot().deadLettered() == 1);

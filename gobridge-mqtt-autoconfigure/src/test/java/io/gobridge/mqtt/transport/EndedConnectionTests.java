@@ -16,7 +16,7 @@ import io.gobridge.mqtt.broker.ScriptedBroker;
 import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.MqttAuthenticator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,12 +27,8 @@ import static org.mockito.Mockito.mock;
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EndedConnectionTests {
 
+	@AutoClose
 	private final ScriptedBroker broker = ScriptedBroker.run();
-
-	@AfterEach
-	void close() {
-		this.broker.close();
-	}
 
 	@Test
 	void aSessionConnectsAfterSeveralAttemptsHaveHungInItsSocketFactory() {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.harness.ChildProcess;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,16 +34,12 @@ class ManySessionsTests {
 
 	private static final int SESSIONS = 200;
 
+	@AutoClose
 	private ManySessions sites;
 
 	@BeforeEach
 	void open(@TempDir Path folder) throws IOException {
 		this.sites = new ManySessions(folder);
-	}
-
-	@AfterEach
-	void close() throws IOException {
-		this.sites.close();
 	}
 
 	@ParameterizedTest

@@ -39,8 +39,8 @@ import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.TestDatabase;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +75,7 @@ class ClusterTests {
 	/** The default of 30 s would make each removal of a filter take a minute. */
 	private static final String SHORT_GRACE = "gobridge.mqtt.router.unmatched-grace=200ms";
 
+	@AutoClose
 	private static MosquittoBroker broker;
 
 	private final String id = UUID.randomUUID().toString();
@@ -93,11 +94,6 @@ class ClusterTests {
 	@BeforeAll
 	static void startBroker() {
 		broker = MosquittoBroker.run();
-	}
-
-	@AfterAll
-	static void stopBroker() {
-		broker.close();
 	}
 
 	@AfterEach

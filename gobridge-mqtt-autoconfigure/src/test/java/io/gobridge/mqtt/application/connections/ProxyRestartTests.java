@@ -14,7 +14,6 @@ import io.gobridge.mqtt.broker.Tinyproxy;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -24,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -68,7 +68,7 @@ class ProxyRestartTests {
 						"spring.ssl.bundle.pem.mqtt.truststore.certificate=file:" + certificates.authority())
 				.run((context) -> {
 					ManagedSession session = context.getBean(ManagedSession.class);
-					await().until(() -> session.state() == SessionState.ACTIVE);
+					awaitActive(session);
 					Echo echo = context.getBean(Echo.class);
 					for (int sent = 0; sent < MESSAGES; sent += STEP) {
 						publish(peer, sent, KILLS.contains(sent) ? proxy : null);

@@ -27,8 +27,6 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.retire.RetirementState;
 import io.gobridge.mqtt.retire.Retirements;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +49,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -214,7 +213,7 @@ class ProxyTests {
 				.run((context) -> {
 					await().untilAsserted(() -> assertThat(output).contains("SOCKS status 5 (connection refused)"));
 					proxy.answering((byte[]) null);
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 				});
 		}
 	}

@@ -15,7 +15,6 @@ import io.gobridge.mqtt.deadletter.TestDeadLetters;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,7 +72,7 @@ class BadRequestTests {
 							.build());
 					}
 					MqttSession session = context.getBean(MqttSession.class);
-					await().until(() -> session.state() == SessionState.ACTIVE);
+					awaitActive(session);
 					session.reconcile().join();
 					routes.pause("held").join();
 					peer.publish("held/1", 1, "waits");

@@ -15,7 +15,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.PostgreSql;
 import org.eclipse.paho.mqttv5.common.MqttException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +40,7 @@ class FailureEventsOnMosquittoTests {
 
 	private static final int BAD_METER = 7;
 
+	@AutoClose
 	private FleetEvents events;
 
 	@BeforeEach
@@ -74,11 +75,6 @@ class FailureEventsOnMosquittoTests {
 		start("50 bad of 1,000, busy, scattered", 1000, (fleet) -> fiftyBadMeters(fleet, 20, 200, 3000));
 		start("50 bad of 1,000, busy, neighbors", 1000, (fleet) -> fiftyBadMeters(fleet, 1, 200, 3000));
 		return this.events.tests();
-	}
-
-	@AfterEach
-	void closeFleets() throws MqttException {
-		this.events.close();
 	}
 
 	private void missingColumn(MeterFleet fleet, int idle) throws MqttException {

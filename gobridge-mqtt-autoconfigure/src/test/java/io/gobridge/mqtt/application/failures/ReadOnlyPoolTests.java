@@ -28,7 +28,7 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.ReadOnlyConnections;
 import io.gobridge.mqtt.transaction.ReadOnlyWatch;
 import io.gobridge.mqtt.transaction.TransactionTracker;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,14 +58,10 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class ReadOnlyPoolTests {
 
+	@AutoClose
 	private final HikariDataSource pool = new HikariDataSource();
 
 	private JdbcTemplate direct;
-
-	@AfterEach
-	void closePool() {
-		this.pool.close();
-	}
 
 	@ParameterizedTest
 	@EnumSource(names = { "POSTGRESQL", "MARIADB" })

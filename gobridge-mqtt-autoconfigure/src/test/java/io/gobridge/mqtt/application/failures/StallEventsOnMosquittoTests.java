@@ -29,7 +29,7 @@ import io.gobridge.mqtt.autoconfigure.properties.Preset;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.eclipse.paho.mqttv5.common.MqttException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +70,7 @@ class StallEventsOnMosquittoTests {
 
 	private static final int TIMEOUTS_IN_A_MINUTE = 12;
 
+	@AutoClose
 	private FleetEvents events;
 
 	@BeforeEach
@@ -101,11 +102,6 @@ class StallEventsOnMosquittoTests {
 		start("a backlog fills an executor", Setup.of(200).withRoute(ExecutorRoute.class), this::fullExecutor);
 		start("one fast meter of three is bad", Setup.of(3), this::fastBadMeter);
 		return this.events.tests();
-	}
-
-	@AfterEach
-	void closeFleets() throws MqttException {
-		this.events.close();
 	}
 
 	private void powerCut(MeterFleet fleet) throws MqttException {

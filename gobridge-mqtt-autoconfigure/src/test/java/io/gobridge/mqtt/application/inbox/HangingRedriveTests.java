@@ -18,6 +18,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterFilter;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
 import io.gobridge.mqtt.deadletter.MqttDeadLetters;
 import io.gobridge.mqtt.deadletter.RedriveResult;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.OnFailure;
@@ -38,7 +39,6 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,7 +60,7 @@ class HangingRedriveTests {
 
 	private TestClient device;
 
-	private ConfigurableApplicationContext context;
+	private RunningApplication running;
 
 	@TempDir
 	private Path store;
@@ -72,7 +72,7 @@ class HangingRedriveTests {
 	@AfterEach
 	void stop() {
 		this.application.end.release(100);
-		this.context.close();
+		this.running.close();
 		this.device.close();
 		this.broker.close();
 	}
@@ -116,7 +116,7 @@ class HangingRedriveTests {
 		assertThat(get("mqttdeadletters/" + id).at("/causes/0/frames/0").asString()).contains(".misbehave(");
 		assertThat(get("mqttdeadletters/topics?route=plain&limit=5").at("/topics/0/topic").asString())
 			.isEqualTo("plain");
-		assertThat(HttpAnswer.to(port(), "GET", "mqttdeadletters/topics?rout=plain", null, null).status())
+		assertThat(HttpAnswer.to(this.running.port(), "GET", "mqttdeadletters/topics?rout=plain", null, null).status())
 			.isEqualTo(400);
 
 		checkTransactionOfRedrive();
@@ -189,7 +189,7 @@ class HangingRedriveTests {
 	private void start(boolean inbox) {
 		this.broker = MosquittoBroker.run();
 		this.device = TestClient.connect(this.broker.port());
-		this.context = TestApplication.of(Application.class)
+		this.running = TestApplication.of(Application.class)
 			.web(WebApplicationType.SERVLET)
 			.properties("spring.application.name=redriving", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID(),
 					"gobridge.mqtt.client-id=redriving", "gobridge.mqtt.url=" + this.broker.url(),
@@ -197,10 +197,9 @@ class HangingRedriveTests {
 					"gobridge.mqtt.route.retry.max-retries=0", "gobridge.mqtt.route.retry-later.initial-interval=100ms",
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
 			.mqtt("store.path=" + this.store)
-			.start()
-			.context();
-		this.application = this.context.getBean(Application.class);
-		this.letters = this.context.getBean(MqttDeadLetters.class);
+			.start();
+		this.application = this.running.bean(Application.class);
+		this.letters = this.running.bean(MqttDeadLetters.class);
 		this.application.jdbc.execute("CREATE TABLE bookings (payload VARCHAR(20))");
 		awaitActive();
 	}
@@ -233,7 +232,7 @@ class HangingRedriveTests {
 	}
 
 	private void awaitActive() {
-		await().until(() -> this.context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+		await().until(() -> this.running.bean(MqttSession.class).state() == SessionState.ACTIVE);
 	}
 
 	private JsonNode degraded() {
@@ -249,15 +248,11 @@ class HangingRedriveTests {
 	}
 
 	private HttpAnswer post(String path, String body) {
-		return HttpAnswer.to(port(), "POST", path, "application/json", body);
+		return HttpAnswer.to(this.running.port(), "POST", path, "application/json", body);
 	}
 
 	private JsonNode get(String path) {
-		return HttpAnswer.to(port(), "GET", path, null, null).json();
-	}
-
-	private int port() {
-		return this.context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+		return HttpAnswer.to(this.running.port(), "GET", path, null, null).json();
 	}
 
 	@EnableAutoConfiguration(exclude = TomcatReactiveWebServerAutoConfiguration.class)

@@ -23,8 +23,6 @@ import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -45,6 +43,7 @@ import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConf
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -240,10 +239,6 @@ class InboxActuatorTests {
 	private void publish(ApplicationContext context, int messages) {
 		IntStream.range(0, messages).forEach((i) -> this.device.publish("readings/" + i, 1, "x"));
 		await().until(() -> inbox(context).at("/routes/0/backlog").asInt() == messages);
-	}
-
-	private static void awaitActive(ApplicationContext context) {
-		await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
 	}
 
 	private static void awaitStranded(ApplicationContext context, int messages) {

@@ -13,8 +13,6 @@ import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TopicVariable;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,7 +71,7 @@ class InboxEventsTests extends ReadingsFixture {
 			.run((context) -> {
 				Controls controls = new Controls(context.getBean(Handlers.class),
 						context.getBean(MqttRouteRegistry.class));
-				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+				awaitActive(context);
 				begin.accept(controls);
 				try {
 					publish(controls.handlers);

@@ -22,7 +22,7 @@ import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DiskFaults;
 import io.gobridge.mqtt.store.PowerLossDisk;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +55,7 @@ class InboxFaultTests {
 
 	private static final Duration PATIENCE = Duration.ofSeconds(45);
 
+	@AutoClose
 	private static MosquittoBroker broker;
 
 	private final String id = UUID.randomUUID().toString();
@@ -69,11 +70,6 @@ class InboxFaultTests {
 	@BeforeAll
 	static void startBroker() {
 		broker = MosquittoBroker.run();
-	}
-
-	@AfterAll
-	static void stopBroker() {
-		broker.close();
 	}
 
 	@BeforeEach

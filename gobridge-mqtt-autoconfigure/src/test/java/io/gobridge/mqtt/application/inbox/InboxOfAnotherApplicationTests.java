@@ -11,7 +11,7 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,17 +38,13 @@ class InboxOfAnotherApplicationTests {
 
 	private static final String WARNING = "takes over";
 
+	@AutoClose
 	private final MosquittoBroker broker = MosquittoBroker.run();
 
 	private final AtomicInteger handled = new AtomicInteger();
 
 	@TempDir
 	Path store;
-
-	@AfterEach
-	void stopBroker() {
-		this.broker.close();
-	}
 
 	@Test
 	@Tag("smoke")

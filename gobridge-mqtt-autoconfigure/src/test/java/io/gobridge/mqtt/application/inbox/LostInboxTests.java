@@ -18,7 +18,7 @@ import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +44,7 @@ class LostInboxTests {
 
 	private static final String EPHEMERAL = "session.mode=ephemeral";
 
+	@AutoClose
 	private static MosquittoBroker broker;
 
 	private final String id = UUID.randomUUID().toString();
@@ -54,11 +55,6 @@ class LostInboxTests {
 	@BeforeAll
 	static void startBroker() {
 		broker = MosquittoBroker.run();
-	}
-
-	@AfterAll
-	static void stopBroker() {
-		broker.close();
 	}
 
 	@ParameterizedTest

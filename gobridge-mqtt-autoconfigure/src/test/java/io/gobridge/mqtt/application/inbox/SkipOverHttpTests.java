@@ -10,6 +10,7 @@ import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
@@ -29,7 +30,6 @@ import tools.jackson.databind.JsonNode;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.reactive.TomcatReactiveWebServerAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
 
@@ -48,7 +48,7 @@ class SkipOverHttpTests {
 
 	private TestClient device;
 
-	private ConfigurableApplicationContext context;
+	private RunningApplication running;
 
 	private Application application;
 
@@ -56,22 +56,21 @@ class SkipOverHttpTests {
 	void start(@TempDir Path store) {
 		this.broker = MosquittoBroker.run();
 		this.device = TestClient.connect(this.broker.port());
-		this.context = TestApplication.of(Application.class)
+		this.running = TestApplication.of(Application.class)
 			.web(WebApplicationType.SERVLET)
 			.properties("spring.application.name=skipping", "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID(),
 					"gobridge.mqtt.client-id=skipping", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.store.path=" + store,
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
-			.start()
-			.context();
-		this.application = this.context.getBean(Application.class);
+			.start();
+		this.application = this.running.bean(Application.class);
 		this.application.jdbc.execute("CREATE TABLE bookings (payload VARCHAR(20))");
 		awaitState(SessionState.ACTIVE);
 	}
 
 	@AfterAll
 	void stop() {
-		this.context.close();
+		this.running.close();
 		this.device.close();
 		this.broker.close();
 	}
@@ -88,7 +87,7 @@ class SkipOverHttpTests {
 		String letter = "mqttdeadletters/" + skipped.json().path("deadLetter").asString();
 		assertThat(get(letter).path("code").asString()).isEqualTo("SKIPPED");
 		assertThat(skip("bookings", "{\"message\": " + id + "}").status()).isEqualTo(409);
-		assertThat(this.context.getBean(MqttSession.class).state()).isEqualTo(SessionState.DEGRADED);
+		assertThat(this.running.bean(MqttSession.class).state()).isEqualTo(SessionState.DEGRADED);
 		assertThat(get("mqtt/default").path("degraded").toString()).contains("ABANDONED_CALL", "#stuck-handler");
 		HttpAnswer refused = post(letter + "/redrive", "{}");
 		assertThat(refused.status()).isEqualTo(409);
@@ -158,7 +157,7 @@ class SkipOverHttpTests {
 	}
 
 	private void awaitState(SessionState state) {
-		await().until(() -> this.context.getBean(MqttSession.class).state() == state);
+		await().until(() -> this.running.bean(MqttSession.class).state() == state);
 	}
 
 	private List<String> bookings() {
@@ -170,15 +169,11 @@ class SkipOverHttpTests {
 	}
 
 	private HttpAnswer post(String path, String body) {
-		return HttpAnswer.to(port(), "POST", path, "application/json", body);
+		return HttpAnswer.to(this.running.port(), "POST", path, "application/json", body);
 	}
 
 	private JsonNode get(String path) {
-		return HttpAnswer.to(port(), "GET", path, null, null).json();
-	}
-
-	private int port() {
-		return this.context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+		return HttpAnswer.to(this.running.port(), "GET", path, null, null).json();
 	}
 
 	@EnableAutoConfiguration(exclude = TomcatReactiveWebServerAutoConfiguration.class)

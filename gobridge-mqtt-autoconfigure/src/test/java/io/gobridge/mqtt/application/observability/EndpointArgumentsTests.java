@@ -15,8 +15,6 @@ import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.TestDeadLetters;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +36,7 @@ import org.springframework.boot.web.server.reactive.context.AnnotationConfigReac
 import org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -89,7 +88,7 @@ class EndpointArgumentsTests {
 							.topic("a/#")
 							.handler((delivery) -> this.handled.add(delivery.topic()))
 							.build());
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 					DeadLetterStore store = context.getBean(SessionStores.class).deadLetters().get(0);
 					assertAll(() -> redrivesToATargetRoute(store), () -> boundsPagesInBytes(store),
 							this::namesIgnoredFilters, () -> refusesBadArguments(store));

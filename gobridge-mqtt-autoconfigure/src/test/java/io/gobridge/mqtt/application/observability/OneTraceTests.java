@@ -16,8 +16,6 @@ import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.TopicVariable;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import org.junit.jupiter.api.Tag;
@@ -36,8 +34,8 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * From an HTTP request through the broker to whoever gets the reply, an application has
@@ -60,7 +58,7 @@ class OneTraceTests {
 						"gobridge.mqtt.dead-letter.store=none", "gobridge.mqtt.route.retry.max-retries=0",
 						"gobridge.mqtt.route.error-replies=true", "management.tracing.sampling.probability=1.0")
 				.run((context) -> {
-					await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+					awaitActive(context);
 					int port = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
 					Spans spans = context.getBean(Spans.class);
 					post(port, "/orders", "7");

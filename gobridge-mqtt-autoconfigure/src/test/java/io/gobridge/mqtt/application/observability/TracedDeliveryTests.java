@@ -23,6 +23,7 @@ import io.gobridge.mqtt.broker.ScriptedConnection;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.SessionEngines;
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
@@ -34,10 +35,7 @@ import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.router.MqttReceiveContext;
 import io.gobridge.mqtt.router.MqttReceiveObservationConvention;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
@@ -67,6 +65,7 @@ import org.springframework.boot.reactor.autoconfigure.ReactorAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -341,7 +340,7 @@ class TracedDeliveryTests {
 		try (ScriptedBroker broker = ScriptedBroker.run()
 			.respondWith(responder.or(Responder.acknowledging()).or(Responder.standard()))) {
 			runner.withPropertyValues("gobridge.mqtt.url=" + broker.url()).run((context) -> {
-				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+				awaitActive(context);
 				scenario.accept(context, broker.accept());
 			});
 		}
@@ -468,16 +467,11 @@ class TracedDeliveryTests {
 
 	}
 
-	static final class FailingHandler implements ObservationHandler<Observation.Context> {
+	static final class FailingHandler implements CatchAllObservationHandler {
 
 		@Override
 		public void onStart(Observation.Context context) {
 			throw new IllegalStateException("a watcher that fails");
-		}
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
 		}
 
 	}

@@ -3,8 +3,6 @@ package io.gobridge.mqtt.application.operations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -16,6 +14,7 @@ import io.gobridge.mqtt.application.HttpAnswer;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
+import io.gobridge.mqtt.harness.DataSources;
 import io.gobridge.mqtt.ledger.EmbeddedSubscriptionLedger;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -36,7 +35,6 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static io.gobridge.mqtt.application.operations.OperatedApplication.PERSIST;
@@ -301,17 +299,8 @@ class PersistentPauseTests {
 	}
 
 	private Consumer<GenericApplicationContext> database(DataSource database) {
-		return (context) -> context.registerBean(DataSource.class, () -> new DelegatingDataSource(database) {
-
-			@Override
-			public Connection getConnection() throws SQLException {
-				if (PersistentPauseTests.this.databaseDown.get()) {
-					throw new SQLException("Connection refused", "08001");
-				}
-				return super.getConnection();
-			}
-
-		});
+		return (context) -> context.registerBean(DataSource.class,
+				() -> DataSources.refusingWhile(database, this.databaseDown::get));
 	}
 
 	private OperatedApplication start(String... properties) {

@@ -15,7 +15,7 @@ import io.gobridge.mqtt.publish.PublishOptions;
 import io.gobridge.mqtt.publish.PublishResult;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import org.assertj.core.api.InstanceOfAssertFactories;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +50,7 @@ class BadLinkTests {
 
 	private static final int LARGE_PAYLOAD = 4_000_000;
 
+	@AutoClose
 	private BadLink remote;
 
 	private final String preset;
@@ -64,11 +65,6 @@ class BadLinkTests {
 	@BeforeEach
 	void create(TestInfo test) {
 		this.remote = new BadLink(test.getDisplayName() + " with " + this.preset);
-	}
-
-	@AfterEach
-	void close() {
-		this.remote.close();
 	}
 
 	@Test

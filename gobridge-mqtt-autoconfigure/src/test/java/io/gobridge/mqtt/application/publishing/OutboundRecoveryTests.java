@@ -32,7 +32,7 @@ import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +59,7 @@ class OutboundRecoveryTests {
 
 	private static final int DISCARD = -1;
 
+	@AutoClose
 	private final ScriptedBroker broker = ScriptedBroker.run();
 
 	private final List<Integer> accepted = new CopyOnWriteArrayList<>();
@@ -73,11 +74,6 @@ class OutboundRecoveryTests {
 
 	@TempDir
 	private Path store;
-
-	@AfterEach
-	void closeBroker() {
-		this.broker.close();
-	}
 
 	@ParameterizedTest
 	@ValueSource(ints = { DISCARD, 0x97 })

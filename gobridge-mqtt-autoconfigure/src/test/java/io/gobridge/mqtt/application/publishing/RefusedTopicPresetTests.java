@@ -22,7 +22,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +44,7 @@ class RefusedTopicPresetTests {
 
 	private static final int BACKLOG = 100;
 
+	@AutoClose
 	private final ScriptedBroker broker = ScriptedBroker.run();
 
 	private final AtomicInteger attempts = new AtomicInteger();
@@ -52,11 +53,6 @@ class RefusedTopicPresetTests {
 
 	@TempDir
 	private Path store;
-
-	@AfterEach
-	void closeBroker() {
-		this.broker.close();
-	}
 
 	@Test
 	void resilientApplicationOutlastsFiveRefusals() {

@@ -16,7 +16,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,16 +37,12 @@ class AbsentBrokerTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private FleetReadings site;
 
 	@BeforeEach
 	void createDatabase() {
 		this.site = new FleetReadings(DatabaseKind.H2.create(), this.directory);
-	}
-
-	@AfterEach
-	void close() {
-		this.site.close();
 	}
 
 	/**

@@ -13,7 +13,7 @@ import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -40,6 +40,7 @@ class OtherBrokerTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private FleetReadings site;
 
 	private MosquittoBroker first;
@@ -50,13 +51,6 @@ class OtherBrokerTests {
 		this.site = new FleetReadings(database, this.directory);
 		this.first = this.site.open(MosquittoBroker.builder().webSocketListener().start());
 		this.second = this.site.open(MosquittoBroker.run());
-	}
-
-	@AfterEach
-	void close() {
-		if (this.site != null) {
-			this.site.close();
-		}
 	}
 
 	private static String address(MosquittoBroker broker) {

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.application.replicas;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
@@ -14,9 +13,7 @@ import io.gobridge.mqtt.broker.TcpTap.Direction;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,6 +25,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests when and where both presets dial on a bad network. Two TCP proxies in front of
@@ -43,6 +41,7 @@ class RedialTests {
 	 */
 	private static final String STEEP_GROWTH = "reconnect.multiplier=120";
 
+	@AutoClose
 	private FleetReadings site;
 
 	private TcpTap first;
@@ -58,11 +57,6 @@ class RedialTests {
 		this.first = this.site.open(TcpTap.to(broker.port()));
 		this.second = this.site.open(TcpTap.to(broker.port()));
 		this.device = this.site.open(TestClient.connect(broker.port()));
-	}
-
-	@AfterEach
-	void close() {
-		this.site.close();
 	}
 
 	@ParameterizedTest
@@ -168,10 +162,6 @@ class RedialTests {
 
 	private static void awaitPublish(FleetReplica replica) {
 		await().ignoreExceptions().untilAsserted(() -> replica.template().publish("commands/1", "on").join());
-	}
-
-	private static ConditionFactory await() {
-		return Awaitility.await().atMost(Duration.ofSeconds(30));
 	}
 
 }

@@ -22,7 +22,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,16 +46,12 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class ReplicaDatabaseTests {
 
+	@AutoClose
 	private final MosquittoBroker broker = MosquittoBroker.run();
 
 	private final ApplicationContextRunner application = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 		.withPropertyValues("gobridge.mqtt.preset=replicated", "gobridge.mqtt.url=" + this.broker.url(),
 				"gobridge.mqtt.client-id=fleet");
-
-	@AfterEach
-	void stopBroker() {
-		this.broker.close();
-	}
 
 	private static String h2() {
 		return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";

@@ -21,7 +21,7 @@ import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.publish.RequestOutcome;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +57,7 @@ class SecondConnectionTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private FleetReadings site;
 
 	private MosquittoBroker broker;
@@ -68,11 +69,6 @@ class SecondConnectionTests {
 	@BeforeEach
 	void createDatabase() {
 		this.site = new FleetReadings(DatabaseKind.H2.create(), this.directory);
-	}
-
-	@AfterEach
-	void close() {
-		this.site.close();
 	}
 
 	/**

@@ -20,7 +20,7 @@ import io.gobridge.mqtt.store.EnabledIfPostgreSql;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.TestDatabase;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,15 +42,11 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class UnfitReplicaTests {
 
+	@AutoClose
 	private final MosquittoBroker broker = MosquittoBroker.run();
 
 	@TempDir
 	Path directory;
-
-	@AfterEach
-	void stopBroker() {
-		this.broker.close();
-	}
 
 	@Test
 	@EnabledIfMariaDb

@@ -17,7 +17,7 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +31,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,15 +47,11 @@ class PurgeTests {
 
 	private static final String COUNTS = "stored retries: 5, outbox: 2, inbox: 3";
 
+	@AutoClose
 	private final MosquittoBroker broker = MosquittoBroker.builder().persistent().start();
 
 	@TempDir
 	Path store;
-
-	@AfterEach
-	void stop() {
-		this.broker.close();
-	}
 
 	@Test
 	void storedWorkIsCountedKeptAndReported(CapturedOutput output) {
@@ -87,7 +84,7 @@ class PurgeTests {
 	@Test
 	void emptyStoresCauseNoWarning(CapturedOutput output) {
 		application().run((context) -> {
-			await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+			awaitActive(context);
 			assertThat(purge(context, null).path("message").asString()).endsWith("{\"confirm\": \"billing\"}");
 			purge(context, "billing");
 			awaitEnd(context);
@@ -113,7 +110,7 @@ class PurgeTests {
 	 */
 	private void leaveWork(ApplicationContext context) {
 		MqttSession session = context.getBean(MqttSession.class);
-		await().until(() -> session.state() == SessionState.ACTIVE);
+		awaitActive(session);
 		context.getBean(MqttRouteRegistry.class).pause("readings").join();
 		try (PlainClient peer = PlainClient.connect(this.broker.port())) {
 			Map.of("invoices", 5, "readings", 3).forEach((topic, count) -> {

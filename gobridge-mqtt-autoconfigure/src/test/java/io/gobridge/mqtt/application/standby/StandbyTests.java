@@ -39,8 +39,8 @@ import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +79,7 @@ class StandbyTests {
 
 	private static final PublishOptions PATIENT = PublishOptions.builder().timeout(Duration.ofMinutes(2)).build();
 
+	@AutoClose
 	private static MosquittoBroker broker;
 
 	private final String id = UUID.randomUUID().toString();
@@ -91,11 +92,6 @@ class StandbyTests {
 	@BeforeAll
 	static void startBroker() {
 		broker = MosquittoBroker.run();
-	}
-
-	@AfterAll
-	static void stopBroker() {
-		broker.close();
 	}
 
 	@AfterEach

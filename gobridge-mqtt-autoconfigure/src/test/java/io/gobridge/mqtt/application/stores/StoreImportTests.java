@@ -55,8 +55,7 @@ import io.gobridge.mqtt.store.PostgreSql;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.store.TestDatabase;
 import io.gobridge.mqtt.topic.TopicFilter;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +91,7 @@ class StoreImportTests {
 
 	private static final String IMPORT = "gobridge.mqtt.store.import-from";
 
+	@AutoClose
 	private static MosquittoBroker broker;
 
 	private final String id = UUID.randomUUID().toString();
@@ -100,6 +100,7 @@ class StoreImportTests {
 
 	private DataSource database = TestDatabase.h2();
 
+	@AutoClose
 	private TestClient client;
 
 	private CapturedOutput output;
@@ -112,21 +113,11 @@ class StoreImportTests {
 		broker = MosquittoBroker.run();
 	}
 
-	@AfterAll
-	static void stopBroker() {
-		broker.close();
-	}
-
 	@BeforeEach
 	void connect(CapturedOutput output) {
 		this.output = output;
 		this.client = TestClient.connect(broker.port());
 		this.client.subscribe("out", 1);
-	}
-
-	@AfterEach
-	void disconnect() {
-		this.client.close();
 	}
 
 	@ParameterizedTest

@@ -12,8 +12,6 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.harness.TestEngine;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.MqttSession;
-import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
+import static io.gobridge.mqtt.application.SessionAwait.awaitActive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -54,7 +53,7 @@ class BacklogOnNatsTests {
 		assumeTrue(BrokerKind.NATS.available(), BrokerKind.NATS::skipReason);
 		try (TestBroker broker = BrokerKind.NATS.start(); PlainClient peer = PlainClient.connect(broker.port())) {
 			(annotated ? application(broker).withBean(Removed.class) : application(broker)).run((context) -> {
-				await().until(() -> context.getBean(MqttSession.class).state() == SessionState.ACTIVE);
+				awaitActive(context);
 				if (!annotated) {
 					context.getBean(MqttRouteRegistry.class).register(TestEngine.route("removed/#", (delivery) -> {
 					})).join();

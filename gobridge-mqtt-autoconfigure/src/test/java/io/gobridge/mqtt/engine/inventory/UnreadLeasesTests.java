@@ -1,13 +1,12 @@
 package io.gobridge.mqtt.engine.inventory;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
+import io.gobridge.mqtt.harness.DataSources;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -16,8 +15,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,15 +43,7 @@ class UnreadLeasesTests {
 		this.sites.rows.clear();
 		this.sites.start();
 		AtomicBoolean down = new AtomicBoolean();
-		DataSource source = new DelegatingDataSource(this.sites.sql.getDataSource()) {
-			@Override
-			public Connection getConnection() throws SQLException {
-				if (down.get()) {
-					throw new SQLException("Connection refused", "08001");
-				}
-				return super.getConnection();
-			}
-		};
+		DataSource source = DataSources.refusingWhile(this.sites.sql.getDataSource(), down::get);
 		UnreadLeases leases = new UnreadLeases(this.sites.bean(StoreInventory.class), new JdbcRecordStore(source),
 				(session) -> false, SessionClock.SYSTEM);
 		leases.find();

@@ -7,7 +7,7 @@ import java.util.List;
 
 import io.gobridge.mqtt.inbox.log.LogFixture.Owner;
 import io.gobridge.mqtt.store.PowerLossDisk;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,16 +20,12 @@ class InboxLogTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private LogFixture fixture;
 
 	@BeforeEach
 	void open() {
 		this.fixture = new LogFixture(this.directory);
-	}
-
-	@AfterEach
-	void close() {
-		this.fixture.close();
 	}
 
 	@Test

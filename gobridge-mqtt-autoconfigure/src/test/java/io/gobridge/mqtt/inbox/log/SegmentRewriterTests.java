@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.gobridge.mqtt.inbox.log.LogFixture.Owner;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,16 +23,12 @@ class SegmentRewriterTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private LogFixture fixture;
 
 	@BeforeEach
 	void open() {
 		this.fixture = new LogFixture(this.directory);
-	}
-
-	@AfterEach
-	void close() {
-		this.fixture.close();
 	}
 
 	@Test

@@ -9,7 +9,7 @@ import java.util.Map;
 import io.gobridge.mqtt.inbox.log.LogFixture.Owner;
 import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,16 +21,12 @@ class SegmentTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private LogFixture fixture;
 
 	@BeforeEach
 	void open() {
 		this.fixture = new LogFixture(this.directory);
-	}
-
-	@AfterEach
-	void close() {
-		this.fixture.close();
 	}
 
 	@Test

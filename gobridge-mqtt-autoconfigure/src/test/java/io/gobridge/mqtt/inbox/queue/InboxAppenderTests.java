@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.queue.QueueFixture.TopicSorter;
 import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,16 +28,12 @@ class InboxAppenderTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private QueueFixture fixture;
 
 	@BeforeEach
 	void open() {
 		this.fixture = new QueueFixture(this.directory, 10_000);
-	}
-
-	@AfterEach
-	void close() {
-		this.fixture.close();
 	}
 
 	@Test

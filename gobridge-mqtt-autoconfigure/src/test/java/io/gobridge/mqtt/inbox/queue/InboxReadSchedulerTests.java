@@ -13,7 +13,7 @@ import io.gobridge.mqtt.inbox.log.SegmentRewriter;
 import io.gobridge.mqtt.inbox.queue.QueueFixture.TopicSorter;
 import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
 import io.gobridge.mqtt.session.Degradation;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,16 +29,12 @@ class InboxReadSchedulerTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private QueueFixture fixture;
 
 	@BeforeEach
 	void open() {
 		this.fixture = new QueueFixture(this.directory, 1 << 20);
-	}
-
-	@AfterEach
-	void close() {
-		this.fixture.close();
 	}
 
 	@Test

@@ -9,7 +9,7 @@ import java.util.Set;
 import io.gobridge.mqtt.inbox.log.Segment;
 import io.gobridge.mqtt.inbox.queue.QueueFixture.TopicSorter;
 import io.gobridge.mqtt.inbox.queue.QueueKey.Kind;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,16 +25,12 @@ class QueueSweepTests {
 	@TempDir
 	Path directory;
 
+	@AutoClose
 	private QueueFixture fixture;
 
 	@BeforeEach
 	void open() {
 		this.fixture = new QueueFixture(this.directory, 1 << 20);
-	}
-
-	@AfterEach
-	void close() {
-		this.fixture.close();
 	}
 
 	@Test

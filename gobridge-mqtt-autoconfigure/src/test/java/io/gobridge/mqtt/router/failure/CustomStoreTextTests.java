@@ -2,7 +2,7 @@ package io.gobridge.mqtt.router.failure;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
@@ -18,12 +18,8 @@ class CustomStoreTextTests extends InboxRouterFixture {
 
 	@Test
 	void theStoresExceptionMessageStaysOutOfTheSessionsProblem() {
-		this.deadLetters = new HeldDeadLetters() {
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				return CompletableFuture.failedFuture(new IllegalStateException("Failing row contains (sesame)"));
-			}
-		};
+		this.deadLetters = DeadLetterStores.writingWith(
+				(letter) -> CompletableFuture.failedFuture(new IllegalStateException("Failing row contains (sesame)")));
 		deploy(running("route", "t").onFailure(OnFailure.DEAD_LETTER)
 			.ackMode(AckMode.MANUAL)
 			.handler((delivery, acknowledgment) -> acknowledgment.reject("no")));

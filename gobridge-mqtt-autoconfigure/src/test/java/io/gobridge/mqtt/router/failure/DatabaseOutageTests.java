@@ -9,13 +9,19 @@ import java.util.List;
 import java.util.Objects;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.store.EnabledIfMariaDb;
+import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.store.MariaDb;
+import io.gobridge.mqtt.store.PostgreSql;
 import io.r2dbc.pool.ConnectionPool;
 import io.r2dbc.pool.ConnectionPoolConfiguration;
 import io.r2dbc.spi.Connection;
 import io.r2dbc.spi.ConnectionFactories;
 import io.r2dbc.spi.ConnectionFactory;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,13 +32,6 @@ import reactor.core.publisher.Mono;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.r2dbc.core.DatabaseClient;
-
-import io.gobridge.mqtt.broker.Ports;
-import io.gobridge.mqtt.broker.TcpTap;
-import io.gobridge.mqtt.store.EnabledIfMariaDb;
-import io.gobridge.mqtt.store.EnabledIfPostgreSql;
-import io.gobridge.mqtt.store.MariaDb;
-import io.gobridge.mqtt.store.PostgreSql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -47,6 +46,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("slow")
 class DatabaseOutageTests {
 
+	@AutoClose
 	private static PostgreSql database;
 
 	private static JdbcTemplate admin;
@@ -61,11 +61,6 @@ class DatabaseOutageTests {
 		admin = new JdbcTemplate(database.dataSource());
 		port = ((PGSimpleDataSource) database.dataSource()).getPortNumbers()[0];
 		admin.execute("create table item (id int primary key)");
-	}
-
-	@AfterAll
-	static void stop() {
-		database.close();
 	}
 
 	@Test

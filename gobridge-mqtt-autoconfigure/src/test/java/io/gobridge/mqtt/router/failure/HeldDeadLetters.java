@@ -2,18 +2,15 @@ package io.gobridge.mqtt.router.failure;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
-import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
-import io.gobridge.mqtt.deadletter.DeadLetterStore;
-import org.jspecify.annotations.Nullable;
+import io.gobridge.mqtt.harness.WriteOnlyDeadLetters;
 
 /**
  * A store whose writes end when the test says so.
  */
-public class HeldDeadLetters implements DeadLetterStore {
+public class HeldDeadLetters implements WriteOnlyDeadLetters {
 
 	public final List<DeadLetter> records = new ArrayList<>();
 
@@ -49,26 +46,6 @@ public class HeldDeadLetters implements DeadLetterStore {
 
 	public void fail(int write) {
 		this.writes.get(write).completeExceptionally(new IllegalStateException("disk full"));
-	}
-
-	@Override
-	public List<DeadLetterMetadata> list(@Nullable String after, int limit) {
-		throw new UnsupportedOperationException("the router only writes");
-	}
-
-	@Override
-	public Optional<DeadLetter> find(String id) {
-		throw new UnsupportedOperationException("the router only writes");
-	}
-
-	@Override
-	public boolean delete(String id) {
-		throw new UnsupportedOperationException("the router only writes");
-	}
-
-	@Override
-	public long count() {
-		throw new UnsupportedOperationException("the router only writes");
 	}
 
 }

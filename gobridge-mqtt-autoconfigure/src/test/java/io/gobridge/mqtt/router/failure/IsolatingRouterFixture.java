@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.BareDelivery;
@@ -94,15 +95,10 @@ abstract class IsolatingRouterFixture extends InboxRouterFixture {
 	@BeforeEach
 	void isolate() {
 		this.executor = this::execute;
-		this.deadLetters = new HeldDeadLetters() {
-
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				IsolatingRouterFixture.this.letters.add(letter);
-				return CompletableFuture.completedFuture(null);
-			}
-
-		};
+		this.deadLetters = DeadLetterStores.writingWith((letter) -> {
+			this.letters.add(letter);
+			return CompletableFuture.completedFuture(null);
+		});
 	}
 
 	@AfterEach

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.SettlementResult;
@@ -110,14 +110,7 @@ class LateSettlementTests extends IsolatingRouterFixture {
 	@Test
 	void noRetryBeginsWhileARejectionIsWritten() {
 		CompletableFuture<Void> written = new CompletableFuture<>();
-		this.deadLetters = new HeldDeadLetters() {
-
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				return written;
-			}
-
-		};
+		this.deadLetters = DeadLetterStores.writingWith((letter) -> written);
 		failFirstReading();
 		CompletableFuture<SettlementResult> result = this.attempts.get(0).reject("refused");
 		pass(RETRIES);

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestRouter;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
@@ -18,7 +19,6 @@ import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.method.EarlyAcknowledgment;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -247,16 +247,11 @@ class ReportedFailureTests extends IsolatingRouterFixture {
 		return MqttRouteDefinition.builder("readings").topic("meters/#").ackMode(AckMode.MANUAL);
 	}
 
-	private final class Errors implements ObservationHandler<Observation.Context> {
+	private final class Errors implements CatchAllObservationHandler {
 
 		@Override
 		public void onError(Observation.Context context) {
 			ReportedFailureTests.this.observed.add(context.getError());
-		}
-
-		@Override
-		public boolean supportsContext(Observation.Context context) {
-			return true;
 		}
 
 	}

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
@@ -160,26 +160,11 @@ class HandlerWatchTests extends RouterFixture {
 		return this.router.watch().troubles().stream().map(Degradation::reason).toList();
 	}
 
-	private record Timed(String topic, Instant receivedAt) implements BareDelivery {
-
-		@Override
-		public int qos() {
-			return 1;
-		}
+	private record Timed(String topic, Instant receivedAt) implements FirstDelivery {
 
 		@Override
 		public byte[] payload() {
 			return new byte[0];
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
-		}
-
-		@Override
-		public String session() {
-			return "test";
 		}
 
 	}

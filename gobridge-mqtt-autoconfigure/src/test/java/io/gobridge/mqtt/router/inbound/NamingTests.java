@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.plan.WantedSubscription;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -418,7 +418,7 @@ class NamingTests extends RouterFixture {
 	/**
 	 * Sent because of a subscription.
 	 */
-	private record Retained(MqttDelivery of) implements BareDelivery {
+	private record Retained(MqttDelivery of) implements FirstDelivery {
 
 		@Override
 		public boolean retained() {
@@ -438,11 +438,6 @@ class NamingTests extends RouterFixture {
 		@Override
 		public int qos() {
 			return this.of.qos();
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
 		}
 
 		@Override

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
 import io.gobridge.mqtt.session.Degradation;
@@ -110,26 +110,11 @@ class RouteLagTests extends InboxRouterFixture {
 		work();
 	}
 
-	private record Arrival(String topic, Instant receivedAt) implements BareDelivery {
+	private record Arrival(String topic, Instant receivedAt) implements FirstDelivery {
 
 		@Override
 		public byte[] payload() {
 			return new byte[] { '1' };
-		}
-
-		@Override
-		public int qos() {
-			return 1;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
-		}
-
-		@Override
-		public String session() {
-			return "test";
 		}
 
 	}

@@ -8,9 +8,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
 import io.gobridge.mqtt.route.MqttConversionException;
@@ -654,7 +654,7 @@ class RouterTests extends RouterFixture {
 	 * Something happens between the look-up of its routes and the hand-over to a lane,
 	 * which both ask for the topic.
 	 */
-	private static final class LookedUp implements BareDelivery {
+	private static final class LookedUp implements FirstDelivery {
 
 		private final String topic;
 
@@ -678,21 +678,6 @@ class RouterTests extends RouterFixture {
 		@Override
 		public byte[] payload() {
 			return new byte[0];
-		}
-
-		@Override
-		public int qos() {
-			return 1;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
-		}
-
-		@Override
-		public String session() {
-			return "test";
 		}
 
 	}

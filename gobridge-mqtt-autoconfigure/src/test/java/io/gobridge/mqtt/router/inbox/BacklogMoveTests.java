@@ -2,10 +2,9 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.deadletter.DeadLetter;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.router.failure.HeldDeadLetters;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,12 +97,7 @@ class BacklogMoveTests extends BacklogFixture {
 
 	@Test
 	void deadLettersContinueAfterARestart() {
-		this.deadLetters = new HeldDeadLetters() {
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				return CompletableFuture.completedFuture(null);
-			}
-		};
+		this.deadLetters = DeadLetterStores.writingWith((letter) -> CompletableFuture.completedFuture(null));
 		strand(100, running("unrelated", "b"));
 		this.router.deadLetterBacklog("old");
 		deploy(running("unrelated", "b"));

@@ -8,8 +8,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.inbox.ClosedInbox;
 import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.inbox.queue.BacklogCount;
@@ -17,7 +17,6 @@ import io.gobridge.mqtt.inbox.queue.BacklogCursor;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.message.UserProperties;
-import io.gobridge.mqtt.router.failure.HeldDeadLetters;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.KeyPrefix;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,12 +42,7 @@ class BacklogOverlapTests extends BacklogFixture {
 
 	@BeforeEach
 	void keepDeadLetters() {
-		this.deadLetters = new HeldDeadLetters() {
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				return CompletableFuture.completedFuture(null);
-			}
-		};
+		this.deadLetters = DeadLetterStores.writingWith((letter) -> CompletableFuture.completedFuture(null));
 	}
 
 	@Override

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.deadletter.DeadLetterDirection;
 import io.gobridge.mqtt.deadletter.DeadLetterMetadata;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
@@ -74,14 +75,7 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 	@BeforeEach
 	void withLimitedStore() {
 		this.stuckAfter = Duration.ofSeconds(4);
-		this.deadLetters = new HeldDeadLetters() {
-
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				return store(letter);
-			}
-
-		};
+		this.deadLetters = DeadLetterStores.writingWith(this::store);
 	}
 
 	private CompletableFuture<Void> store(DeadLetter letter) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
-import io.gobridge.mqtt.message.BareDelivery;
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.store.DiskFaults.Operation;
@@ -185,7 +185,7 @@ class InboxQos0LimitTests extends InboxQos0Fixture {
 	}
 
 	/** A message that reports a large size without allocating it. */
-	private record Heavy(int estimatedSize) implements BareDelivery {
+	private record Heavy(int estimatedSize) implements FirstDelivery {
 
 		@Override
 		public String topic() {
@@ -200,16 +200,6 @@ class InboxQos0LimitTests extends InboxQos0Fixture {
 		@Override
 		public int qos() {
 			return 0;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
-		}
-
-		@Override
-		public String session() {
-			return "test";
 		}
 
 	}

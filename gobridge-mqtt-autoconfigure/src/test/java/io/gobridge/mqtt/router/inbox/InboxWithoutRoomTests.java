@@ -11,10 +11,10 @@ import java.util.function.Function;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.EmbeddedDeadLetterStore;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.failure.HeldDeadLetters;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.store.EmbeddedStore;
@@ -56,14 +56,7 @@ class InboxWithoutRoomTests extends InboxRouterFixture {
 	@BeforeEach
 	void createVolume() {
 		this.disk = new PowerLossDisk(this.directory);
-		this.deadLetters = new HeldDeadLetters() {
-
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				return InboxWithoutRoomTests.this.store.apply(letter);
-			}
-
-		};
+		this.deadLetters = DeadLetterStores.writingWith((letter) -> this.store.apply(letter));
 	}
 
 	@Override

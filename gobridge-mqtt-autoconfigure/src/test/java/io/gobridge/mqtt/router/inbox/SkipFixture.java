@@ -10,11 +10,11 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
+import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.failure.HeldDeadLetters;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.ApplicationThreads;
 import org.junit.jupiter.api.AfterEach;
@@ -45,13 +45,10 @@ abstract class SkipFixture extends InboxRouterFixture {
 		this.executor = (Runtime.version().feature() >= 21) ? new ApplicationThreads().virtualLanes("test")
 				: new ApplicationThreads().lanes("test");
 		this.retryInterval = Duration.ofHours(1);
-		this.deadLetters = new HeldDeadLetters() {
-			@Override
-			public CompletableFuture<Void> write(DeadLetter letter) {
-				SkipFixture.this.letters.add(letter);
-				return CompletableFuture.completedFuture(null);
-			}
-		};
+		this.deadLetters = DeadLetterStores.writingWith((letter) -> {
+			this.letters.add(letter);
+			return CompletableFuture.completedFuture(null);
+		});
 	}
 
 	@Override

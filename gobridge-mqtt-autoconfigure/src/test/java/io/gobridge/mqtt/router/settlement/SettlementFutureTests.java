@@ -9,9 +9,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.gobridge.mqtt.harness.FirstDelivery;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.Acknowledgment;
-import io.gobridge.mqtt.message.BareDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.inbound.Delivered;
@@ -179,7 +179,7 @@ class SettlementFutureTests extends RouterFixture {
 		}
 	}
 
-	private static final class Unreadable implements BareDelivery {
+	private static final class Unreadable implements FirstDelivery {
 
 		private boolean broken;
 
@@ -194,21 +194,6 @@ class SettlementFutureTests extends RouterFixture {
 				throw new OutOfMemoryError("of the test");
 			}
 			return new byte[0];
-		}
-
-		@Override
-		public int qos() {
-			return 1;
-		}
-
-		@Override
-		public boolean duplicate() {
-			return false;
-		}
-
-		@Override
-		public String session() {
-			return "test";
 		}
 
 	}
