@@ -72,7 +72,8 @@ public final class MqttJdbcAutoConfiguration {
 	JdbcStores mqttJdbcStores(StoreDatabase mqttStoreDatabase, ObjectProvider<DataSource> dataSource,
 			Environment environment, ConfigurableListableBeanFactory beanFactory,
 			@Qualifier("mqttSchemaInitializer") ObjectProvider<Runnable> schema,
-			@Qualifier("mqttOutboxSchemaInitializer") ObjectProvider<Runnable> outboxSchema, SessionClock clock) {
+			@Qualifier("mqttOutboxSchemaInitializer") ObjectProvider<Runnable> outboxSchema,
+			ObjectProvider<SessionClock> clock) {
 		// A provider does not make the context close this bean before the DataSource.
 		for (String name : beanFactory.getBeanNamesForType(DataSource.class)) {
 			beanFactory.registerDependentBean(name, "mqttJdbcStores");
@@ -81,7 +82,9 @@ public final class MqttJdbcAutoConfiguration {
 		};
 		return new JdbcStores(mqttStoreDatabase.dataSource(), schema.getIfAvailable(() -> nothing),
 				dataSource.getIfUnique(), outboxSchema.getIfAvailable(() -> nothing),
-				StoreInventoryConfiguration.applicationName(environment), clock);
+				StoreInventoryConfiguration.applicationName(environment),
+				// An application that excludes the main auto-configuration has no clock.
+				clock.getIfAvailable(() -> SessionClock.SYSTEM));
 	}
 
 	private static Map<String, ConnectionProperties> sessions(MqttProperties properties,

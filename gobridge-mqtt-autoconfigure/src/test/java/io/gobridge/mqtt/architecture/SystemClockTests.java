@@ -26,7 +26,7 @@ class SystemClockTests {
 				.filter((file) -> USE.matcher(contentOf(file.toFile())).find())
 				.map((file) -> file.getFileName().toString().replace(".java", ""))).containsExactlyInAnyOrder(
 						// The default of the bean.
-						"GoBridgeMqttAutoConfiguration",
+						"GoBridgeMqttAutoConfiguration", "MqttJdbcAutoConfiguration",
 						// Timers, pools of threads, and the turns that threads take.
 						"ProcessTimer", "ThreadStarter", "ElasticPool", "PooledSessionLoop", "SuspectTurns",
 						"SettingsFactory",

@@ -11,6 +11,7 @@ import io.gobridge.mqtt.harness.RunningApplication;
 import io.gobridge.mqtt.harness.ShortLeases;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.replica.lease.Lease;
+import io.gobridge.mqtt.runtime.SessionClock;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,15 @@ class ClockBeanTests {
 	void aChildProcessGetsShortLeasesAsASource() {
 		try (ChildProcess child = this.application.sources(ShortLeases.class, Lengths.class).fork()) {
 			assertThat(child.ask("leases")).isEqualTo("PT1S PT4S");
+		}
+	}
+
+	@Test
+	void anApplicationThatExcludesTheStarterNeedsNoClock() {
+		try (RunningApplication running = this.application
+			.properties("spring.autoconfigure.exclude=" + GoBridgeMqttAutoConfiguration.class.getName())
+			.start()) {
+			assertThat(running.context().getBeanNamesForType(SessionClock.class)).isEmpty();
 		}
 	}
 
