@@ -103,7 +103,7 @@ class EmbeddedDeadLetterStoreTests extends DeadLetterStoreContractTests {
 	void whatWasWrittenSurvivesAKill() {
 		embedded().close();
 		Path directory = embedded().directory();
-		try (ChildProcess writer = new ChildJvm().start(Writer.class, directory.toString())) {
+		try (ChildProcess writer = new ChildJvm().heap("128m").start(Writer.class, directory.toString())) {
 			int acknowledged = 0;
 			while (acknowledged < 200) {
 				acknowledged = Integer.parseInt(String.valueOf(writer.line()));

@@ -154,10 +154,11 @@ class ReplicaSwitchBackTests {
 	}
 
 	private RunningRecipe start(SessionState expected, String... keys) {
-		RunningRecipe replica = RunningRecipe.start(RunningRecipe.replicated(this.database, Readings.class)
+		RunningRecipe replica = new RunningRecipe(RunningRecipe.replicated(this.database, Readings.class)
+			.mqtt("url=" + this.broker.url(), "store.path=" + this.folder.resolve(".gobridge"))
 			.properties("gobridge.mqtt.publish.outbox.store=jdbc",
 					"management.endpoints.web.exposure.include=mqtt,mqttdeadletters")
-			.properties(keys), this.broker, this.folder);
+			.properties(keys));
 		this.replicas.add(replica);
 		awaitState(replica, expected);
 		return replica;

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +39,8 @@ public final class ChildJvm {
 	private Path directory;
 
 	private Path log;
+
+	private Duration patience = Duration.ofMinutes(3);
 
 	/** Takes a size such as {@code 64m}. */
 	public ChildJvm heap(String size) {
@@ -93,9 +96,15 @@ public final class ChildJvm {
 		return this;
 	}
 
+	/** Sets how long the test waits for an answer or the exit, by default 3 minutes. */
+	public ChildJvm patience(Duration patience) {
+		this.patience = patience;
+		return this;
+	}
+
 	public ChildProcess start(Class<?> main, String... arguments) {
 		try {
-			return new ChildProcess(builder(main.getName(), arguments).start(), this.log);
+			return new ChildProcess(builder(main.getName(), arguments).start(), this.log, this.patience);
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
  */
 public final class ChildProcess implements AutoCloseable {
 
-	private static final Duration PATIENCE = Duration.ofMinutes(3);
+	private final Duration patience;
 
 	private final Process process;
 
@@ -32,7 +32,8 @@ public final class ChildProcess implements AutoCloseable {
 
 	private final Path log;
 
-	ChildProcess(Process process, Path log) {
+	ChildProcess(Process process, Path log, Duration patience) {
+		this.patience = patience;
 		this.log = log;
 		this.process = process;
 		this.output = new BufferedReader(process.inputReader(StandardCharsets.UTF_8));
@@ -89,7 +90,7 @@ public final class ChildProcess implements AutoCloseable {
 		FutureTask<String> reading = new FutureTask<>(this::line);
 		new Thread(reading, "child-answer").start();
 		try {
-			String answer = reading.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+			String answer = reading.get(this.patience.toSeconds(), TimeUnit.SECONDS);
 			assertThat(answer).as("the answer of %s to '%s'", this, question).isNotNull();
 			return answer;
 		}
@@ -105,12 +106,16 @@ public final class ChildProcess implements AutoCloseable {
 
 	/** Repeats a question until the answer contains the text. */
 	public ChildProcess awaitAnswer(String question, String text) {
-		await(question + " of " + this).atMost(PATIENCE).until(() -> ask(question), (answer) -> answer.contains(text));
+		await(question + " of " + this).atMost(this.patience)
+			.pollInterval(Duration.ofMillis(50))
+			.dontCatchUncaughtExceptions()
+			.until(() -> ask(question), (answer) -> answer.contains(text));
 		return this;
 	}
 
 	/** Returns the lines of the file that {@link ChildJvm#log} has named. */
 	public List<String> log() {
+		assertThat(this.log).as("the file that was given to ChildJvm.log").isNotNull();
 		try {
 			return Files.readAllLines(this.log, StandardCharsets.ISO_8859_1);
 		}
@@ -138,7 +143,7 @@ public final class ChildProcess implements AutoCloseable {
 
 	/** Returns the exit code. */
 	public int awaitExit() {
-		await("the exit of " + this).atMost(PATIENCE).until(() -> !isAlive());
+		await("the exit of " + this).atMost(this.patience).until(() -> !isAlive());
 		return this.process.exitValue();
 	}
 

@@ -61,7 +61,7 @@ class EmbeddedSubscriptionLedgerTests extends SubscriptionLedgerContractTests {
 	void aProcessThatIsKilledLeavesWhatWasRememberedAndForgottenAsAWhole() {
 		store().close();
 		Path directory = store().directory();
-		try (ChildProcess writer = new ChildJvm().start(Writer.class, directory.toString())) {
+		try (ChildProcess writer = new ChildJvm().heap("128m").start(Writer.class, directory.toString())) {
 			int acknowledged = 0;
 			for (int i = 0; i < 30; i++) {
 				acknowledged = Integer.parseInt(String.valueOf(writer.line()));

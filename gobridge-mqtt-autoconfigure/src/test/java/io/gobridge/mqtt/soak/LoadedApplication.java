@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.soak;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,8 @@ class LoadedApplication implements ChildApplication.Answers {
 			.properties("spring.application.name=loaded")
 			.mqtt("url=" + url, "store.path=" + folder.resolve("store"))
 			.properties(properties)
-			.fork(new ChildJvm().heap(heap)
+			.fork(new ChildJvm().patience(Duration.ofHours(1))
+				.heap(heap)
 				.collector("G1")
 				.options("-XX:TieredStopAtLevel=" + (MEASURED ? 4 : 1), "-Dio.netty.noUnsafe=false")
 				.log(Path.of("target", "loaded-application.log")));

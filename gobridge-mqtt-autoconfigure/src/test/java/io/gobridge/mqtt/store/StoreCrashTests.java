@@ -33,7 +33,7 @@ class StoreCrashTests {
 		int expected = 0;
 		for (int round = 0; round < 4; round++) {
 			int acknowledged = expected;
-			try (ChildProcess writer = new ChildJvm().start(Writer.class, this.directory.toString())) {
+			try (ChildProcess writer = new ChildJvm().heap("128m").start(Writer.class, this.directory.toString())) {
 				int lines = random.nextInt(1, 30);
 				for (int i = 0; i < lines; i++) {
 					acknowledged = number(writer.line());
@@ -61,7 +61,7 @@ class StoreCrashTests {
 
 	@Test
 	void aSecondProcessIsToldWhichOneHasTheStoreAndGetsItWhenThatIsDead() {
-		try (ChildProcess writer = new ChildJvm().start(Writer.class, this.directory.toString());
+		try (ChildProcess writer = new ChildJvm().heap("128m").start(Writer.class, this.directory.toString());
 				EmbeddedStore store = new EmbeddedStore(this.directory)) {
 			assertThat(writer.line()).isNotNull();
 			assertThatExceptionOfType(StoreException.class).isThrownBy(() -> store.call(Writer::count))

@@ -37,7 +37,9 @@ class StoreFaultTests {
 		assumeThat(Path.of("/usr/bin/prlimit")).exists();
 		// A limit on the size of files, which can be raised from outside.
 		List<String> limited = List.of("/usr/bin/prlimit", "--fsize=40000:unlimited");
-		try (ChildProcess child = new ChildJvm().prefix(limited).start(Client.class, this.directory.toString())) {
+		try (ChildProcess child = new ChildJvm().heap("128m")
+			.prefix(limited)
+			.start(Client.class, this.directory.toString())) {
 			assertThat(ask(child, "put small 100")).isEqualTo("ok");
 			assertThat(ask(child, "put large 100000")).startsWith("FULL The store " + this.directory)
 				.contains("is full")
@@ -78,7 +80,8 @@ class StoreFaultTests {
 		assumeThat(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo")).as("libc-l10n is installed").exists();
 		Path disk = Files.createDirectory(this.directory.resolve("disk"));
 		assumeThat(canMount(disk)).as("a file system of its own can be mounted").isTrue();
-		try (ChildProcess child = new ChildJvm().environment(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"))
+		try (ChildProcess child = new ChildJvm().heap("128m")
+			.environment(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"))
 			.start(Client.class, disk.toString())) {
 			assertThat(ask(child, "put large 300000")).startsWith("FULL The store " + disk);
 		}
@@ -99,7 +102,8 @@ class StoreFaultTests {
 		assumeThat(Path.of("/usr/sbin/runuser")).exists();
 		Files.setPosixFilePermissions(this.directory, PosixFilePermissions.fromString("rwxr-xr-x"));
 		String readable = readableClassPath();
-		ChildJvm jvm = new ChildJvm().prefix(List.of("/usr/sbin/runuser", "-u", "nobody", "--"))
+		ChildJvm jvm = new ChildJvm().heap("128m")
+			.prefix(List.of("/usr/sbin/runuser", "-u", "nobody", "--"))
 			.classPath(List::clear)
 			.classPath((entries) -> entries.add(readable));
 		try (ChildProcess child = jvm.start(Client.class, this.directory.resolve("below/store").toString())) {

@@ -42,7 +42,6 @@ class BurstTests {
 	@CsvSource({ "resilient, 30000", "replicated, 3000", "replicated, 30000" })
 	void everyMessageOfABurstBecomesOneRow(String preset, int messages) throws IOException {
 		try (Bursts bursts = new Bursts(MosquittoBroker.run(), this.folder, preset)) {
-			bursts.skipSyncOfRows();
 			bursts.start("ACTIVE");
 			bursts.burst(messages).join();
 			bursts.awaitAllRows();
@@ -54,7 +53,6 @@ class BurstTests {
 	@ValueSource(strings = { "resilient", "replicated" })
 	void everyRetainedMessageOfAFirstSubscriptionBecomesOneRow(String preset) throws IOException {
 		try (Bursts bursts = new Bursts(MosquittoBroker.run(), this.folder, preset)) {
-			bursts.skipSyncOfRows();
 			bursts.burst(20_000, 128, (id) -> 1, true).join();
 			bursts.start("ACTIVE");
 			bursts.awaitAllRows();

@@ -76,11 +76,6 @@ final class Bursts implements AutoCloseable {
 		set("gobridge.mqtt.preset=" + preset);
 	}
 
-	/** Spares the handler a sync for each row. The engine's own stores still sync. */
-	void skipSyncOfRows() {
-		this.sql.execute("alter table reading set unlogged");
-	}
-
 	/** Sets a property of the processes that start from now on. */
 	void set(String property) {
 		this.application.properties(property);

@@ -129,7 +129,8 @@ class HandlerExitTests {
 	}
 
 	private void start() {
-		ChildProcess process = new ChildJvm().log(logFile(this.lives.size()))
+		ChildProcess process = new ChildJvm().patience(Duration.ofMinutes(2))
+			.log(logFile(this.lives.size()))
 			.start(ExitingApplication.class, this.settings.toArray(String[]::new));
 		this.lives.add(process);
 		new Thread(() -> {

@@ -83,8 +83,6 @@ class RecordingMemoryTests {
 			.properties("spring.application.name=sites", "management.endpoints.web.exposure.include=mqtt",
 					"management.endpoint.mqtt.show-values=always", "gobridge.mqtt.url=" + this.broker.url(),
 					"gobridge.mqtt.store.path=" + this.folder.resolve("store"))
-			// An observation costs more than its message, and adds nothing to the record.
-			.properties("management.observations.enable.all=false")
 			.fork(jvm.log(this.folder.resolve("application.log")));
 		this.application.ask("register");
 		this.port = Integer.parseInt(this.application.ask("port"));

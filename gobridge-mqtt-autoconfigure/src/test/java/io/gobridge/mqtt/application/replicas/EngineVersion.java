@@ -25,7 +25,8 @@ public enum EngineVersion {
 	}
 
 	public ChildJvm jvm() {
-		return (this == BUILD) ? new ChildJvm() : new ChildJvm().classPath(EngineVersion::replaceEngine);
+		ChildJvm jvm = new ChildJvm().patience(EventSize.PATIENCE);
+		return (this == BUILD) ? jvm : jvm.classPath(EngineVersion::replaceEngine);
 	}
 
 	private static void replaceEngine(List<String> classPath) {

@@ -17,6 +17,8 @@ final class EventSize {
 
 	static final Duration OUTAGE = Duration.ofSeconds(45);
 
+	static final Duration PATIENCE = Duration.ofMinutes(of(3, 10));
+
 	private EventSize() {
 	}
 
@@ -26,7 +28,7 @@ final class EventSize {
 
 	static ConditionFactory await(String what) {
 		return Awaitility.await(what)
-			.atMost(Duration.ofMinutes(of(3, 10)))
+			.atMost(PATIENCE)
 			.pollDelay(Duration.ZERO)
 			.pollInterval(Duration.ofMillis(100))
 			.dontCatchUncaughtExceptions();
