@@ -11,7 +11,9 @@ import java.util.List;
 /**
  * The main class of a forked {@link TestApplication}. It answers the questions
  * {@code started}, {@code state}, {@code ready}, {@code problems} and {@code port}, and
- * passes others to the bean that implements {@link Answers}. Logs go to standard error.
+ * passes others to the bean that implements {@link Answers}. {@code ready} needs Boot's
+ * {@code ApplicationAvailability}, and {@code port} a web server. Logs go to standard
+ * error.
  */
 public final class ChildApplication {
 
@@ -69,7 +71,10 @@ public final class ChildApplication {
 	/** A bean that answers the test's own questions. */
 	public interface Answers {
 
-		/** Returns the answer, or {@code null} for a command that has none. */
+		/**
+		 * Returns the answer, or {@code null} for a command that the test sends with
+		 * {@link ChildProcess#say}. An exception halts the process.
+		 */
 		Object answer(RunningApplication application, String question) throws Exception;
 
 	}

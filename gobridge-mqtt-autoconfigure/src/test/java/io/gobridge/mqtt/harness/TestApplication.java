@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.store.TemporaryStorePath;
 import io.gobridge.mqtt.autoconfigure.GoBridgeMqttAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 
@@ -125,6 +126,7 @@ public final class TestApplication {
 			throw new IllegalStateException(
 					"Objects cannot be passed to a child process: add their classes as sources");
 		}
+		jvm.options("-D" + TemporaryStorePath.KEY + "=" + System.getProperty(TemporaryStorePath.KEY, "target/store"));
 		String classes = this.sources.stream().map(Class::getName).collect(Collectors.joining(","));
 		return jvm.shortClassPath()
 			.start(ChildApplication.class,

@@ -20,7 +20,7 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class TemporaryStorePath implements LauncherSessionListener, TestExecutionListener {
 
-	private static final String KEY = "gobridge.mqtt.store.path";
+	public static final String KEY = "gobridge.mqtt.store.path";
 
 	private @Nullable Path directory;
 
