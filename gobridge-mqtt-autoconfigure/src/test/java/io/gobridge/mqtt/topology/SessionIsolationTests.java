@@ -115,6 +115,8 @@ class SessionIsolationTests extends SiteFixture {
 	void callbacksOfRedrivesLeaveNoLoginBehind() {
 		MqttDeadLetters letters = startWithManualAcknowledgment().bean(MqttDeadLetters.class);
 		receive().reject("unwanted").join();
+		// The dead letter is in the inbox first, and reaches the store later.
+		await().until(() -> !letters.list(DeadLetterFilter.ALL, null, 1).isEmpty());
 		String id = letters.list(DeadLetterFilter.ALL, null, 1).get(0).id();
 		// More than the stores have threads.
 		for (int i = 0; i < 20; i++) {
