@@ -155,6 +155,7 @@ class ServiceRecipeTests extends PresetFixture {
 		// The inbox of replicas fills in an outage only if it has a second database.
 		this.secondDatabase = List.of(jdbcUrlKeys());
 		try (ChildProcess process = start()) {
+			process.ask("started");
 			awaitState("ACTIVE");
 			publish(0, 10);
 			awaitRows(10);
@@ -204,8 +205,7 @@ class ServiceRecipeTests extends PresetFixture {
 		return TestApplication.of(service.loadClass(Recipe.PACKAGE + ".Application"))
 			.web(WebApplicationType.SERVLET)
 			.properties(properties())
-			.fork(new ChildJvm().classPath((entries) -> entries.add(classes.toString()))
-				.log(this.folder.resolve("service.log")));
+			.fork(new ChildJvm().addClasses(classes).log(this.folder.resolve("service.log")));
 	}
 
 	private void publish(int from, int to) {

@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.condition.OS;
 
@@ -27,6 +29,8 @@ public final class ChildJvm {
 					"-Xlog:disable", "-Xlog:all=warning:stderr"));
 
 	private final Map<String, String> environment = new HashMap<>();
+
+	private final List<String> addedClasses = new ArrayList<>();
 
 	private List<String> prefix = List.of();
 
@@ -55,6 +59,12 @@ public final class ChildJvm {
 
 	public ChildJvm options(String... options) {
 		this.options.addAll(List.of(options));
+		return this;
+	}
+
+	/** Appends a directory to the class path, which keeps the start fast. */
+	public ChildJvm addClasses(Path directory) {
+		this.addedClasses.add(directory.toString());
 		return this;
 	}
 
@@ -122,7 +132,9 @@ public final class ChildJvm {
 			options.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
 			options.addAll(ClassDataArchive.options());
 		}
-		options.addAll(List.of("-cp", String.join(File.pathSeparator, classPath)));
+		options.add("-cp");
+		options.add(Stream.concat(classPath.stream(), this.addedClasses.stream())
+			.collect(Collectors.joining(File.pathSeparator)));
 		List<String> command = new ArrayList<>(this.prefix);
 		command.add(tool("java"));
 		command.addAll(OS.WINDOWS.isCurrentOs() ? List.of("@" + argumentFile(options)) : options);
