@@ -511,7 +511,13 @@
 
 	<profiles>
 		<profile>
-			<!-- For the Maven that tests the other modules while a second one tests the engine. -->
+			<id>promises</id>
+			<properties>
+				<test.forks>4</test.forks>
+			</properties>
+		</profile>
+		<profile>
+			<!-- For testing only the other modules, which need this one in the build. -->
 			<id>without-engine-tests</id>
 			<properties>
 				<skipTests>true</skipTests>
