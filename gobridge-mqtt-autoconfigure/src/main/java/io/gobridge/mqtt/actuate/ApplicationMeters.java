@@ -34,7 +34,7 @@ public final class ApplicationMeters implements MeterBinder, AutoCloseable {
 	private void bind(MeterRegistry registry, Degradation.Reason reason) {
 		Gauge gauge = Gauge
 			.builder(MeterBinding.PREFIX + "session.degradations",
-					() -> this.application.degradations().stream().filter((any) -> any.reason() == reason).count())
+					() -> this.application.problems().stream().filter((any) -> any.kind().reason() == reason).count())
 			.baseUnit("degradations")
 			.description(SessionMeters.DEGRADATIONS)
 			.tags(MeterBinding.SESSION, Degradations.APPLICATION, "reason", reason.tag())

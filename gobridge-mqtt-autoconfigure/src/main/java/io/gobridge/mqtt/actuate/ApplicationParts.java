@@ -5,13 +5,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionSet;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.StatusShares;
 import io.gobridge.mqtt.topology.TopologyReport;
@@ -61,7 +60,7 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	/**
 	 * Returns the registry in which other components report application-wide problems.
 	 */
-	public Degradations problems() {
+	public Degradations degradations() {
 		return this.problems;
 	}
 
@@ -84,12 +83,12 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	 */
 	private void showTakeover(boolean failed) {
 		if (failed) {
-			this.problems.begin(Degradation.Reason.TAKEOVER_FAILED, "",
+			this.problems.begin(ProblemKind.TAKEOVER_FAILED, "",
 					"this instance is not ready, since it could not take its store directory over",
-					"Remove the cause that the log names, and restart the application. " + Runbook.TAKEOVER_FAILED);
+					"Remove the cause that the log names, and restart the application.");
 		}
 		else {
-			this.problems.end(Degradation.Reason.TAKEOVER_FAILED, "");
+			this.problems.end(ProblemKind.TAKEOVER_FAILED, "");
 		}
 	}
 
@@ -105,9 +104,9 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	 */
 	@Override
 	public void onApplicationEvent(ApplicationReadyEvent event) {
-		Degradation unready = this.topology.unready();
+		Problem unready = this.topology.unready();
 		if (unready != null) {
-			logger.info("The application has started, but {}", unready.problem());
+			logger.info("The application has started, but {}", unready.show().problem());
 		}
 	}
 
@@ -126,8 +125,8 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 		return this.topology.status();
 	}
 
-	List<Degradation> degradations() {
-		return Stream.concat(this.problems.current().stream(), Stream.ofNullable(this.topology.unready())).toList();
+	List<Problem> problems() {
+		return this.problems.list().forOperator();
 	}
 
 }

@@ -7,7 +7,7 @@ import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.dispatch.KeyWaits;
 import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.router.support.InferredOutage;
-import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -59,10 +59,10 @@ record GiveUpOperation(BacklogTarget target) {
 			return conflict("no longer exists. Move its backlog, or make dead letters of it");
 		}
 		boolean recognized = this.target.parts()
-			.degradations()
+			.problems()
 			.stream()
-			.anyMatch((problem) -> problem.reason() == Degradation.Reason.OUTAGE
-					&& problem.subject().equals(this.target.route()));
+			.anyMatch(
+					(problem) -> problem.kind() == ProblemKind.OUTAGE && problem.subject().equals(this.target.route()));
 		return conflict(recognized
 				? "waits for a dependency that is known to be unavailable. Restore it, or skip the oldest message. "
 						+ Runbook.OUTAGE

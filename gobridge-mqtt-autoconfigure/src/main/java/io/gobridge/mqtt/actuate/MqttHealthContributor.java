@@ -8,6 +8,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionSet;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.topology.TopologyStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,7 @@ public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions, Appli
 			.map((parts) -> new Entry(parts.name(), new MqttSessionHealthIndicator(parts, this.clock)));
 		// If there are sessions, list the application only if it has problems: its UP
 		// would outrank the UNKNOWN of sessions that are still connecting.
-		Optional<Entry> own = ofApplication()
-			.filter((any) -> all.isEmpty() || !this.application.degradations().isEmpty())
+		Optional<Entry> own = ofApplication().filter((any) -> all.isEmpty() || !this.application.problems().isEmpty())
 			.map((indicator) -> new Entry(Degradations.APPLICATION, indicator));
 		return Stream.concat(own.stream(), ofSessions);
 	}
@@ -51,7 +51,7 @@ public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions, Appli
 	}
 
 	private Health health(TopologyStatus status) {
-		List<String> reasons = this.application.degradations().stream().map(Degradation::text).toList();
+		List<String> reasons = this.application.problems().stream().map(Problem::show).map(Degradation::text).toList();
 		if (!reasons.isEmpty()) {
 			return Health.status(MqttSessionHealthIndicator.DEGRADED).withDetail("reasons", reasons).build();
 		}

@@ -1,12 +1,16 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MigrationRequired;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
@@ -27,6 +31,8 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 
 	/** Connected, but something is missing. HTTP 200. */
 	public static final Status DEGRADED = new Status("DEGRADED");
+
+	private static final Pattern WORD_START = Pattern.compile("-(.)");
 
 	private final MqttSessionParts parts;
 
@@ -64,13 +70,12 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 		if (snapshot.lastError() != null) {
 			health.withDetail("lastError", snapshot.lastError());
 		}
-		List<Degradation> degradations = this.parts.degradations();
-		if (!degradations.isEmpty()) {
-			health.withDetail("reasons", degradations.stream().map(Degradation::text).toList());
+		List<Problem> problems = this.parts.problems();
+		if (!problems.isEmpty()) {
+			health.withDetail("reasons", problems.stream().map(this.parts::show).map(Degradation::text).toList());
 		}
-		Degradation queueing = this.parts.router().watch().brokerQueue().warning();
-		if (queueing != null) {
-			health.withDetail("brokerQueueing", queueing.text());
+		for (Problem warning : this.parts.session().problems().warnings()) {
+			health.withDetail(detailName(warning.kind()), warning.show().text());
 		}
 		Map<String, Object> inbox = new InboxDescriber(this.parts, this.clock.now()).summarize();
 		if (inbox != null) {
@@ -85,6 +90,11 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 			.build();
 	}
 
+	/** The name of a warning's reason in camel case, such as {@code brokerQueueing}. */
+	private static String detailName(ProblemKind kind) {
+		return WORD_START.matcher(kind.reason().tag()).replaceAll((start) -> start.group(1).toUpperCase(Locale.ROOT));
+	}
+
 	/**
 	 * Capped here, since the application and each group may have their own aggregator.
 	 */
@@ -95,7 +105,7 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 
 	private Status status(SessionSnapshot snapshot) {
 		return switch (snapshot.state()) {
-			case ACTIVE, STANDBY -> this.parts.degradations().isEmpty() ? Status.UP : DEGRADED;
+			case ACTIVE, STANDBY -> this.parts.problems().isEmpty() ? Status.UP : DEGRADED;
 			case DEGRADED -> DEGRADED;
 			case CONNECTING -> (isOverdue(snapshot) || hasFailedEarly(snapshot)) ? Status.DOWN : Status.UNKNOWN;
 			case RECONCILING -> Status.UNKNOWN;

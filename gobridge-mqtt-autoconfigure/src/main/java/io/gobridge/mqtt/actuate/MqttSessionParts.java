@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.actuate;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -20,10 +19,10 @@ import io.gobridge.mqtt.route.payload.RouteWarnings;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.traffic.RouteTraffic;
 import io.gobridge.mqtt.runtime.Losses;
-import io.gobridge.mqtt.session.Consequences;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionMode;
-import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.StoreException;
@@ -48,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * @param losses what it has lost
  * @param pauses the pauses that operators ask for
  * @param replica who leads, or {@code null} unless replicas share the session
- * @param publishing the problems of its connection for publishing
  * @param topology what came of asking the providers
  * @param provided whether the session comes from a provider
  */
@@ -56,8 +54,7 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		PublishStatistics publish, RequestStatistics requests, DefaultMqttRouteRegistry registry,
 		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters,
 		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses,
-		@Nullable ReplicaStatus replica, Supplier<List<Degradation>> publishing, TopologyReport topology,
-		boolean provided) {
+		@Nullable ReplicaStatus replica, TopologyReport topology, boolean provided) {
 
 	/** Whether instances elect the one that has the session. */
 	boolean hasLeader() {
@@ -76,7 +73,7 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 	 */
 	boolean isVacant() {
 		return this.provided && this.replica != null && this.replica.leader() == null
-				&& degradations().stream().noneMatch((problem) -> problem.reason() == Degradation.Reason.LEASE_LAPSED);
+				&& problems().stream().noneMatch((problem) -> problem.kind() == ProblemKind.LEASE_LAPSED);
 	}
 
 	String name() {
@@ -104,47 +101,12 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 	 * Why the session is degraded, if it is, and what its parts cannot do in any state.
 	 * One cause is one problem.
 	 */
-	List<Degradation> degradations() {
-		SessionSnapshot snapshot = this.session.fullSnapshot();
-		List<Degradation> all = new ArrayList<>(unlistedProblems(snapshot));
-		all.addAll(snapshot.degradations());
-		all.addAll(this.router.watch().troubles());
-		all.addAll(this.publishing.get());
-		Degradation unready = this.topology.unready();
-		if (unready != null) {
-			all.add(unready);
-		}
-		if (snapshot.state() == SessionState.RECONNECTING) {
-			// The state and the last error already say that the broker is away.
-			all.removeIf((problem) -> problem.reason() == Degradation.Reason.PUBLISH_CONNECTION);
-		}
-		return Consequences.removeFrom(all).stream().map(this::withWindow).toList();
+	List<Problem> problems() {
+		return this.session.problems().forOperator(this.session.fullSnapshot());
 	}
 
-	/**
-	 * Explains a degraded state with the problems that the full snapshot does not list.
-	 * @param snapshot the session's full snapshot
-	 * @return the problems of its subscriptions and waiting messages
-	 */
-	public List<Degradation> unlistedProblems(SessionSnapshot snapshot) {
-		List<Degradation> all = new ArrayList<>();
-		if (snapshot.state() == SessionState.DEGRADED) {
-			this.reconciler.snapshot()
-				.problems()
-				.forEach((problem) -> all
-					.add(new Degradation(Degradation.Reason.SUBSCRIPTIONS, "", problem, "", snapshot.since())));
-			all.addAll(this.router.problems());
-		}
-		return all;
-	}
-
-	/** While nothing is acknowledged, the window tells how much time is left. */
-	private Degradation withWindow(Degradation problem) {
-		Degradation.Reason reason = problem.reason();
-		String use = (reason == Degradation.Reason.LEASE_LAPSED || reason == Degradation.Reason.INBOX_BLOCKED)
-				? this.router.watch().windowUse() : null;
-		return (use != null) ? new Degradation(reason, problem.subject(), problem.problem() + ". The window is " + use,
-				problem.remedy(), problem.since()) : problem;
+	Degradation show(Problem problem) {
+		return problem.showWithWindow(this.router.watch()::windowUse);
 	}
 
 	/**

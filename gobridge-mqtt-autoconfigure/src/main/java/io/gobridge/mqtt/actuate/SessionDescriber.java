@@ -33,6 +33,8 @@ import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.MigrationRequired;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
@@ -60,7 +62,7 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 		return new SessionDescription(snapshot.state().name(), parts.hasLeader() ? snapshot.isLeader() : null,
 				(parts.replica() != null) ? parts.replica().leader() : null,
 				(parts.replica() != null) ? parts.replica().name() : null,
-				parts.degradations()
+				parts.problems()
 					.stream()
 					.map((problem) -> describe(problem, parts, failures.get(problem.subject()), shown))
 					.toList(),
@@ -79,12 +81,12 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 		if (status == null) {
 			return null;
 		}
-		return new SessionDescription.Application(application.degradations()
-			.stream()
-			.map((problem) -> new SessionDescription.DegradedDescription(problem.reason().name(), problem.subject(),
-					withCause(problem.problem(), application.problems().causeText(problem), shown), problem.remedy(),
-					problem.since(), null, List.of(), null, List.of(), null))
-			.toList(), describe(status, shown));
+		return new SessionDescription.Application(application.problems().stream().map((problem) -> {
+			Degradation degradation = problem.show();
+			return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.subject(),
+					withCause(degradation.problem(), problem.exceptionText(), shown), degradation.remedy(),
+					degradation.since(), null, List.of(), null, List.of(), null);
+		}).toList(), describe(status, shown));
 	}
 
 	private String withCause(String problem, @Nullable String cause, boolean shown) {
@@ -188,16 +190,17 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 				held.attempts(), held.messages(), held.since());
 	}
 
-	private SessionDescription.DegradedDescription describe(Degradation degradation, MqttSessionParts parts,
+	private SessionDescription.DegradedDescription describe(Problem problem, MqttSessionParts parts,
 			@Nullable KeyWaits failures, boolean shown) {
-		InferredOutage outage = (failures != null && degradation.reason() == Degradation.Reason.OUTAGE)
-				? failures.inferredOutage() : null;
-		String skippable = parts.router().watch().skippable(degradation);
+		Degradation degradation = parts.show(problem);
+		InferredOutage outage = (failures != null && problem.kind() == ProblemKind.OUTAGE) ? failures.inferredOutage()
+				: null;
+		String skippable = parts.router().watch().skippable(problem);
 		return new SessionDescription.DegradedDescription(degradation.reason().name(), degradation.subject(),
-				withCause(degradation.problem(), parts.session().causeText(degradation), shown), degradation.remedy(),
+				withCause(degradation.problem(), problem.exceptionText(), shown), degradation.remedy(),
 				degradation.since(),
 				(skippable != null) ? new SessionDescription.Skip(degradation.subject(), skippable) : null,
-				parts.router().watch().stack(degradation), (outage != null) ? describe(outage.cause()) : null,
+				parts.router().watch().stack(problem), (outage != null) ? describe(outage.cause()) : null,
 				(outage != null) ? this.messages.causes(outage.causes(), shown) : List.of(),
 				(failures != null && outage != null) ? new SessionDescription.GiveUp(degradation.subject(),
 						outage.cause().toString(), failures.dropsFailures()) : null);

@@ -101,10 +101,8 @@ record SessionMeters(MeterBinding meters, SessionClock clock) {
 		}
 		for (Degradation.Reason reason : Degradation.Reason.values()) {
 			this.meters.gauge("session.degradations", "degradations", DEGRADATIONS, Tags.of("reason", reason.tag()),
-					(any) -> Stream
-						.concat(any.degradations().stream(),
-								Stream.ofNullable(any.router().watch().brokerQueue().warning()))
-						.filter((degradation) -> degradation.reason() == reason)
+					(any) -> Stream.concat(any.problems().stream(), any.session().problems().warnings().stream())
+						.filter((problem) -> problem.kind().reason() == reason)
 						.count());
 		}
 	}

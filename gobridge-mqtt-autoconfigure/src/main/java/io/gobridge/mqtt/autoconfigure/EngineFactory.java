@@ -42,7 +42,7 @@ final class EngineFactory implements ProvidedSessions.Factory {
 		SessionEngine engine = new SessionEngine(settings, store, SessionElections.of(settings, this.elections),
 				this.ports);
 		if (settings.provided()) {
-			engine.degradations().customerView().enable(engine.parts()::unlistedProblems);
+			engine.degradations().customerView().enable();
 		}
 		this.reloads.follow(engine.session());
 		return engine;

@@ -112,7 +112,7 @@ final class StoreInventoryConfiguration {
 	@Bean
 	LeftInboxWatch mqttLeftInboxWatch(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
 			ApplicationParts mqttApplicationParts, SessionClock clock) {
-		return new LeftInboxWatch(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.problems(), clock);
+		return new LeftInboxWatch(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.degradations(), clock);
 	}
 
 	@Bean(PROVIDED_DATA)

@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.actuate.ReplicaStatus;
 import io.gobridge.mqtt.engine.election.ElectionFacts;
 import io.gobridge.mqtt.engine.election.LeaderTracker;
@@ -25,8 +24,9 @@ import io.gobridge.mqtt.replica.volume.InboxVolume;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.SerialQueue;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionLease;
 import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcRefusal;
@@ -129,7 +129,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	@Override
 	public boolean isTakenByAnother() {
 		this.looked.completeOnTimeout(null, Lease.DURATION.toMillis(), TimeUnit.MILLISECONDS).join();
-		if (this.seen == null && !degradations().has(Degradation.Reason.LEASE_LAPSED, "")) {
+		if (this.seen == null && !degradations().has(ProblemKind.LEASE_LAPSED, "")) {
 			unreachable("no answer", REACH_IT);
 			this.assembly.coordinator.report(ElectionFacts::leaseReadFailed);
 		}
@@ -181,7 +181,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	private void reportLead(LeaseGrant held) {
-		degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+		degradations().end(ProblemKind.INBOX_NOT_OPEN, OPENING);
 		String former = held.before.holder();
 		logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", this.name, held.lease().number(),
 				this.candidate.holder(),
@@ -191,7 +191,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	private void reportEnd(LeaseGrant held) {
-		degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+		degradations().end(ProblemKind.INBOX_NOT_OPEN, OPENING);
 		if (held.isLeading() && this.wanted) {
 			logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles "
 					+ "what this one has stored and not finished", this.name);
@@ -216,7 +216,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			LeaseRow before = this.seen;
 			this.seen = row;
 			if (standby.isInDoubt()) {
-				degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+				degradations().end(ProblemKind.LEASE_LAPSED, "");
 				return null;
 			}
 			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {
@@ -236,7 +236,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			boolean fit = this.leaderTracker.leaseRead(standby.isFree() ? null : row.holder(),
 					this.precondition.allows(row), (wanted) -> guard().allowsWrite(row, wanted));
 			Lease won = fit ? standby.take(this::renewed) : null;
-			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			degradations().end(ProblemKind.LEASE_LAPSED, "");
 			if (won != null) {
 				report(standby.takeLostRenewals());
 				this.leaderTracker.stopTracking(this.wanted);
@@ -266,10 +266,10 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	private void unreachable(String failure, String remedy) {
-		degradations().begin(Degradation.Reason.LEASE_LAPSED, "",
-				"this replica cannot use its tables in the database, so it cannot take over: " + failure,
-				remedy + ((leader() != null) ? " While the database is down, do not stop the leader. " : " ")
-						+ Runbook.LEASE_LAPSED);
+		degradations().begin(new Problem(ProblemKind.LEASE_LAPSED, "",
+				"this replica cannot use its tables in the database, so it cannot take over",
+				remedy + ((leader() != null) ? " While the database is down, do not stop the leader." : ""))
+			.withDetail(failure));
 	}
 
 	private String remedy(SQLException failure) {
@@ -295,7 +295,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	private void renewed(@Nullable SQLException failure) {
 		if (failure == null) {
-			degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+			degradations().end(ProblemKind.LEASE_LAPSED, "");
 			reportBlockedTakeover();
 			LeaseGrant held = this.grant;
 			if (held != null) {
@@ -309,13 +309,13 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			}
 			return;
 		}
-		degradations().begin(Degradation.Reason.LEASE_LAPSED, "",
-				"the leader cannot renew its lease in the database, so handlers wait and no message is "
-						+ "acknowledged: " + LeaseCandidate.describe(failure),
+		degradations().begin(new Problem(ProblemKind.LEASE_LAPSED, "",
+				"the leader cannot renew its lease in the database, so handlers wait and no message is acknowledged",
 				"Restore the database, and do not stop this replica meanwhile. Beyond its queue, the broker keeps "
 						+ "messages only while this connection lasts, and only if it grants a wide window, which "
 						+ "HiveMQ CE and MQTT 3.1.1 do not. A second database in gobridge.mqtt.jdbc.url, or a larger "
-						+ "queue, avoids that limit. " + Runbook.LEASE_LAPSED);
+						+ "queue, avoids that limit.")
+			.withDetail(LeaseCandidate.describe(failure)));
 	}
 
 	/**
@@ -326,13 +326,14 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		LeaseGrant held = this.grant;
 		String obstacle = (held != null && !held.isLeading()) ? held.lease().obstacle() : null;
 		if (obstacle == null) {
-			degradations().end(Degradation.Reason.INBOX_BLOCKED, OPENING);
+			degradations().end(ProblemKind.INBOX_NOT_OPEN, OPENING);
 			return;
 		}
-		degradations().begin(Degradation.Reason.INBOX_BLOCKED, OPENING,
-				"this replica has the lease but cannot open the inbox, so nobody is connected: " + obstacle,
+		degradations().begin(new Problem(ProblemKind.INBOX_NOT_OPEN, OPENING,
+				"this replica has the lease but cannot open the inbox, so nobody is connected",
 				"Check that the database has room, and that its user may read, insert and delete in "
-						+ "GOBRIDGE_INBOX. " + Runbook.LEASE_LAPSED);
+						+ "GOBRIDGE_INBOX.")
+			.withDetail(obstacle));
 	}
 
 	@Override
@@ -378,7 +379,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		}
 		this.assembly.router.endTenure();
 		this.leaderTracker.stopTracking(this.wanted);
-		degradations().end(Degradation.Reason.LEASE_LAPSED, "");
+		degradations().end(ProblemKind.LEASE_LAPSED, "");
 	}
 
 	/**
@@ -426,7 +427,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	 */
 	boolean isUnproven() {
 		return this.wanted && (this.seen == null || this.precondition.isOutOfReach()
-				|| degradations().has(Degradation.Reason.INBOX_BLOCKED, OPENING));
+				|| degradations().has(ProblemKind.INBOX_NOT_OPEN, OPENING));
 	}
 
 	@Override
@@ -451,7 +452,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	@Override
 	public InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException {
-		if (degradations().has(Degradation.Reason.LEASE_LAPSED, "")) {
+		if (degradations().has(ProblemKind.LEASE_LAPSED, "")) {
 			String leader = leader();
 			throw new UnansweredRequestException("this replica cannot use the database"
 					+ ((leader != null) ? ", and last saw the leader " + LogText.escaped(leader) : ""), false);

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -109,19 +110,18 @@ public final class SessionAdmission {
 	static @Nullable Cause clash(EngineSettings one, EngineSettings other) {
 		String rival = other.session().name();
 		if (one.session().name().equalsIgnoreCase(rival)) {
-			return naming(rival, "its name differs only in case from that of {}. Choose another");
+			return naming(rival, (name) -> "its name differs only in case from that of " + name + ". Choose another");
 		}
 		if (isSameClient(one, other)) {
-			return naming(rival, "{} has the same client-id at the same broker, and the two would "
+			return naming(rival, (name) -> name + " has the same client-id at the same broker, and the two would "
 					+ "end each other's connections. Give it a client-id of its own");
 		}
 		return null;
 	}
 
-	/** Puts the rival in place of the braces. Only operators learn its name. */
-	private static Cause naming(String rival, String text) {
-		return new Cause(text.replace("{}", "the session '" + rival + "'"), null,
-				text.replace("{}", "another session"));
+	/** Only operators learn the rival's name. */
+	private static Cause naming(String rival, UnaryOperator<String> text) {
+		return new Cause(text.apply("the session '" + rival + "'"), null, text.apply("another session"));
 	}
 
 	static boolean isSameClient(EngineSettings one, EngineSettings other) {
@@ -238,9 +238,9 @@ public final class SessionAdmission {
 			if (clash != null) {
 				this.rivals.add(one.name());
 				if (!wins(one, other)) {
-					losers.putIfAbsent(one.name(), (areKnown(one, other) || had(other, one)) ? clash : naming(
-							other.name(),
-							"{} has the same client-id or name. Both wait until the store shows which of them came first"));
+					losers.putIfAbsent(one.name(),
+							(areKnown(one, other) || had(other, one)) ? clash : naming(other.name(), (rival) -> rival
+									+ " has the same client-id or name. Both wait until the store shows which of them came first"));
 				}
 			}
 		}

@@ -1,5 +1,6 @@
 package io.gobridge.mqtt.engine;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,13 +49,15 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.StorePool;
 import io.gobridge.mqtt.session.BrokerConnector;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
+import io.gobridge.mqtt.session.ProblemList;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionHistory;
 import io.gobridge.mqtt.session.event.MqttDeadLetteredEvent;
@@ -246,6 +249,7 @@ final class SessionAssembly {
 		}
 		limitRoutes(name);
 		reportTo(losses);
+		pollProblems();
 		this.parts = new MqttSessionParts(this.session, this.router, this.reconciler,
 				(this.publishing != null) ? new PublishingAssembly.Statistics(this.sessionTemplate.statistics(),
 						this.template.statistics()) : this.template.statistics(),
@@ -253,7 +257,7 @@ final class SessionAssembly {
 				(this.deadLetters != null) ? new DeadLetterLevel(this.deadLetters,
 						() -> this.session.isRunning() && (leadership != null || this.turn.refusal() == null),
 						this.callers, this.clock) : null,
-				() -> this.turn.refusal(), losses, this.pauses, leadership, this::publishingProblems,
+				() -> this.turn.refusal(), losses, this.pauses, leadership,
 				new TopologyReport(this.handle.degradations().ofProcess(), this.clock), settings.provided());
 	}
 
@@ -273,8 +277,19 @@ final class SessionAssembly {
 		return this.publishing != null && this.publishing.session.snapshot().connAck() != null;
 	}
 
-	private List<Degradation> publishingProblems() {
-		return (this.publishing != null) ? this.publishing.handle.degradations().current() : List.of();
+	private void pollProblems() {
+		ProblemList problems = this.session.problems();
+		problems.pollWhileDegraded((snapshot) -> {
+			List<Problem> all = new ArrayList<>();
+			for (String text : this.reconciler.snapshot().problems()) {
+				all.add(new Problem(ProblemKind.SUBSCRIPTIONS, "", text, "").since(snapshot.since()));
+			}
+			all.addAll(this.router.problems());
+			return all;
+		});
+		if (this.publishing != null) {
+			problems.poll(this.publishing.session.problems()::ofState);
+		}
 	}
 
 	private void reportTo(Losses losses) {

@@ -27,9 +27,9 @@ import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.ConnectRequest;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
+import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -243,9 +243,9 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public void applicationReady() {
 		this.applicationReady = true;
-		Degradation unready = parts().topology().unready();
+		Problem unready = parts().topology().unready();
 		if (unready != null) {
-			logger.info("Session '{}': {}", this.name, unready.problem());
+			logger.info("Session '{}': {}", this.name, unready.show().problem());
 		}
 		publisher().forEach(SessionEngine::applicationReady);
 		if (this.planner != null) {

@@ -10,8 +10,9 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Tenure;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -167,12 +168,12 @@ final class OutboxHold {
 		String remedy = "Durable messages wait until it can be used.";
 		if (failure instanceof StoreException known) {
 			this.unreadable = (known.getKind() == StoreException.Kind.UNKNOWN_FORMAT) ? known : null;
-			this.degradations.begin(Degradation.Reason.OUTBOX, "", known.getProblem(),
-					remedy + " " + known.getRemedy());
+			this.degradations.begin(ProblemKind.OUTBOX, "", known.getProblem(), remedy + " " + known.getRemedy());
 		}
 		else {
-			this.degradations.begin(Degradation.Reason.OUTBOX, "", "the outbox failed: " + failure.getClass().getName(),
-					remedy, failure.getMessage());
+			this.degradations.begin(new Problem(ProblemKind.OUTBOX, "", "the outbox failed", remedy)
+				.withDetail(failure.getClass().getName())
+				.withExceptionText(failure.getMessage()));
 		}
 	}
 
@@ -181,7 +182,7 @@ final class OutboxHold {
 	 */
 	void recovered() {
 		this.unreadable = null;
-		this.degradations.end(Degradation.Reason.OUTBOX, "");
+		this.degradations.end(ProblemKind.OUTBOX, "");
 	}
 
 }

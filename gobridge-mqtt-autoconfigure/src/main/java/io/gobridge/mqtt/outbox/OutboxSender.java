@@ -18,7 +18,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.KeptMessage;
 import io.gobridge.mqtt.publish.MqttPublishException;
@@ -30,9 +29,10 @@ import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Tenure;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.OutboundPublish;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -266,7 +266,7 @@ final class OutboxSender {
 		this.timer = this.loop.schedule(this::tick, POLL);
 		if (this.window < WINDOW && this.probationUntil - this.clock.nanoTime() <= 0) {
 			this.window *= 2;
-			this.degradations.end(Degradation.Reason.PUBLISH_STALLED, REFUSED);
+			this.degradations.end(ProblemKind.PUBLISH_OVER_QUOTA, REFUSED);
 		}
 		this.more |= this.outbox.isWorthReading();
 		this.bypass.checkTopics();
@@ -452,12 +452,11 @@ final class OutboxSender {
 		this.hold.pause(pause);
 		this.window = 1;
 		this.probationUntil = this.clock.nanoTime() + pause.plus(PROBATION).toNanos();
-		this.degradations
-			.begin(Degradation.Reason.PUBLISH_STALLED, REFUSED,
-					"durable messages are delayed: " + RefusedMessages.withoutReasonString(failure),
-					"They are retried, one at a time. If the broker limits the rate, set "
-							+ this.degradations.keys().own() + "publish.rate-limit. " + Runbook.QUOTA,
-					failure.getReasonString());
+		this.degradations.begin(new Problem(ProblemKind.PUBLISH_OVER_QUOTA, REFUSED, "durable messages are delayed",
+				"They are retried, one at a time. If the broker limits the rate, set " + this.degradations.keys().own()
+						+ "publish.rate-limit.")
+			.withDetail(RefusedMessages.withoutReasonString(failure))
+			.withExceptionText(failure.getReasonString()));
 	}
 
 	/**

@@ -12,8 +12,9 @@ import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.store.StoreException;
 
@@ -159,7 +160,7 @@ final class RefusedMessages {
 		this.unsent.keep(entry.record(), failure, attempts).whenComplete((none, thrown) -> this.sender.ended(() -> {
 			if (thrown == null) {
 				over(entry, Outcome.DEAD_LETTERED, failure);
-				this.degradations.end(Degradation.Reason.OUTBOX, "held");
+				this.degradations.end(ProblemKind.OUTBOX, "held");
 				return;
 			}
 			holdBack(entry, failure, "its dead letter could not be written (" + describe(Futures.unwrap(thrown)) + ")",
@@ -193,9 +194,10 @@ final class RefusedMessages {
 		this.refusals.remove(entry.key());
 		this.sender.forget(entry.key());
 		this.callers.end(entry.record().id(), (caller) -> caller.result.fail(failure));
-		this.degradations.begin(Degradation.Reason.OUTBOX, "held",
-				"the broker does not take a durable message, and " + why + ": " + withoutReasonString(failure), then,
-				failure.getReasonString());
+		this.degradations.begin(
+				new Problem(ProblemKind.OUTBOX, "held", "the broker does not take a durable message, and " + why, then)
+					.withDetail(withoutReasonString(failure))
+					.withExceptionText(failure.getReasonString()));
 	}
 
 	/** A broker that validates payloads may quote them in its reason string. */

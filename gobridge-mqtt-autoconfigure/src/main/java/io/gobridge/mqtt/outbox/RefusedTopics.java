@@ -8,13 +8,13 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
@@ -129,12 +129,13 @@ final class RefusedTopics {
 	}
 
 	private void report(MqttPublishException failure) {
-		this.degradations.begin(Degradation.Reason.PUBLISH_STALLED, SUBJECT,
-				"the durable messages of refused topics are delayed: " + RefusedMessages.withoutReasonString(failure),
+		this.degradations.begin(new Problem(ProblemKind.TOPICS_REFUSED, SUBJECT,
+				"the durable messages of refused topics are delayed",
 				"Other topics continue. If a topic is still refused after " + GRACE.toMinutes()
 						+ " minutes, its messages become dead letters. Check the broker's log, and whether a node of "
-						+ "its cluster is down. " + Runbook.OUTBOX_BACKLOG,
-				failure.getReasonString());
+						+ "its cluster is down.")
+			.withDetail(RefusedMessages.withoutReasonString(failure))
+			.withExceptionText(failure.getReasonString()));
 	}
 
 	void accepted(Outbox.Entry entry) {
@@ -223,7 +224,7 @@ final class RefusedTopics {
 			}
 		}
 		if (isEmpty()) {
-			this.degradations.end(Degradation.Reason.PUBLISH_STALLED, SUBJECT);
+			this.degradations.end(ProblemKind.TOPICS_REFUSED, SUBJECT);
 		}
 	}
 
@@ -242,7 +243,7 @@ final class RefusedTopics {
 		this.blocked.clear();
 		this.schedule.clear();
 		this.remembered.clear();
-		this.degradations.end(Degradation.Reason.PUBLISH_STALLED, SUBJECT);
+		this.degradations.end(ProblemKind.TOPICS_REFUSED, SUBJECT);
 	}
 
 	enum State {

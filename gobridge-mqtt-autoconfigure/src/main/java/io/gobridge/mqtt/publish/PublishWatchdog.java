@@ -3,13 +3,13 @@ package io.gobridge.mqtt.publish;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.publish.AnswerWait.Verdict;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.ConnectionEpoch;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -149,15 +149,16 @@ final class PublishWatchdog {
 	private void resend(PendingPublish oldest, AnswerWait wait, String advice) {
 		this.stalled = oldest;
 		this.inFlight.timedOut();
-		String problem = "the broker has not answered a message to " + TopicNames.printable(oldest.topic()) + " for "
-				+ wait.seconds() + " s";
-		String remedy = "Reconnecting to resend it. " + advice + "; if it is only slow, raise "
-				+ this.degradations.keys().common() + "publish.ack-timeout. " + Runbook.OUTBOX_BACKLOG;
+		Problem problem = new Problem(ProblemKind.PUBLISH_UNANSWERED, SUBJECT,
+				"the broker has not answered a message to " + TopicNames.printable(oldest.topic()) + " for "
+						+ wait.seconds() + " s",
+				"Reconnecting to resend it. " + advice + "; if it is only slow, raise "
+						+ this.degradations.keys().common() + "publish.ack-timeout.");
 		if (oldest.kept != null) {
-			this.degradations.begin(Degradation.Reason.PUBLISH_STALLED, SUBJECT, problem, remedy);
+			this.degradations.begin(problem);
 		}
 		else {
-			logger.warn("Session '{}': {}. {}", this.session, problem, remedy);
+			logger.warn("Session '{}': {}", this.session, problem.show().text());
 		}
 		reconnect();
 	}
@@ -174,7 +175,7 @@ final class PublishWatchdog {
 
 	void clearStall() {
 		this.stalled = null;
-		this.degradations.end(Degradation.Reason.PUBLISH_STALLED, SUBJECT);
+		this.degradations.end(ProblemKind.PUBLISH_UNANSWERED, SUBJECT);
 	}
 
 	void reconnect() {

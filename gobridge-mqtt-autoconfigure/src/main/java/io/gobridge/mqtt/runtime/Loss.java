@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.runtime;
 
+import java.util.function.UnaryOperator;
+
 import io.gobridge.mqtt.Runbook;
 
 /**
@@ -44,15 +46,15 @@ public enum Loss implements TagValue {
 			"The log has the exception. Check dead-letter.store.", Runbook.MESSAGES_DROPPED),
 
 	NO_ROOM("Messages that were dropped for lack of room in memory",
-			"Resume or speed up their route, or let them wait on disk with " + Remedies.QOS0_INBOX + ".",
+			(inbox) -> "Resume or speed up their route, or let them wait on disk with " + inbox + ".",
 			Runbook.MESSAGES_DROPPED),
 
 	NO_ROUTE("Messages of a subscribed filter that were dropped while no running route took them",
 			"Register or resume their route. The log names their topics.", Runbook.MESSAGES_DROPPED),
 
-	CLOSING("QoS 0 messages that were dropped because their connection or session ended",
-			"Use QoS 1, since a stop or takeover can drop QoS 0 messages even with an inbox. If they do not go "
-					+ "through an inbox yet, you lose fewer with " + Remedies.QOS0_INBOX + ".",
+	CLOSING("QoS 0 messages that were dropped because their connection or session ended", (
+			inbox) -> "Use QoS 1, since a stop or takeover can drop QoS 0 messages even with an inbox. If they do not go "
+					+ "through an inbox yet, you lose fewer with " + inbox + ".",
 			Runbook.MESSAGES_DROPPED),
 
 	INBOX_DROPPED("QoS 0 messages that the inbox could not take", "Reduce the backlog, and check the disk.",
@@ -93,11 +95,16 @@ public enum Loss implements TagValue {
 
 	private final String counted;
 
-	private final String remedy;
+	/** Takes the setting that would give the session an inbox. */
+	private final UnaryOperator<String> remedy;
 
 	Loss(String counted, String remedy, Runbook runbook) {
+		this(counted, (inbox) -> remedy, runbook);
+	}
+
+	Loss(String counted, UnaryOperator<String> remedy, Runbook runbook) {
 		this.counted = counted;
-		this.remedy = remedy + " " + runbook;
+		this.remedy = (inbox) -> remedy.apply(inbox) + " " + runbook;
 	}
 
 	/** Says what was lost, and how many. */
@@ -106,7 +113,7 @@ public enum Loss implements TagValue {
 	}
 
 	public String remedy() {
-		return this.remedy;
+		return remedy(false);
 	}
 
 	/**
@@ -114,7 +121,7 @@ public enum Loss implements TagValue {
 	 * have an inbox, so it is pointed to the replicated preset instead.
 	 */
 	String remedy(boolean exclusive) {
-		return exclusive ? this.remedy.replace(Remedies.QOS0_INBOX, Remedies.REPLICATED) : this.remedy;
+		return this.remedy.apply(exclusive ? Remedies.REPLICATED : Remedies.QOS0_INBOX);
 	}
 
 }

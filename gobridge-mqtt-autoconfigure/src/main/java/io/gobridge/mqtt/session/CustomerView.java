@@ -7,8 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,21 +35,18 @@ public final class CustomerView {
 	/** The customer's text for each allowed error, the oldest first. Replaced whole. */
 	private volatile Map<String, String> errors = Map.of();
 
-	private volatile Map<String, String> refusals = Map.of();
-
-	/** Set only for a provided session. */
-	private volatile @Nullable Function<SessionSnapshot, List<Degradation>> unlisted;
+	private volatile boolean enabled;
 
 	CustomerView() {
 	}
 
-	/**
-	 * Marks the session as provided. Otherwise its snapshots stay whole.
-	 * @param unlisted returns the problems that explain a snapshot's state, but are not
-	 * in its list. Operators find them in health
-	 */
-	public void enable(Function<SessionSnapshot, List<Degradation>> unlisted) {
-		this.unlisted = unlisted;
+	/** Marks the session as provided. Otherwise its snapshots stay whole. */
+	public void enable() {
+		this.enabled = true;
+	}
+
+	boolean isEnabled() {
+		return this.enabled;
 	}
 
 	/** Declares that an error concerns only the session and its broker. */
@@ -70,7 +65,7 @@ public final class CustomerView {
 	}
 
 	private synchronized void put(String error, String shown) {
-		if (this.unlisted != null) {
+		if (this.enabled) {
 			Map<String, String> next = new LinkedHashMap<>(this.errors);
 			if (next.remove(error) == null && next.size() == MAX_ERRORS) {
 				next.remove(next.keySet().iterator().next());
@@ -78,11 +73,6 @@ public final class CustomerView {
 			next.put(error, shown);
 			this.errors = next;
 		}
-	}
-
-	/** Sets the customer's text for each refused entry, by the subject of its problem. */
-	public void allowRefusals(Map<String, String> refusals) {
-		this.refusals = Map.copyOf(refusals);
 	}
 
 	/** Returns what a customer may read about the end of a connection. */
@@ -110,12 +100,8 @@ public final class CustomerView {
 		return cause == null || cause instanceof TimeoutException || cause.getClass() == InvalidSettingException.class;
 	}
 
-	/** Returns the version of a snapshot that the application gets. */
-	public SessionSnapshot of(SessionSnapshot full) {
-		Function<SessionSnapshot, List<Degradation>> unlisted = this.unlisted;
-		if (unlisted == null) {
-			return full;
-		}
+	/** Returns the customer's version of a snapshot, with the given problems. */
+	SessionSnapshot of(SessionSnapshot full, List<Problem> problems) {
 		String last = full.lastError();
 		List<SessionError> earlier = full.errors()
 			.stream()
@@ -126,43 +112,28 @@ public final class CustomerView {
 				full.epoch(), full.connectedAt(), full.connAck(), full.reconnects(), full.sessionsLost(),
 				full.takeovers(), (last != null) ? shown(last) : null, earlier,
 				(migration != null) ? new MigrationRequired(MIGRATION, migration.filters(), WAYS_OUT) : null,
-				Stream.concat(unlisted.apply(full).stream(), full.degradations().stream()).map(this::of).toList());
+				problems.stream().map(this::of).toList());
 	}
 
 	private String shown(String error) {
 		return this.errors.getOrDefault(error, WITHHELD);
 	}
 
-	private Degradation of(Degradation full) {
-		String subject = full.subject();
-		return switch (full.reason()) {
-			// These quote only the session's routes and topics, and its broker.
-			case SUBSCRIPTIONS, MESSAGES_WAIT, PUBLISH_STALLED, REDELIVERY_REPEATS, ROUTE_LAG, HOLD_LIMIT,
-					ABANDONED_CALL ->
-				full;
-			case PUBLISH_CONNECTION -> {
-				// A fixed text, which an error may follow.
-				String[] parts = full.problem().split(": ", 2);
-				String problem = parts[0] + ((parts.length > 1) ? ": " + shown(parts[1]) : "");
-				yield new Degradation(full.reason(), subject, problem, full.remedy(), full.since());
-			}
-			case TOPOLOGY_ENTRY -> {
-				String refusal = this.refusals.get(subject);
-				yield (refusal != null) ? new Degradation(full.reason(), subject, refusal, full.remedy(), full.since())
-						: replaced(full, "", "a change of the session's routes is refused");
-			}
-			case OUTAGE -> replaced(full, subject, "messages wait, since the application cannot handle them now");
-			case DEAD_LETTERS -> replaced(full, "", "dead letters cannot be written, so failed messages wait");
-			case OUTBOX -> replaced(full, "", "not all durable messages can be sent");
-			case INBOX_FILLING -> replaced(full, "", "the inbox is nearly full");
-			case INBOX_BLOCKED -> replaced(full, "", "messages cannot be stored, so they wait at the broker");
-			case INBOX_DROPPING -> replaced(full, "", "QoS 0 messages are dropped");
-			default -> replaced(full, "", "the application has a problem of its own");
+	private Degradation of(Problem problem) {
+		if (problem.customerDetail != null) {
+			return problem.showWithDetail(problem.customerDetail);
+		}
+		Disclosure disclosure = problem.kind().disclosure;
+		return switch (disclosure.scope()) {
+			case ALL -> problem.show();
+			case ALLOWED_DETAIL -> problem.showWithDetail((problem.detail != null) ? shown(problem.detail) : null);
+			case SUBJECT -> replaced(problem, problem.subject(), disclosure);
+			case NONE -> replaced(problem, "", disclosure);
 		};
 	}
 
-	private static Degradation replaced(Degradation full, String subject, String problem) {
-		return new Degradation(full.reason(), subject, problem, ASK, full.since());
+	private static Degradation replaced(Problem problem, String subject, Disclosure disclosure) {
+		return new Degradation(problem.kind().reason(), subject, disclosure.replacement(), ASK, problem.since);
 	}
 
 }

@@ -1,14 +1,15 @@
 package io.gobridge.mqtt.session;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a session is degraded, as reported by its parts. A session that would be
- * {@code ACTIVE} is {@code DEGRADED} as long as there is anything here. Each problem is
+ * Why a session is degraded, as reported by its parts. {@link ProblemKind} says which
+ * problems make a session {@code DEGRADED} that would be {@code ACTIVE}. Each problem is
  * reported by one part, which also ends it; reporting either again costs nothing.
  * <p>
  * Each instance stands for an <i>owner</i> of problems, and all of a session's show the
@@ -21,7 +22,7 @@ public final class Degradations {
 	/** Stands for the application where the name of a session is expected. */
 	public static final String APPLICATION = "@application";
 
-	private final DegradationList list;
+	private final ProblemList list;
 
 	private final @Nullable Degradations parent;
 
@@ -33,10 +34,10 @@ public final class Degradations {
 	 * @param clock the time
 	 */
 	public Degradations(String session, SessionClock clock) {
-		this(new DegradationList(session, clock), null);
+		this(new ProblemList(session, clock), null);
 	}
 
-	private Degradations(DegradationList list, @Nullable Degradations parent) {
+	private Degradations(ProblemList list, @Nullable Degradations parent) {
 		this.list = list;
 		this.parent = parent;
 	}
@@ -54,7 +55,7 @@ public final class Degradations {
 	/** Ends this owner's problems, and ignores its reports until {@link #start()}. */
 	public void stop() {
 		this.running = false;
-		this.list.family.forEach(DegradationList::endOwnerless);
+		this.list.endOwnerless();
 	}
 
 	/** Accepts the reports of an owner that has stopped, and runs again. */
@@ -66,12 +67,9 @@ public final class Degradations {
 		return this.running && (this.parent == null || this.parent.isRunning());
 	}
 
-	/**
-	 * Creates another list for the same session, which does not change its state.
-	 * @return an owner within this one, with an empty list and no listener
-	 */
-	public Degradations newList() {
-		return new Degradations(this.list.newSibling(), this);
+	/** Returns the list that all owners of the session report to, with its views. */
+	public ProblemList list() {
+		return this.list;
 	}
 
 	/**
@@ -81,7 +79,7 @@ public final class Degradations {
 	 */
 	public void stopping(boolean stopping) {
 		this.list.degradedAtStop = stopping && !current().isEmpty();
-		this.list.stopping.set(stopping);
+		this.list.stopping = stopping;
 	}
 
 	/**
@@ -101,62 +99,60 @@ public final class Degradations {
 	}
 
 	/**
-	 * Something is wrong. If that was known, the text is replaced and nobody is told.
-	 * @param reason the kind of problem
-	 * @param subject which of several, or an empty text
-	 * @param problem what is wrong
-	 * @param remedy what to do about it, as sentences
+	 * Something is wrong. If a problem of this kind and subject was known, it is replaced
+	 * and nobody is told.
 	 */
-	public void begin(Degradation.Reason reason, String subject, String problem, String remedy) {
-		begin(reason, subject, problem, remedy, null);
+	public void begin(Problem problem) {
+		this.list.begin(this, problem);
 	}
 
-	/**
-	 * The same with the text of an exception, which may quote values. It is logged, and
-	 * kept out of the problem, which everybody may see.
-	 * @param reason the kind of problem
-	 * @param subject which of several, or an empty text
-	 * @param problem what is wrong
-	 * @param remedy what to do about it, as sentences
-	 * @param causeText what the exception says, or {@code null}
-	 */
-	public void begin(Degradation.Reason reason, String subject, String problem, String remedy,
-			@Nullable String causeText) {
-		this.list.begin(this, reason, subject, problem, remedy, causeText);
+	/** The same for a {@link Problem#Problem problem} without further parts. */
+	public void begin(ProblemKind kind, String subject, String summary, String remedy) {
+		begin(new Problem(kind, subject, summary, remedy));
 	}
 
 	/**
 	 * A problem is over. Does nothing if it never began.
-	 * @param reason the kind of problem
+	 * @param kind the kind of problem
 	 * @param subject which of several, or an empty text
 	 */
-	public void end(Degradation.Reason reason, String subject) {
+	public void end(ProblemKind kind, String subject) {
 		// A late callback must not end the same problem of a successor.
 		if (isRunning()) {
-			this.list.end(reason, subject);
+			this.list.end(kind, subject);
 		}
 	}
 
-	/**
-	 * What the exception behind a problem says. Only for those who may see values.
-	 * @param degradation a current problem
-	 * @return the text, or {@code null} if there is none
-	 */
-	public @Nullable String causeText(Degradation degradation) {
-		return this.list.causeText(degradation);
+	/** Ends the problems of a kind, except those with the given subjects. */
+	public void endAllExcept(ProblemKind kind, Set<String> subjects) {
+		for (String subject : subjects(kind)) {
+			if (!subjects.contains(subject)) {
+				end(kind, subject);
+			}
+		}
 	}
 
 	/** Whether this problem has begun, and has not ended. */
-	public boolean has(Degradation.Reason reason, String subject) {
-		return this.list.find(reason, subject) != null;
+	public boolean has(ProblemKind kind, String subject) {
+		return this.list.find(kind, subject) != null;
+	}
+
+	/** Returns the subjects of the reported problems of a kind. */
+	public List<String> subjects(ProblemKind kind) {
+		return this.list.reported().stream().filter((problem) -> problem.kind() == kind).map(Problem::subject).toList();
+	}
+
+	/** Whether a reported problem is a known cause of problems of this kind. */
+	public boolean hasCauseOf(ProblemKind kind) {
+		return this.list.reported().stream().map(Problem::kind).anyMatch(kind.causes::contains);
 	}
 
 	/**
-	 * What is wrong now, in the order in which it began.
+	 * What degrades the state now, in the order in which it began.
 	 * @return all problems, empty if there are none
 	 */
 	public List<Degradation> current() {
-		return this.list.current();
+		return this.list.ofState().stream().map(Problem::show).toList();
 	}
 
 	/**
@@ -164,17 +160,17 @@ public final class Degradations {
 	 * created.
 	 */
 	public void useKeys(KeyPrefix keys) {
-		this.list.family.get(0).keys = keys;
+		this.list.keys = keys;
 	}
 
 	/** Returns how advice names the session's keys. */
 	public KeyPrefix keys() {
-		return this.list.family.get(0).keys;
+		return this.list.keys;
 	}
 
 	/** Returns what decides which texts the session's customer may read. */
 	public CustomerView customerView() {
-		return this.list.family.get(0).customerView;
+		return this.list.customerView;
 	}
 
 }

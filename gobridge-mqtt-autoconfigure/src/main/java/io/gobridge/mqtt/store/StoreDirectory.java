@@ -21,6 +21,9 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class StoreDirectory {
 
+	/** The remedy for a full disk. */
+	public static final String MAKE_ROOM = "Make room; no restart is needed.";
+
 	private static final int COPY_PIECE = 1 << 20;
 
 	private final ReadErrors readErrors = new ReadErrors();

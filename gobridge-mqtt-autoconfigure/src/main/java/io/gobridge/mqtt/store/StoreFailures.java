@@ -101,7 +101,7 @@ final class StoreFailures {
 		}
 		if (FullDisk.SYSTEM.explains(ex, this.directory)) {
 			return failure(Kind.FULL, "could not be " + action + ": the disk or the quota is full",
-					"Make room; no restart is needed. " + Runbook.STORE_FULL, ex);
+					StoreDirectory.MAKE_ROOM + " " + Runbook.STORE_FULL, ex);
 		}
 		String reason = (ex instanceof FileSystemException failed && failed.getReason() != null) ? failed.getReason()
 				: ex.toString();

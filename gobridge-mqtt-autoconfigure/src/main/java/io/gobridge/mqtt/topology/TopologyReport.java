@@ -1,18 +1,17 @@
 package io.gobridge.mqtt.topology;
 
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import io.gobridge.mqtt.topology.TopologyStatus.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +37,6 @@ public final class TopologyReport {
 
 	private final Instant created;
 
-	private Set<String> subjects = Set.of();
-
 	private volatile BooleanSupplier standby = () -> false;
 
 	private volatile @Nullable TopologyStatus status;
@@ -48,6 +45,7 @@ public final class TopologyReport {
 	public TopologyReport(Degradations problems, SessionClock clock) {
 		this.problems = problems;
 		this.created = clock.now();
+		problems.list().poll(() -> Stream.ofNullable(unready()).toList());
 	}
 
 	/**
@@ -71,15 +69,16 @@ public final class TopologyReport {
 	 * yet, and so is not ready; otherwise {@code null}. Every standby starts in this
 	 * state, so it is not logged as a warning.
 	 */
-	public @Nullable Degradation unready() {
+	public @Nullable Problem unready() {
 		TopologyStatus current = this.status;
 		if (current == null || current.answeredAt() != null || !this.standby.getAsBoolean()) {
 			return null;
 		}
-		return new Degradation(Degradation.Reason.TOPOLOGY_PROVIDER, "readiness",
+		return new Problem(ProblemKind.PROVIDER_AWAITED, "readiness",
 				"this instance is not ready, since it would take over without its provided routes: "
 						+ "its providers have not answered yet",
-				"Keep the running instance until they have. " + Runbook.PROVIDED_ROUTES, this.created);
+				"Keep the running instance until they have.")
+			.since(this.created);
 	}
 
 	/** Updates the reported problems to match a new status. Does not block. */
@@ -88,14 +87,14 @@ public final class TopologyReport {
 		showRefusals(withoutConsequences(own.refused()));
 		Cause failure = own.failure();
 		if (failure == null) {
-			this.problems.end(Degradation.Reason.TOPOLOGY_PROVIDER, "");
+			this.problems.end(ProblemKind.PROVIDER_FAILING, "");
 			return;
 		}
-		this.problems.begin(Degradation.Reason.TOPOLOGY_PROVIDER, "",
+		this.problems.begin(new Problem(ProblemKind.PROVIDER_FAILING, "",
 				((own.answeredAt() != null) ? "the provided routes and sessions stay as they were, since "
 						: "no provided route or session runs yet, since ") + failure.summary(),
-				"Restore what the provider reads, and give its queries a timeout. " + Runbook.PROVIDED_ROUTES,
-				failure.text());
+				"Restore what the provider reads, and give its queries a timeout.")
+			.withExceptionText(failure.text()));
 	}
 
 	/**
@@ -125,40 +124,32 @@ public final class TopologyReport {
 				+ "'";
 	}
 
-	private static String problem(Refusal entry, String cause) {
-		return "the provided " + subject(entry) + " is refused: " + cause;
+	private static Problem problem(Refusal entry) {
+		// An entry that moves a route away belongs to another customer.
+		boolean own = entry.runsIn() == null || entry.runsIn().equals(entry.named());
+		return new Problem(ProblemKind.ENTRY_REFUSED, subject(entry), "the provided " + subject(entry) + " is refused",
+				effect(entry) + " until you correct or remove the entry.")
+			.withDetail(entry.cause().summary())
+			.withCustomerDetail(own ? entry.cause().forCustomer() : null)
+			.withExceptionText(entry.cause().text());
 	}
 
 	private void showRefusals(List<Refusal> refused) {
-		List<Refusal> named = refused.subList(0, Math.min(NAMED, refused.size()));
-		Map<String, String> forCustomer = new HashMap<>();
-		// An entry that moves a route away belongs to another customer.
-		named.stream()
-			.filter((entry) -> entry.runsIn() == null || entry.runsIn().equals(entry.named()))
-			.forEach((entry) -> forCustomer.put(subject(entry), problem(entry, entry.cause().forCustomer())));
-		this.problems.customerView().allowRefusals(forCustomer);
 		Set<String> shown = new HashSet<>();
-		for (Refusal entry : named) {
-			String subject = subject(entry);
-			shown.add(subject);
-			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, subject, problem(entry, entry.cause().summary()),
-					effect(entry) + " until you correct or remove the entry. " + Runbook.PROVIDED_ROUTES,
-					entry.cause().text());
+		for (Refusal entry : refused.subList(0, Math.min(NAMED, refused.size()))) {
+			shown.add(subject(entry));
+			this.problems.begin(problem(entry));
 		}
 		if (refused.size() > NAMED) {
 			shown.add("");
-			this.problems.begin(Degradation.Reason.TOPOLOGY_ENTRY, "",
+			this.problems.begin(ProblemKind.ENTRY_REFUSED, "",
 					refused.size() + " provided "
 							+ (refused.stream().anyMatch(StatusShares::isSession) ? "entries" : "routes")
 							+ " are refused in all",
 					"The endpoint 'mqtt' lists each with its reason. While one has no previous version, no "
-							+ "inherited run-time filter is removed from its own or a configured session. "
-							+ Runbook.PROVIDED_ROUTES);
+							+ "inherited run-time filter is removed from its own or a configured session.");
 		}
-		this.subjects.stream()
-			.filter((subject) -> !shown.contains(subject))
-			.forEach((subject) -> this.problems.end(Degradation.Reason.TOPOLOGY_ENTRY, subject));
-		this.subjects = shown;
+		this.problems.endAllExcept(ProblemKind.ENTRY_REFUSED, shown);
 	}
 
 }

@@ -75,7 +75,7 @@ class LeaderViewTests {
 			default -> Answers.RETURNS_DEFAULTS.answer(call);
 		});
 		return new MqttSessionParts(session, null, null, null, null, null, null, null, null, null, null, null, standby,
-				null, null, true);
+				null, true);
 	}
 
 	private InputStream ask(String site) throws UnansweredRequestException {

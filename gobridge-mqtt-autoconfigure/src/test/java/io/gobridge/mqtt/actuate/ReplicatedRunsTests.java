@@ -32,7 +32,7 @@ class ReplicatedRunsTests {
 		ManagedSession session = mock();
 		given(session.name()).willReturn("default");
 		MqttSessionParts parts = new MqttSessionParts(session, null, null, null, null, null, null, null, null, null,
-				null, null, new Successor(looksBefore), null, null, false);
+				null, null, new Successor(looksBefore), null, false);
 		LeaderRequest request = new LeaderRequest(LeaderRequest.FORMAT, "mqttdeadletters", OperationType.WRITE, 0, true,
 				Map.of("action", "redrive"), new LeaderRequest.Caller(null, List.of(), null), null);
 

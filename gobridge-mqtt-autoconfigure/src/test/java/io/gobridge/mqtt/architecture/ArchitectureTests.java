@@ -31,6 +31,10 @@ import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.CustomerView;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.transaction.Database;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
@@ -196,6 +200,24 @@ class ArchitectureTests {
 			.should()
 			.accessTargetWhere(JavaAccess.Predicates.target(owner(type(Database.class)))
 				.and(JavaAccess.Predicates.target(nameMatching("name|platform|ofPlatform|equals|toString|<init>"))))
+			.check(engine);
+	}
+
+	@Test
+	void everyKindOfProblemHasACheckThatReportsIt() {
+		JavaClass catalogue = engine.get(ProblemKind.class);
+		assertThat(ProblemKind.values())
+			.allSatisfy((kind) -> assertThat(catalogue.getField(kind.name()).getAccessesToSelf())
+				.as("uses of %s outside the catalogue", kind)
+				.anyMatch((access) -> !access.getOriginOwner().equals(catalogue)));
+	}
+
+	@Test
+	void onlyTheViewsOfAProblemJoinItsTexts() {
+		noClasses().that()
+			.doNotBelongToAnyOf(Problem.class, CustomerView.class)
+			.should()
+			.callConstructorWhere(target(owner(type(Degradation.class))))
 			.check(engine);
 	}
 

@@ -281,7 +281,7 @@ class SharedTransactionFallbackTests {
 	void aStuckFirstMessageKeepsItsTransaction(CapturedOutput output) {
 		start(DatabaseKind.POSTGRESQL.createEmpty(), "route.stuck-after=100ms");
 		this.application.script = (id, acknowledgment) -> await()
-			.until(() -> this.application.router().watch().troubles().toString().contains("readings/slow"));
+			.until(() -> this.application.healthProblems().toString().contains("readings/slow"));
 
 		this.application.deliver(List.of("slow {\"id\":1}", "a {"));
 

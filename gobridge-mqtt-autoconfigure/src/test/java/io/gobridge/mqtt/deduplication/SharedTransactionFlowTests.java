@@ -177,8 +177,8 @@ class SharedTransactionFlowTests extends HangingCallFixture {
 
 		this.application.deliver(ofDevices(3, "a", "hanging", "c"));
 
-		await().untilAsserted(
-				() -> assertThat(this.application.router().watch().troubles().toString()).contains("readings/hanging"));
+		await()
+			.untilAsserted(() -> assertThat(this.application.healthProblems().toString()).contains("readings/hanging"));
 	}
 
 	@Test

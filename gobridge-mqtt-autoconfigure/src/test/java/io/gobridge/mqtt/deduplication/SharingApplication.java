@@ -33,6 +33,8 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.RouteActivity;
+import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.ReportedProblems;
 import io.gobridge.mqtt.session.SteppedClock;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -196,6 +198,10 @@ final class SharingApplication implements AutoCloseable {
 
 	int queued() {
 		return router().watch().activities().getOrDefault("readings", RouteActivity.IDLE).queued();
+	}
+
+	List<Degradation> healthProblems() {
+		return ReportedProblems.ofHealth(this.context.getBean(SessionEngines.class).get("default").degradations());
 	}
 
 	Router router() {

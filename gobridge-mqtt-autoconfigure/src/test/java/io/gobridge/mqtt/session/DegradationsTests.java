@@ -17,47 +17,46 @@ class DegradationsTests {
 
 	private final Degradations owner = this.session.newOwner();
 
-	private static void begin(Degradations owner, Reason reason) {
-		owner.begin(reason, "", "a problem", "A remedy.");
+	private static void begin(Degradations owner, ProblemKind kind) {
+		owner.begin(kind, "", "a problem", "A remedy.");
 	}
 
 	@ParameterizedTest
-	@EnumSource(Reason.class)
-	void aProblemEndsWithItsOwnerAndIsNotRaisedLate(Reason reason) {
+	@EnumSource(ProblemKind.class)
+	void aProblemEndsWithItsOwnerAndIsNotRaisedLate(ProblemKind kind) {
 		List<Boolean> events = new ArrayList<>();
 		this.session.listener((problem, over) -> events.add(over));
-		begin(this.owner, reason);
+		begin(this.owner, kind);
 		this.owner.stop();
-		begin(this.owner, reason);
-		assertThat(this.session.current()).isEmpty();
-		assertThat(events).containsExactly(false, true);
+		begin(this.owner, kind);
+		assertThat(this.session.has(kind, "")).isFalse();
+		assertThat(events).isEqualTo((kind.effect == ProblemKind.Effect.STATE) ? List.of(false, true) : List.of());
 		this.owner.start();
-		begin(this.owner, reason);
-		assertThat(this.session.has(reason, "")).isTrue();
+		begin(this.owner, kind);
+		assertThat(this.session.has(kind, "")).isTrue();
 	}
 
 	@Test
 	void aStopEndsTheProblemsWithinItsOwnerAndNoOthers() {
-		Degradations list = this.owner.newList();
 		Degradations inner = this.owner.newOwner();
-		begin(list, Reason.STUCK_HANDLER);
-		begin(inner, Reason.OUTBOX);
-		begin(inner.ofProcess(), Reason.ABANDONED_CALL);
-		begin(this.session.newOwner(), Reason.LEASE_LAPSED);
+		begin(this.owner, ProblemKind.STUCK_HANDLER);
+		begin(inner, ProblemKind.OUTBOX);
+		begin(inner.ofProcess(), ProblemKind.ABANDONED_CALL);
+		begin(this.session.newOwner(), ProblemKind.LEASE_LAPSED);
 		this.owner.stop();
-		begin(inner, Reason.OUTAGE);
-		assertThat(list.current()).isEmpty();
+		begin(inner, ProblemKind.OUTAGE);
+		assertThat(ReportedProblems.ofHealth(this.session)).isEmpty();
 		assertThat(this.session.current()).extracting(Degradation::reason)
 			.containsExactly(Reason.ABANDONED_CALL, Reason.LEASE_LAPSED);
 	}
 
 	@Test
 	void aStoppedOwnerDoesNotEndTheProblemOfItsSuccessor() {
-		begin(this.owner, Reason.INBOX_BLOCKED);
-		begin(this.session.newOwner(), Reason.INBOX_BLOCKED);
+		begin(this.owner, ProblemKind.INBOX_FULL);
+		begin(this.session.newOwner(), ProblemKind.INBOX_FULL);
 		this.owner.stop();
-		this.owner.end(Reason.INBOX_BLOCKED, "");
-		assertThat(this.session.has(Reason.INBOX_BLOCKED, "")).isTrue();
+		this.owner.end(ProblemKind.INBOX_FULL, "");
+		assertThat(this.session.has(ProblemKind.INBOX_FULL, "")).isTrue();
 	}
 
 }

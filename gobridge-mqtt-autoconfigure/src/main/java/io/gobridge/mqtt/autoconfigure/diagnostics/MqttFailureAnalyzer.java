@@ -140,11 +140,8 @@ final class MqttFailureAnalyzer implements FailureAnalyzer {
 	}
 
 	private static FailureAnalysis storeFailed(StoreException cause) {
-		String message = String.valueOf(cause.getMessage());
-		String problem = message.endsWith(cause.getRemedy())
-				? message.substring(0, message.length() - cause.getRemedy().length()).trim() : message;
-		return new FailureAnalysis(problem
-				+ " Without it a durable session does not know what it has subscribed to, so it does not connect.",
+		return new FailureAnalysis(cause.getProblem()
+				+ ". Without it a durable session does not know what it has subscribed to, so it does not connect.",
 				cause.getRemedy(), cause);
 	}
 

@@ -172,12 +172,10 @@ public final class ElectionCoordinator {
 		// Beginning or ending a problem also publishes an application event, which has
 		// readiness checked again.
 		Set<ConnectionProblem> shown = ElectionDecision.of(after).problems();
-		String prefix = keys().own();
 		Set<ConnectionProblem> over = ElectionDecision.of(before).problems();
 		over.removeAll(shown);
-		over.forEach((old) -> this.port.degradations().end(old.reason(), old.subject()));
-		shown.forEach((now) -> this.port.degradations()
-			.begin(now.reason(), now.subject(), now.text(after, this.port.isProvided()), now.remedy(after, prefix)));
+		over.forEach((old) -> old.end(this.port.degradations()));
+		shown.forEach((now) -> now.begin(this.port.degradations(), after, this.port.isProvided()));
 		return after;
 	}
 

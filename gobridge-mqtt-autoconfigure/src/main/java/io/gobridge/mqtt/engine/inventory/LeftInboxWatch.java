@@ -12,15 +12,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -146,7 +146,7 @@ public final class LeftInboxWatch {
 	private void endOthers(RecordStore store, Map<String, Degradations> current) {
 		this.reported.getOrDefault(store, Map.of()).forEach((location, reporter) -> {
 			if (!current.containsKey(location)) {
-				reporter.end(Degradation.Reason.INBOX_STRANDED, location);
+				reporter.end(ProblemKind.INBOX_WITHOUT_SESSION, location);
 			}
 		});
 		this.reported.put(store, current);
@@ -159,17 +159,18 @@ public final class LeftInboxWatch {
 		if (inbox.messages() == 0 || (session != null && home && (isProvided(session) || busy.test(session)))) {
 			return;
 		}
-		this.problems.begin(Degradation.Reason.INBOX_STRANDED, inbox.location(), inbox.problem("session"),
+		Problem problem = new Problem(ProblemKind.INBOX_WITHOUT_SESSION, inbox.location(), inbox.problem("session"),
 				remedy(session, home));
+		// The remedy for a removed session ends with a page of its own.
+		this.problems.begin((session != null && home) ? problem.withRunbook(null) : problem);
 		current.put(inbox.location(), this.problems);
 	}
 
 	private static String remedy(@Nullable String session, boolean home) {
 		if (session == null) {
-			return "It is that of a configured session. Configure that again until its backlog is handled. "
-					+ Runbook.INBOX_STRANDED;
+			return "It is that of a configured session. Configure that again until its backlog is handled.";
 		}
-		return home ? ProvidedData.remedyForRemoved(session) : ProvidedData.OTHER_STORE + ". " + Runbook.INBOX_STRANDED;
+		return home ? ProvidedData.remedyForRemoved(session) : ProvidedData.OTHER_STORE + ".";
 	}
 
 	private void reportToHeir(SessionEngine heir, JdbcRecordStore database, ReplicaIdentity identity,
@@ -179,8 +180,8 @@ public final class LeftInboxWatch {
 		offerImport(heir, inbox.location(), inbox.problem("replica"),
 				own ? this.inventory.importName(session, database,
 						ImportNames.of(this.inventory.application(), session)) : LogText.escaped(identity.name()),
-				own ? "" : identity.isProvided() ? "Or provide its session again. "
-						: "Or start a replica with that client id again: the broker may keep messages for it too. ");
+				own ? "" : identity.isProvided() ? " Or provide its session again."
+						: " Or start a replica with that client id again: the broker may keep messages for it too.");
 	}
 
 	/**
@@ -193,7 +194,7 @@ public final class LeftInboxWatch {
 		Path inbox = replica.settings().stores().inbox(session);
 		if (!Inbox.hasSegments(inbox)) {
 			this.countedOnDisk.remove(replica);
-			replica.degradations().ofProcess().end(Degradation.Reason.INBOX_STRANDED, inbox.toString());
+			replica.degradations().ofProcess().end(ProblemKind.INBOX_WITHOUT_SESSION, inbox.toString());
 			return;
 		}
 		String content = this.countedOnDisk.contains(replica) ? null : describeOnDisk(inbox, replica);
@@ -235,10 +236,9 @@ public final class LeftInboxWatch {
 		String session = engine.session().name();
 		engine.degradations()
 			.ofProcess()
-			.begin(Degradation.Reason.INBOX_STRANDED, subject, problem,
+			.begin(ProblemKind.INBOX_WITHOUT_SESSION, subject, problem,
 					"To move its messages to session '" + session + "', add '" + name + "' to "
-							+ SessionSettings.prefix(session) + "store.import-from and restart. " + more
-							+ Runbook.INBOX_STRANDED);
+							+ SessionSettings.prefix(session) + "store.import-from and restart." + more);
 	}
 
 }

@@ -16,8 +16,8 @@ import io.gobridge.mqtt.replica.volume.InboxVolume;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +133,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 							+ "' before the name to import only what is in the database.");
 			return false;
 		}
-		this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
+		this.degradations.end(ProblemKind.IMPORT_PENDING, "");
 		return (!exists || isDirectoryFree()) && this.inboxes.areAbandoned();
 	}
 
@@ -143,7 +143,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	 */
 	private boolean canLead() {
 		lacksDirectory(false);
-		this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
+		this.degradations.end(ProblemKind.IMPORT_PENDING, "");
 		// Read only the replicas' database: the application's own database may be down,
 		// and must not hold up a takeover.
 		this.inboxes.look(this.inventory.databases().stream().filter(this.inventory::isHomeOfReplicas).toList());
@@ -156,7 +156,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 			// Readiness depends on this field, but is only checked when a problem begins
 			// or ends. So end the problem; the caller reports it again if it still
 			// applies.
-			this.degradations.end(Degradation.Reason.IMPORT_PENDING, "");
+			this.degradations.end(ProblemKind.IMPORT_PENDING, "");
 		}
 	}
 
@@ -282,7 +282,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 				if (isLetters(group) && !this.closed) {
 					moved = true;
 					this.degradations.ofProcess()
-						.begin(Degradation.Reason.IMPORT_PENDING, LETTERS,
+						.begin(ProblemKind.IMPORT_PENDING, LETTERS,
 								"the " + LETTERS + " of " + this.names + " are not all imported yet",
 								"Keep the old directory and " + key() + " until this report ends. If the log says that "
 										+ "the import was interrupted, restart the replicas.");
@@ -293,7 +293,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 		if (moved && !this.closed) {
 			finished();
 		}
-		this.degradations.ofProcess().end(Degradation.Reason.IMPORT_PENDING, LETTERS);
+		this.degradations.ofProcess().end(ProblemKind.IMPORT_PENDING, LETTERS);
 	}
 
 	private void finished() {
@@ -307,7 +307,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	}
 
 	private void report(String obstacle, String remedy) {
-		this.degradations.begin(Degradation.Reason.IMPORT_PENDING, "",
+		this.degradations.begin(ProblemKind.IMPORT_PENDING, "",
 				"no replica leads until " + this.names + " is imported, and " + obstacle,
 				remedy + " docs/moving-to-replicas.md");
 	}

@@ -162,8 +162,8 @@ public final class UnclaimedInboxes {
 		LeftInboxWatch.offerImport(engine, inbox.toString(),
 				"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
 				ImportNames.of(this.application, name),
-				"If the client id changed too, as its default does with the name, set " + engine.session().keys().own()
-						+ "client-id to the old one: the broker keeps messages for it. ");
+				" If the client id changed too, as its default does with the name, set " + engine.session().keys().own()
+						+ "client-id to the old one: the broker keeps messages for it.");
 	}
 
 	static List<Path> neighbours(Path inbox) {

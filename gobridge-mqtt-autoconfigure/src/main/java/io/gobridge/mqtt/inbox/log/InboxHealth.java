@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.Runbook;
-import io.gobridge.mqtt.session.Consequences;
-import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.store.SharedVolume;
 import io.gobridge.mqtt.store.StoreDirectory;
 import io.gobridge.mqtt.store.StoreException;
@@ -158,14 +158,13 @@ public final class InboxHealth {
 		this.damage.accept(all);
 		List<String> names = all.stream().limit(5).toList();
 		this.mayBeDamaged = !names.isEmpty();
-		report(this.mayBeDamaged, Reason.INBOX_DAMAGED,
+		report(this.mayBeDamaged, ProblemKind.INBOX_DAMAGED,
 				() -> "the inbox " + this.directory.path()
 						+ (names.contains(LOST) ? " was missing or empty at a start" : " was damaged")
 						+ ", and acknowledged messages may be lost: " + names,
-				((this.directory.shared() != null)
-						? "Find out what has changed the table GOBRIDGE_INBOX. Restart this replica to end this report. "
-						: "Check the disk. Move these files out of the directory to end this report. ")
-						+ Runbook.INBOX_DAMAGED);
+				(this.directory.shared() != null)
+						? "Find out what has changed the table GOBRIDGE_INBOX. Restart this replica to end this report."
+						: "Check the disk. Move these files out of the directory to end this report.");
 	}
 
 	/**
@@ -208,7 +207,7 @@ public final class InboxHealth {
 	public void checkSize(long bytes) {
 		this.filling = bytes > 0 && bytes >= FILLING * this.limit;
 		boolean byVolume = this.limit < this.maxSize;
-		report(this.filling, Reason.INBOX_FILLING,
+		report(this.filling, ProblemKind.INBOX_FILLING,
 				() -> "the inbox holds " + Math.min(100, 100 * bytes / Math.max(1, this.limit)) + " % of "
 						+ (byVolume ? "what its volume has room for" : "its maximum size"),
 				howToMakeRoom(byVolume));
@@ -219,12 +218,12 @@ public final class InboxHealth {
 				: "Find the route with the backlog and let it catch up, or discard some of that with the mqtt endpoint";
 		String enlarge = onVolume ? "make room on the volume"
 				: "raise " + this.degradations.keys().common() + "inbox.max-size";
-		return shrink + ", or " + enlarge + ". " + Runbook.INBOX_FULL;
+		return shrink + ", or " + enlarge + ".";
 	}
 
 	/** Reports that the volume is full. {@link #full full(false)} ends the report. */
 	public void volumeFull() {
-		this.degradations.begin(Reason.INBOX_BLOCKED, "full",
+		this.degradations.begin(ProblemKind.INBOX_FULL, "full",
 				"the volume of the inbox " + this.directory.path() + " has no room left beyond a reserve for "
 						+ "draining it, so no message is acknowledged and the broker may drop what exceeds its queue",
 				"It continues when there is room. " + howToMakeRoom(true));
@@ -235,23 +234,24 @@ public final class InboxHealth {
 	 * Safe for any thread.
 	 */
 	public boolean isBlockageExplained() {
-		return Consequences.isExplained(Reason.INBOX_BLOCKED, this.degradations.current());
+		return this.degradations.hasCauseOf(ProblemKind.INBOX_DATABASE_STALLED);
 	}
 
 	/** Begins or ends the report that file work hangs. Safe for any thread. */
 	public void stalled(boolean stalled, Duration time) {
+		SharedVolume shared = this.directory.shared();
+		ProblemKind kind = (shared != null) ? ProblemKind.INBOX_DATABASE_STALLED : ProblemKind.INBOX_DISK_STALLED;
 		if (!stalled) {
-			this.degradations.end(Reason.INBOX_BLOCKED, "stalled");
+			this.degradations.end(kind, "stalled");
 			return;
 		}
-		SharedVolume shared = this.directory.shared();
 		String obstacle = (shared != null) ? shared.obstacle() : null;
-		this.degradations.begin(Reason.INBOX_BLOCKED, "stalled",
+		this.degradations.begin(kind, "stalled",
 				"the inbox " + this.directory.path() + " has waited for its " + ((shared != null) ? "database" : "disk")
 						+ " for " + time.toSeconds() + " s" + ((obstacle != null) ? " after " + obstacle : "")
 						+ ", so no message is acknowledged and the broker may drop what exceeds its queue",
-				(shared != null) ? "It continues when the database answers. " + Runbook.LEASE_LAPSED
-						: "It continues when the disk answers. Check the volume. " + Runbook.INBOX_FULL);
+				(shared != null) ? "It continues when the database answers."
+						: "It continues when the disk answers. Check the volume.");
 	}
 
 	/**
@@ -260,10 +260,10 @@ public final class InboxHealth {
 	 */
 	public void full(boolean full) {
 		if (!full) {
-			this.degradations.end(Reason.INBOX_BLOCKED, "full");
+			this.degradations.end(ProblemKind.INBOX_FULL, "full");
 			return;
 		}
-		this.degradations.begin(Reason.INBOX_BLOCKED, "full",
+		this.degradations.begin(ProblemKind.INBOX_FULL, "full",
 				"the inbox is full, so no message is acknowledged and the broker may drop what exceeds its queue",
 				"It continues when the routes have made room. " + howToMakeRoom(false));
 	}
@@ -289,9 +289,11 @@ public final class InboxHealth {
 		}
 		StoreException explained = this.directory.explain(action,
 				(failure instanceof IOException io) ? io : new IOException(failure.getClass().getName()));
-		this.degradations.begin(Reason.INBOX_BLOCKED, action,
+		// A failing disk fails several kinds of work, which need only one remedy.
+		this.degradations.begin(new Problem(ProblemKind.INBOX_FAILING, action,
 				"the inbox fails, and acknowledges only what it can store. " + explained.getProblem(),
-				explained.getRemedy().replace(" " + Runbook.STORE_FULL, "") + " " + Runbook.INBOX_FULL);
+				(explained.getKind() == StoreException.Kind.FULL) ? StoreDirectory.MAKE_ROOM : explained.getRemedy())
+			.withFault(explained.getKind()));
 	}
 
 	/**
@@ -308,7 +310,7 @@ public final class InboxHealth {
 		else if (needed && !this.failures.contains(GONE)) {
 			StoreException explained = StoreDirectory.explainGone(this.directory.path());
 			logger.error("Session '{}': {}", this.session, explained.getMessage());
-			this.degradations.begin(Reason.INBOX_BLOCKED, GONE,
+			this.degradations.begin(ProblemKind.INBOX_GONE, GONE,
 					"no message is acknowledged, and the broker may drop what exceeds its queue. "
 							+ explained.getProblem(),
 					explained.getRemedy());
@@ -324,7 +326,7 @@ public final class InboxHealth {
 
 	public void succeeded(String action) {
 		if (!this.failures.isEmpty() && this.failures.remove(action)) {
-			this.degradations.end(Reason.INBOX_BLOCKED, action);
+			this.degradations.end(GONE.equals(action) ? ProblemKind.INBOX_GONE : ProblemKind.INBOX_FAILING, action);
 		}
 	}
 
@@ -340,12 +342,12 @@ public final class InboxHealth {
 		this.degradations.stop();
 	}
 
-	private void report(boolean applies, Reason reason, Supplier<String> problem, String remedy) {
+	private void report(boolean applies, ProblemKind kind, Supplier<String> problem, String remedy) {
 		if (applies) {
-			this.degradations.begin(reason, "", problem.get(), remedy);
+			this.degradations.begin(kind, "", problem.get(), remedy);
 		}
 		else {
-			this.degradations.end(reason, "");
+			this.degradations.end(kind, "");
 		}
 	}
 

@@ -11,8 +11,9 @@ import org.slf4j.LoggerFactory;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 
 /**
  * Reports the routes of a session that wait out an outage. The first routes get a problem
@@ -61,15 +62,14 @@ public final class OutageReports {
 	 */
 	void begin(String route, boolean mayShare, Report report) {
 		this.lock.run(() -> {
-			if (mayShare && !this.degradations.has(Reason.OUTAGE, route) && namedRoutes() >= NAMED_ROUTES) {
+			if (mayShare && !this.degradations.has(ProblemKind.OUTAGE, route) && namedRoutes() >= NAMED_ROUTES) {
 				this.summarized.add(route);
 				this.latest = report;
 				updateSummary();
 				scheduleLine(FIRST_LINE);
 			}
 			else {
-				this.degradations.begin(Reason.OUTAGE, route, report.problem + ": " + report.exception, report.remedy,
-						report.causeText);
+				this.degradations.begin(report.toProblem(route, report.problem).withDetail(report.exception));
 				leaveSummary(route);
 			}
 		});
@@ -77,15 +77,15 @@ public final class OutageReports {
 
 	void end(String route) {
 		this.lock.run(() -> {
-			this.degradations.end(Reason.OUTAGE, route);
+			this.degradations.end(ProblemKind.OUTAGE, route);
 			leaveSummary(route);
 		});
 	}
 
 	private long namedRoutes() {
-		return this.degradations.current()
+		return this.degradations.subjects(ProblemKind.OUTAGE)
 			.stream()
-			.filter((problem) -> problem.reason() == Reason.OUTAGE && !SUMMARY.equals(problem.subject()))
+			.filter((route) -> !SUMMARY.equals(route))
 			.count();
 	}
 
@@ -97,10 +97,10 @@ public final class OutageReports {
 
 	private void updateSummary() {
 		if (this.summarized.isEmpty()) {
-			this.degradations.end(Reason.OUTAGE, SUMMARY);
+			this.degradations.end(ProblemKind.OUTAGE, SUMMARY);
 		}
 		else {
-			this.degradations.begin(Reason.OUTAGE, SUMMARY, summary(), this.latest.remedy, this.latest.causeText);
+			this.degradations.begin(this.latest.toProblem(SUMMARY, summary()));
 		}
 	}
 
@@ -133,6 +133,11 @@ public final class OutageReports {
 	 * @param causeText the messages of the failure, which may quote values
 	 */
 	record Report(String problem, String exception, String remedy, @Nullable String causeText) {
+
+		private Problem toProblem(String subject, String summary) {
+			return new Problem(ProblemKind.OUTAGE, subject, summary, this.remedy).withExceptionText(this.causeText);
+		}
+
 	}
 
 }

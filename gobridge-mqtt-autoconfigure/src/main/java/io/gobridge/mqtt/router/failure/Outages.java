@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.IgnoredPublishes;
@@ -212,14 +211,14 @@ public final class Outages {
 				? ", since most of its keys fail" + line : " for a dependency that is unavailable");
 		String remedy = ((inferred != null) ? "Fix it, roll back, or give these messages up. They wait "
 				: "Restore the dependency; the route resumes by itself. Its messages wait ")
-				+ (inInbox ? "in the inbox. " : "at the broker, up to its queue limit. ")
-				+ (DatabaseFailures.isReadOnly(failure) ? ReadOnlyConnections.REMEDY + " " : "")
-				+ ((deduplicates() && TransactionRefusals.contains(failure)) ? TransactionRefusals.REMEDY + " " : "");
+				+ (inInbox ? "in the inbox." : "at the broker, up to its queue limit.")
+				+ (DatabaseFailures.isReadOnly(failure) ? " " + ReadOnlyConnections.REMEDY : "")
+				+ ((deduplicates() && TransactionRefusals.contains(failure)) ? " " + TransactionRefusals.REMEDY : "");
 		String text = OutageFailures.text(failure);
 		// An inferred outage needs its own report, from which an operator can give it up.
 		boolean mayShare = inferred == null && this.route.registration().isDynamic();
 		return () -> this.reports.begin(this.route.id(), mayShare,
-				new OutageReports.Report(reason, exception, remedy + this.delayRemedy + Runbook.OUTAGE, text));
+				new OutageReports.Report(reason, exception, remedy + this.delayRemedy, text));
 	}
 
 	/**
@@ -227,8 +226,9 @@ public final class Outages {
 	 * healthy key on the same lane.
 	 */
 	void delayedOthers(Duration call) {
-		this.delayRemedy = "A failed call has held its lane for " + call.toSeconds() + " s, which delays the keys that "
-				+ "still work: shorten the pool's timeout (HikariCP's connectionTimeout), or that of the client. ";
+		this.delayRemedy = " A failed call has held its lane for " + call.toSeconds()
+				+ " s, which delays the keys that "
+				+ "still work: shorten the pool's timeout (HikariCP's connectionTimeout), or that of the client.";
 	}
 
 	void reportEnd() {

@@ -13,8 +13,8 @@ import io.gobridge.mqtt.router.settlement.Fingerprint;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
-import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topic.TopicNames;
 
 /**
@@ -116,7 +116,7 @@ public final class RedeliveryCounter {
 
 	private void repeats(Key key, String topic, int connections) {
 		this.repeating.merge(key.route, 1, Integer::sum);
-		this.degradations.begin(Reason.REDELIVERY_REPEATS, key.route,
+		this.degradations.begin(ProblemKind.REDELIVERY_REPEATS, key.route,
 				"a message on " + TopicNames.printable(topic) + " has failed on " + connections
 						+ " connections, and route '" + key.route + "' leaves it to the broker again",
 				"After " + this.settings.maxRedeliveries() + " redeliveries (" + this.degradations.keys().common()
@@ -163,7 +163,7 @@ public final class RedeliveryCounter {
 		this.topics.computeIfPresent(key.topic, (topic, count) -> (count > 1) ? count - 1 : null);
 		if (removed.connections > 1 && this.repeating.computeIfPresent(key.route,
 				(route, count) -> (count > 1) ? count - 1 : null) == null) {
-			this.degradations.end(Reason.REDELIVERY_REPEATS, key.route);
+			this.degradations.end(ProblemKind.REDELIVERY_REPEATS, key.route);
 		}
 	}
 

@@ -19,7 +19,8 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,7 +178,7 @@ public abstract class RetryingWriter {
 	/** Called when the store has taken a record or answered a probe. */
 	void succeeded() {
 		this.failing = false;
-		this.context.ports().degradations().end(Degradation.Reason.DEAD_LETTERS, subject());
+		this.context.ports().degradations().end(ProblemKind.DEAD_LETTERS, subject());
 	}
 
 	/**
@@ -204,8 +205,9 @@ public abstract class RetryingWriter {
 	void degraded(String problem, String remedy, @Nullable String causeText) {
 		this.context.ports()
 			.degradations()
-			.begin(Degradation.Reason.DEAD_LETTERS, subject(), "dead letters cannot be written: " + problem, remedy,
-					causeText);
+			.begin(new Problem(ProblemKind.DEAD_LETTERS, subject(), "dead letters cannot be written", remedy)
+				.withDetail(problem)
+				.withExceptionText(causeText));
 	}
 
 	private void probeAfter(Backoff backoff) {

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.lane.Lane;
@@ -20,7 +19,9 @@ import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.ConnAck;
-import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,8 @@ public final class BrokerQueueWatch {
 
 	private final RouterContext context;
 
+	private final Degradations problems;
+
 	private final Supplier<List<RouteDispatch>> routes;
 
 	private final Supplier<@Nullable UnsettledDelivery> oldest;
@@ -81,8 +84,6 @@ public final class BrokerQueueWatch {
 
 	private @Nullable Path inbox;
 
-	private volatile @Nullable Degradation warning;
-
 	/** When the oldest message of the last check arrived. */
 	private @Nullable Instant lastOldest;
 
@@ -97,6 +98,8 @@ public final class BrokerQueueWatch {
 	BrokerQueueWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
 			Supplier<@Nullable UnsettledDelivery> oldest, BooleanSupplier oldestWaits) {
 		this.context = context;
+		// The warning must outlast the stop of the handlers during a failover.
+		this.problems = context.ports().degradations().ofProcess();
 		this.routes = routes;
 		this.oldest = oldest;
 		this.oldestWaits = oldestWaits;
@@ -115,15 +118,6 @@ public final class BrokerQueueWatch {
 	/** Tells the watch that all messages go to the inbox in this directory. */
 	void storedIn(Path inbox) {
 		this.context.loop().execute(() -> this.inbox = inbox);
-	}
-
-	/**
-	 * Returns the warning, which changes neither the health status nor the session's
-	 * state.
-	 * @return the warning while messages queue, otherwise {@code null}
-	 */
-	public @Nullable Degradation warning() {
-		return this.warning;
 	}
 
 	/** Watches a new connection until it ends. */
@@ -153,7 +147,7 @@ public final class BrokerQueueWatch {
 
 	/** Clears the warning when the session stops, since no further check will run. */
 	void stop() {
-		this.warning = null;
+		endWarning();
 	}
 
 	/**
@@ -163,7 +157,7 @@ public final class BrokerQueueWatch {
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void update(AcknowledgmentTracker connection, Map<Object, Long> previous) {
 		if (connection.isEnding()) {
-			this.warning = null;
+			endWarning();
 			return;
 		}
 		long now = this.context.clock().nanoTime();
@@ -196,7 +190,7 @@ public final class BrokerQueueWatch {
 			warn(connection);
 		}
 		else {
-			this.warning = null;
+			endWarning();
 		}
 		boolean idle = queues.isEmpty() && this.lastOldest == null;
 		this.context.loop().scheduleCheck(() -> update(connection, queues), idle ? IDLE_INTERVAL : INTERVAL);
@@ -239,27 +233,30 @@ public final class BrokerQueueWatch {
 
 	private void warn(AcknowledgmentTracker connection) {
 		String session = this.context.settings().session();
-		Degradation known = this.warning;
 		Cause cause = cause(this.context.keys().common());
-		Degradation current = new Degradation(Degradation.Reason.BROKER_QUEUEING, "",
+		Problem warning = new Problem(ProblemKind.BROKER_QUEUEING, "",
 				"the window of unacknowledged messages is " + connection.windowUse() + ", and messages have queued for "
 						+ LIMIT.toSeconds() + " s. Once the broker grants no more, which may be far below 100 %, it "
 						+ "queues later messages, and may drop them at its queue limit" + cause.waitsFor(),
-				cause.remedy() + Runbook.BROKER_QUEUEING, (known != null) ? known.since() : this.context.clock().now());
-		this.limit.logFirst(session, () -> logger.warn("Session '{}': {}", session, current.text()));
-		this.warning = current;
+				cause.remedy());
+		this.limit.logFirst(session, () -> logger.warn("Session '{}': {}", session, warning.show().text()));
+		this.problems.begin(warning);
+	}
+
+	private void endWarning() {
+		this.problems.end(ProblemKind.BROKER_QUEUEING, "");
 	}
 
 	private Cause cause(String prefix) {
 		if (this.inbox != null && this.context.settings().inbox().shared()) {
 			return new Cause(". They wait for the inbox " + this.inbox + ", which is slow, away or full",
-					"Check that database, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");
+					"Check that database, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE).");
 		}
 		if (this.inbox != null) {
 			return new Cause(
 					". They wait for the disk of the inbox " + this.inbox
 							+ ", which is slow, hangs, is full or is gone",
-					"Check that disk and the session's problems, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE). ");
+					"Check that disk and the session's problems, or raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE).");
 		}
 		UnsettledDelivery oldest = this.oldest.get();
 		String waitsFor = (oldest == null) ? ""
@@ -269,7 +266,7 @@ public final class BrokerQueueWatch {
 		return new Cause(waitsFor,
 				"Raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE), raise the concurrency of "
 						+ "slow routes, or set " + Remedies.inbox(prefix, this.context.settings().inbox().exclusive())
-						+ ". ");
+						+ ".");
 	}
 
 	private record Cause(String waitsFor, String remedy) {

@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.deadletter.CauseChain;
 import io.gobridge.mqtt.message.MqttDelivery;
@@ -36,9 +35,9 @@ import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.session.Consequences;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
@@ -70,9 +69,6 @@ public final class HandlerWatch {
 
 	private final SessionClock clock;
 
-	private final Degradations troubles;
-
-	/** Those that change the state of the session. */
 	private final Degradations degradations;
 
 	private final BrokerQueueWatch brokerQueue;
@@ -111,7 +107,6 @@ public final class HandlerWatch {
 		this.loop = context.loop();
 		this.clock = context.clock();
 		this.degradations = context.ports().degradations();
-		this.troubles = this.degradations.newList();
 		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest, this::oldestWaits);
 	}
 
@@ -121,19 +116,10 @@ public final class HandlerWatch {
 	}
 
 	/**
-	 * What keeps messages from being handled although the session works. It does not
-	 * change the state of the session.
-	 * @return the problems, empty if there are none
-	 */
-	public List<Degradation> troubles() {
-		return this.troubles.current();
-	}
-
-	/**
 	 * What a skip request has to name to end a problem.
 	 * @return the id of a message of the route that is its subject, or {@code null}
 	 */
-	public @Nullable String skippable(Degradation problem) {
+	public @Nullable String skippable(Problem problem) {
 		Stuck message = reported(problem);
 		return (message != null) ? message.skippable() : null;
 	}
@@ -143,14 +129,14 @@ public final class HandlerWatch {
 	 * @return the frames that a skip would keep; empty unless a stuck handler is on a
 	 * thread
 	 */
-	public List<String> stack(Degradation problem) {
+	public List<String> stack(Problem problem) {
 		Stuck message = reported(problem);
 		RoutedDelivery delivery = (message != null) ? message.delivery() : null;
 		return (delivery != null) ? CauseChain.frames(delivery.stack()) : List.of();
 	}
 
-	private @Nullable Stuck reported(Degradation problem) {
-		return (problem.reason() == Degradation.Reason.STUCK_HANDLER) ? this.reported.get(problem.subject()) : null;
+	private @Nullable Stuck reported(Problem problem) {
+		return (problem.kind() == ProblemKind.STUCK_HANDLER) ? this.reported.get(problem.subject()) : null;
 	}
 
 	/** The session starts, and has no thread yet. */
@@ -190,7 +176,7 @@ public final class HandlerWatch {
 		reportStuck(epoch);
 		windowFull(epoch);
 		recoveryPending(epoch);
-		if (epoch != null || this.inbox.get() != null || !this.troubles.current().isEmpty()
+		if (epoch != null || this.inbox.get() != null || !this.reported.isEmpty()
 				|| !this.redeliveries.all().isEmpty()) {
 			this.looking = true;
 			next();
@@ -199,11 +185,7 @@ public final class HandlerWatch {
 
 	private void reportStuck(@Nullable AcknowledgmentTracker epoch) {
 		Map<String, Stuck> stuck = stuck(epoch);
-		for (Degradation trouble : this.troubles.current()) {
-			if (trouble.reason() == Degradation.Reason.STUCK_HANDLER && !stuck.containsKey(trouble.subject())) {
-				this.troubles.end(trouble.reason(), trouble.subject());
-			}
-		}
+		this.degradations.endAllExcept(ProblemKind.STUCK_HANDLER, stuck.keySet());
 		this.reported.keySet().retainAll(stuck.keySet());
 		stuck.forEach(this::stuck);
 	}
@@ -328,9 +310,7 @@ public final class HandlerWatch {
 			return false;
 		}
 		InboxRouting inbox = this.inbox.get();
-		return (inbox != null && inbox.isBlocked()) || this.degradations.current()
-			.stream()
-			.anyMatch((problem) -> problem.reason() == Degradation.Reason.DEAD_LETTERS);
+		return (inbox != null && inbox.isBlocked()) || !this.degradations.subjects(ProblemKind.DEAD_LETTERS).isEmpty();
 	}
 
 	private boolean waitsOutOutage(String route) {
@@ -344,9 +324,9 @@ public final class HandlerWatch {
 		String prefix = this.degradations.keys().common();
 		String id = message.skippable();
 		this.reported.put(route, message);
-		String skip = (id != null) ? "To continue and keep the message as a dead letter, skip it in the console, "
+		String skip = (id != null) ? " To continue and keep the message as a dead letter, skip it in the console, "
 				+ "or POST {\"message\": \"" + id + "\"} to " + this.settings.session() + "/routes/" + route
-				+ "/skip of the mqtt endpoint. " : "";
+				+ "/skip of the mqtt endpoint." : "";
 		String likelyCause = message.transacted()
 				? ". With transactionSize it runs in a transaction, whose locks its work in REQUIRES_NEW or on another "
 						+ "connection must not wait for. A call to a database that is away needs a socket timeout"
@@ -354,13 +334,12 @@ public final class HandlerWatch {
 						+ "socketTimeout in a JDBC URL. With manual acknowledgement, the handler may have forgotten "
 						+ "to acknowledge";
 		likelyCause += ". If the log says that a statement still runs, end the block in the database instead";
-		this.troubles.begin(Degradation.Reason.STUCK_HANDLER, route,
+		this.degradations.begin(ProblemKind.STUCK_HANDLER, route,
 				"route '" + route + "' has not settled a message on " + TopicNames.printable(message.topic())
 						+ message.name() + " that its handler began more than " + seconds(this.settings.stuckAfter())
 						+ " ago",
 				"The stack in the console or the mqtt endpoint shows what a running handler waits for" + likelyCause
-						+ ". Raise " + prefix + "route.stuck-after if handlers may take that long. " + skip
-						+ Runbook.STUCK_HANDLER);
+						+ ". Raise " + prefix + "route.stuck-after if handlers may take that long." + skip);
 	}
 
 	private static @Nullable String skippableId(Participant delivery) {
@@ -370,7 +349,8 @@ public final class HandlerWatch {
 
 	private void windowFull(@Nullable AcknowledgmentTracker epoch) {
 		long written = this.statistics.resultCount(SettlementResult.WRITTEN);
-		if (epoch == null || isWindowExplained() || !(epoch.isFull() || waitsWithoutHandler(oldest()))) {
+		if (epoch == null || this.degradations.hasCauseOf(ProblemKind.WINDOW_FULL)
+				|| !(epoch.isFull() || waitsWithoutHandler(oldest()))) {
 			this.full = null;
 		}
 		else if (epoch != this.full || written != this.written) {
@@ -381,10 +361,10 @@ public final class HandlerWatch {
 		UnsettledDelivery oldest = (this.full != null) ? oldest() : null;
 		if (epoch == null || oldest == null
 				|| this.clock.nanoTime() - this.fullSince < this.settings.stuckAfter().toNanos()) {
-			this.troubles.end(Degradation.Reason.WINDOW_FULL, "");
+			this.degradations.end(ProblemKind.WINDOW_FULL, "");
 			return;
 		}
-		this.troubles.begin(Degradation.Reason.WINDOW_FULL, "",
+		this.degradations.begin(ProblemKind.WINDOW_FULL, "",
 				(epoch.isFull()
 						? "the broker sends no more: " + epoch.receiveMaximum()
 								+ " messages are unacknowledged, which is the Receive Maximum"
@@ -393,12 +373,7 @@ public final class HandlerWatch {
 				"The oldest came on "
 						+ TopicNames.printable(oldest.topic()) + " and waits for " + (oldest.routes().isEmpty()
 								? "a route, or for its dead letter to be written" : "the routes " + oldest.routes())
-						+ ". " + Runbook.STUCK_HANDLER);
-	}
-
-	private boolean isWindowExplained() {
-		return Consequences.isExplained(Degradation.Reason.WINDOW_FULL, this.degradations.current())
-				|| Consequences.isExplained(Degradation.Reason.WINDOW_FULL, this.troubles.current());
+						+ ".");
 	}
 
 	/**
@@ -440,14 +415,13 @@ public final class HandlerWatch {
 		}
 		Duration limit = this.settings.stuckAfter().plus(AcknowledgmentTracker.REDELIVERY_SPACING);
 		if (this.leaving == null || this.clock.nanoTime() - this.leftSince < limit.toNanos()) {
-			this.troubles.end(Degradation.Reason.RECOVERY_PENDING, "");
+			this.degradations.end(ProblemKind.RECOVERY_PENDING, "");
 			return;
 		}
-		this.troubles.begin(Degradation.Reason.RECOVERY_PENDING, "",
+		this.degradations.begin(ProblemKind.RECOVERY_PENDING, "",
 				"messages that were left to the broker have waited for a new connection for more than "
 						+ seconds(limit),
-				"Ask for one with MqttSession.reconnect(). A handler that does not end may hold it up. "
-						+ Runbook.STUCK_HANDLER);
+				"Ask for one with MqttSession.reconnect(). A handler that does not end may hold it up.");
 	}
 
 	/**

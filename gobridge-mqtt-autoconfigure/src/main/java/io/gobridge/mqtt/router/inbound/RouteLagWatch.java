@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.lane.LaneTask;
@@ -25,8 +24,8 @@ import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.ProblemKind;
 
 /**
  * Reports the session as degraded while the oldest message of a route is older than the
@@ -58,8 +57,6 @@ public final class RouteLagWatch {
 
 	/** The oldest message of each route at the last check, by route id. */
 	private Map<String, Sighting> sightings = Map.of();
-
-	private Set<String> reported = Set.of();
 
 	RouteLagWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
 			Supplier<Map<String, RouteActivity>> activities) {
@@ -169,26 +166,22 @@ public final class RouteLagWatch {
 		// A route keeps its own report while it lags, since the end of a report announces
 		// a recovery.
 		List<Lag> named = lagging.stream()
-			.sorted(Comparator.comparing((Lag lag) -> !this.reported.contains(lag.route().id()))
+			.sorted(Comparator.comparing((Lag lag) -> !this.degradations.has(ProblemKind.ROUTE_LAG, lag.route().id()))
 				.thenComparing(Lag::age, Comparator.reverseOrder()))
 			.limit(NAMED_ROUTES)
 			.toList();
 		Set<String> subjects = new HashSet<>();
 		for (Lag lag : named) {
 			subjects.add(lag.route().id());
-			this.degradations.begin(Reason.ROUTE_LAG, lag.route().id(), lag.problem(),
-					lag.remedy() + " " + Runbook.ROUTE_LAG);
+			this.degradations.begin(ProblemKind.ROUTE_LAG, lag.route().id(), lag.problem(), lag.remedy());
 		}
 		if (lagging.size() > named.size()) {
 			subjects.add(OTHER_ROUTES);
-			this.degradations.begin(Reason.ROUTE_LAG, OTHER_ROUTES,
+			this.degradations.begin(ProblemKind.ROUTE_LAG, OTHER_ROUTES,
 					(lagging.size() - named.size()) + " more routes have a message that is older than their max-lag",
-					"The meter gobridge.mqtt.route.oldest.age has the lag of each. " + Runbook.ROUTE_LAG);
+					"The meter gobridge.mqtt.route.oldest.age has the lag of each.");
 		}
-		this.reported.stream()
-			.filter((subject) -> !subjects.contains(subject))
-			.forEach((subject) -> this.degradations.end(Reason.ROUTE_LAG, subject));
-		this.reported = subjects;
+		this.degradations.endAllExcept(ProblemKind.ROUTE_LAG, subjects);
 	}
 
 	/** A route's oldest message, and its age at a time of the monotonic clock. */

@@ -58,8 +58,8 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ContinuedIntake;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.topic.RetainHandling;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -746,7 +746,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	}
 
 	/** Why the session is degraded as far as its messages go. */
-	public List<Degradation> problems() {
+	public List<Problem> problems() {
 		return this.dispatcher.hasBacklog() ? waiting(NAMED_TOPICS).stream().map(WaitingTopic::problem).toList()
 				: List.of();
 	}

@@ -12,8 +12,8 @@ import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.AbandonableCall.Ending;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -104,17 +104,16 @@ public final class AbandonedCalls {
 				.map(Call::deadLetter)
 				.toList();
 			if (letters.isEmpty()) {
-				this.degradations.end(Reason.ABANDONED_CALL, route);
+				this.degradations.end(ProblemKind.ABANDONED_CALL, route);
 				return;
 			}
 			String others = (letters.size() > 1) ? " and " + (letters.size() - 1) + " more" : "";
-			this.degradations.begin(Reason.ABANDONED_CALL, route,
+			this.degradations.begin(ProblemKind.ABANDONED_CALL, route,
 					"the handler of route '" + route + "' still works on a message that was skipped (dead letter "
 							+ letters.get(0) + others + ")",
 					"The route continues, but the dead letter cannot be redriven before the call ends. A thread dump "
 							+ "shows what it waits for: restore that, or restart the application. "
-							+ "The call may still take effect, so check what it did before you redrive. "
-							+ Runbook.STUCK_HANDLER);
+							+ "The call may still take effect, so check what it did before you redrive.");
 		});
 	}
 

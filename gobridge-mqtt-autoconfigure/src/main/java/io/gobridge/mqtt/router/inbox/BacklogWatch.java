@@ -11,14 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.inbox.queue.QueueBacklog;
 import io.gobridge.mqtt.inbox.queue.QueueKey;
 import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +34,8 @@ final class BacklogWatch {
 	private final Map<String, Trend> trends = new ConcurrentHashMap<>();
 
 	/**
-	 * The route ids that are reported as stranded. Guarded by this, like the next field.
-	 */
-	private Set<String> stranded = Set.of();
-
-	/**
 	 * How many of the messages that wait for a route were already added to the
-	 * {@code COVERED_RETAINED} statistic.
+	 * {@code COVERED_RETAINED} statistic. Guarded by this.
 	 */
 	private long retained;
 
@@ -73,14 +67,10 @@ final class BacklogWatch {
 			stranded.add("");
 			this.context.ports()
 				.degradations()
-				.begin(Reason.INBOX_STRANDED, "", "the inbox holds messages that no route can get",
-						"Set " + this.context.keys().common()
-								+ "dead-letter.store, so that they can become dead letters. " + Runbook.INBOX_STRANDED);
+				.begin(ProblemKind.BACKLOG_WITHOUT_ROUTE, "", "the inbox holds messages that no route can get", "Set "
+						+ this.context.keys().common() + "dead-letter.store, so that they can become dead letters.");
 		}
-		this.stranded.stream()
-			.filter((id) -> !stranded.contains(id))
-			.forEach((id) -> this.context.ports().degradations().end(Reason.INBOX_STRANDED, id));
-		this.stranded = stranded;
+		this.context.ports().degradations().endAllExcept(ProblemKind.BACKLOG_WITHOUT_ROUTE, stranded);
 		long covered = count(backlogs, QueueKey.Kind.COVERED);
 		if (graceOver && covered > this.retained) {
 			this.context.statistics().add(RouterStatistics.Event.COVERED_RETAINED, covered - this.retained);
@@ -96,14 +86,13 @@ final class BacklogWatch {
 			.toList();
 		this.context.ports()
 			.degradations()
-			.begin(Reason.INBOX_STRANDED, id,
+			.begin(ProblemKind.BACKLOG_WITHOUT_ROUTE, id,
 					"the inbox holds " + messages + " messages for route '" + id
 							+ "', which does not exist or has changed. They came through " + LogText.some(filters),
 					"Restore the route, or move them to another route, discard them or turn them into dead letters, "
 							+ "in the console or with the mqtt endpoint. Or set gobridge.mqtt.routes.<id>.formerly="
 							+ id + " for a route that subscribes to their topics, "
-							+ "and add that route's own earlier ids: it then gets those that it cannot have handled. "
-							+ Runbook.INBOX_STRANDED);
+							+ "and add that route's own earlier ids: it then gets those that it cannot have handled.");
 	}
 
 	static long count(List<QueueBacklog> backlogs, QueueKey.Kind... kinds) {

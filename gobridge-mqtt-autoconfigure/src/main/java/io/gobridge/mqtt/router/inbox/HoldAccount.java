@@ -2,11 +2,10 @@ package io.gobridge.mqtt.router.inbox;
 
 import java.time.Duration;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.ProblemKind;
 
 /**
  * Counts the heap that one route needs to track its held messages, which wait on disk
@@ -132,15 +131,15 @@ final class HoldAccount {
 	private void report() {
 		this.context.ports()
 			.degradations()
-			.begin(Reason.HOLD_LIMIT, this.route,
+			.begin(ProblemKind.HOLD_LIMIT, this.route,
 					"route '" + this.route + "' holds back as many messages as it can keep track of, "
 							+ "so all of its keys wait",
 					"Remove the cause of the failures, or enlarge the heap. The console names a held key, "
-							+ "and the mqtt endpoint lists them with their causes. " + Runbook.HELD_KEYS);
+							+ "and the mqtt endpoint lists them with their causes.");
 	}
 
 	private void endReport() {
-		this.context.ports().degradations().end(Reason.HOLD_LIMIT, this.route);
+		this.context.ports().degradations().end(ProblemKind.HOLD_LIMIT, this.route);
 	}
 
 	/** Returns all bytes to the session's budget, and ignores further charges. */

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.inbox.queue.Qos0Callback;
@@ -15,7 +14,7 @@ import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.Shed;
 import io.gobridge.mqtt.runtime.Mutex;
-import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,7 +143,7 @@ final class Qos0Intake {
 		DropReport(Shed cause, String problem, String remedy, BooleanSupplier persists) {
 			this.cause = cause;
 			this.problem = "QoS 0 messages are dropped, because " + problem;
-			this.remedy = remedy + " " + Runbook.INBOX_DROPPING;
+			this.remedy = remedy;
 			this.persists = persists;
 		}
 
@@ -154,7 +153,7 @@ final class Qos0Intake {
 				if (!Qos0Intake.this.closed && this.dropped++ == 0) {
 					context.ports()
 						.degradations()
-						.begin(Reason.INBOX_DROPPING, this.cause.tag(), this.problem, this.remedy);
+						.begin(ProblemKind.INBOX_DROPPING, this.cause.tag(), this.problem, this.remedy);
 					checkLater(this.dropped);
 				}
 			});
@@ -179,7 +178,7 @@ final class Qos0Intake {
 				RouterContext context = Qos0Intake.this.context;
 				logger.warn("Session '{}': {} QoS 0 messages were dropped on their way to the inbox ({})",
 						context.settings().session(), this.dropped, this.cause.tag());
-				context.ports().degradations().end(Reason.INBOX_DROPPING, this.cause.tag());
+				context.ports().degradations().end(ProblemKind.INBOX_DROPPING, this.cause.tag());
 				this.dropped = 0;
 			}
 		}

@@ -3,7 +3,8 @@ package io.gobridge.mqtt.router.support;
 import java.time.Instant;
 import java.util.List;
 
-import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topic.TopicNames;
 
 /**
@@ -18,11 +19,12 @@ import io.gobridge.mqtt.topic.TopicNames;
 public record WaitingTopic(String topic, int deliveries, Instant since, List<String> coveredBy) {
 
 	/** Describes it as a problem of the session. */
-	public Degradation problem() {
-		return new Degradation(
-				Degradation.Reason.MESSAGES_WAIT, this.topic, this.deliveries + " messages on "
+	public Problem problem() {
+		return new Problem(
+				ProblemKind.MESSAGES_WAIT, this.topic, this.deliveries + " messages on "
 						+ TopicNames.printable(this.topic) + " wait for a route, wanted by " + this.coveredBy,
-				"Register or resume a route that takes them.", this.since);
+				"Register or resume a route that takes them.")
+			.since(this.since);
 	}
 
 	public WaitingTopic oneMore() {

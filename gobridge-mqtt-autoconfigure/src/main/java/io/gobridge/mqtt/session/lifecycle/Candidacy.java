@@ -5,16 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.Tenure;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionHistory;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -101,9 +100,9 @@ final class Candidacy implements Election.Candidate {
 		String problem = (failure.getMessage() != null) ? failure.getMessage() : failure.toString();
 		this.status.failed(problem);
 		this.handle.degradations()
-			.begin(Degradation.Reason.TAKEOVER_FAILED, "",
+			.begin(ProblemKind.TAKEOVER_FAILED, "",
 					((this.handle.lease() != null) ? "the inbox" : "the store directory") + " was not taken over",
-					problem + " " + Runbook.TAKEOVER_FAILED);
+					problem);
 	}
 
 	private void stayDisconnected() {
@@ -134,7 +133,7 @@ final class Candidacy implements Election.Candidate {
 		this.listening = this.loop.schedule(() -> {
 			if (!this.answered) {
 				this.handle.degradations()
-					.begin(Degradation.Reason.LEADER_LOCK, "",
+					.begin(ProblemKind.LEADER_LOCK, "",
 							"the lock that decides which instance leads has not answered for " + SILENCE.toSeconds()
 									+ " seconds",
 							"Nobody can follow a leader until it does. In a database its row is probably locked by a "
@@ -246,11 +245,11 @@ final class Candidacy implements Election.Candidate {
 		this.answered = true;
 		Degradations degradations = this.handle.degradations();
 		if (failure == null) {
-			degradations.end(Degradation.Reason.LEADER_LOCK, "");
+			degradations.end(ProblemKind.LEADER_LOCK, "");
 			return;
 		}
 		// By its type only: the message of a database may quote its connection details.
-		degradations.begin(Degradation.Reason.LEADER_LOCK, "",
+		degradations.begin(ProblemKind.LEADER_LOCK, "",
 				"the lock that decides which instance leads cannot be requested (" + ClassNames.ofInstance(failure)
 						+ ")",
 				"Check what the LockRegistry of the application needs: its database or server, and its tables. Until "

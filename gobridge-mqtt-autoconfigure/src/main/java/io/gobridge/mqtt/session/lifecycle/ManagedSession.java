@@ -17,7 +17,6 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectionClosedException;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InboundFlow;
@@ -26,6 +25,8 @@ import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemList;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionHistory;
 import io.gobridge.mqtt.session.SessionLease;
@@ -175,12 +176,16 @@ public final class ManagedSession implements MqttSession {
 
 	@Override
 	public SessionSnapshot snapshot() {
-		return this.degradations.customerView().of(fullSnapshot());
+		return problems().forCustomer(this::fullSnapshot);
 	}
 
 	/** The snapshot for operators, which withholds nothing. */
 	public SessionSnapshot fullSnapshot() {
-		return this.status.snapshot(this.degradations.current(), this.inbound.needsAttention(), this.loop.failure());
+		return fullSnapshot(problems().ofState());
+	}
+
+	private SessionSnapshot fullSnapshot(List<Problem> problems) {
+		return this.status.snapshot(problems, this.inbound.needsAttention(), this.loop.failure());
 	}
 
 	/**
@@ -419,13 +424,8 @@ public final class ManagedSession implements MqttSession {
 		whenDone(result, GracefulStop.overhead(this.inbound, this.lease).plusSeconds(2), this::ended, callback);
 	}
 
-	/**
-	 * What the exception behind a problem says. Only for those who may see values.
-	 * @param degradation a current problem
-	 * @return the text, or {@code null} if there is none
-	 */
-	public @Nullable String causeText(Degradation degradation) {
-		return this.degradations.causeText(degradation);
+	public ProblemList problems() {
+		return this.degradations.list();
 	}
 
 	/** How advice names the keys of this session. */

@@ -16,7 +16,6 @@ import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.CustomerView;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -25,6 +24,7 @@ import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MigrationRequiredException;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.OnLoss;
+import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionConnectException;
@@ -131,10 +131,10 @@ final class SessionStatus {
 	 * @param attention whether what takes the messages needs attention
 	 * @param failure the error that aborted a task of the session thread, if any
 	 */
-	SessionSnapshot snapshot(List<Degradation> degradations, boolean attention, @Nullable Error failure) {
+	SessionSnapshot snapshot(List<Problem> problems, boolean attention, @Nullable Error failure) {
 		SessionSnapshot base = this.snapshot;
 		String error = shownError(base);
-		if (degradations.isEmpty() && !attention && failure == null && Objects.equals(error, base.lastError())) {
+		if (problems.isEmpty() && !attention && failure == null && Objects.equals(error, base.lastError())) {
 			return base;
 		}
 		SessionState state = (base.state() == SessionState.ACTIVE) ? SessionState.DEGRADED : base.state();
@@ -145,7 +145,8 @@ final class SessionStatus {
 		}
 		return new SessionSnapshot(base.name(), state, base.mode(), base.clientId(), base.broker(), base.since(),
 				base.epoch(), base.connectedAt(), base.connAck(), base.reconnects(), base.sessionsLost(),
-				base.takeovers(), error, base.errors(), base.migration(), degradations);
+				base.takeovers(), error, base.errors(), base.migration(),
+				problems.stream().map(Problem::show).toList());
 	}
 
 	private @Nullable String shownError(SessionSnapshot base) {

@@ -35,6 +35,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.RouterStatistics.DeadLetterOutcome;
 import io.gobridge.mqtt.router.support.RouterStatistics.Event;
 import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -408,8 +409,8 @@ class InboxBacklogTests {
 	}
 
 	private static void awaitProblem(SessionEngine engine, Reason reason, String text) {
-		await().untilAsserted(() -> assertThat(
-				Stream.concat(engine.degradations().current().stream(), engine.router().problems().stream()))
+		await().untilAsserted(() -> assertThat(Stream.concat(engine.degradations().current().stream(),
+				engine.router().problems().stream().map(Problem::show)))
 			.anyMatch((problem) -> problem.reason() == reason && problem.text().contains(text)));
 		assertThat(engine.session().state()).isEqualTo(SessionState.DEGRADED);
 	}

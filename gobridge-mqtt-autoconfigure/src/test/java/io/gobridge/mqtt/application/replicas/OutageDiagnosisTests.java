@@ -82,7 +82,7 @@ class OutageDiagnosisTests {
 		sendWithoutDatabase();
 		// This warning is due five seconds after the last message, so any other problem
 		// has been reported by then.
-		await().until(() -> this.parts.router().watch().brokerQueue().warning() != null);
+		await().until(() -> !this.parts.session().problems().warnings().isEmpty());
 		assertThat(this.leader.health().getDetails().get("reasons")).asInstanceOf(LIST)
 			.singleElement(STRING)
 			.contains("cannot renew its lease", "1 % used (600 of 60000)", "#lease-lapsed");

@@ -13,7 +13,7 @@ import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.runtime.MutableSessionSet;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionSet;
-import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.topology.TopologyStatus;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -146,7 +146,7 @@ class ProvidedHealthTests extends OperatedSitesFixture {
 
 		application.show(new TopologyStatus(Instant.EPOCH, null, List.of()));
 
-		assertThat(application.problems().has(Degradation.Reason.TAKEOVER_FAILED, "")).isTrue();
+		assertThat(application.degradations().has(ProblemKind.TAKEOVER_FAILED, "")).isTrue();
 	}
 
 	@ConditionalOnProperty("own-aggregator")

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import org.junit.jupiter.api.Tag;
@@ -242,7 +242,7 @@ class AwaitedRoutesTests extends PanelFixture {
 	}
 
 	private static boolean isStranded(ApplicationContext context) {
-		return engine(context).degradations().has(Degradation.Reason.INBOX_STRANDED, "a");
+		return engine(context).degradations().has(ProblemKind.BACKLOG_WITHOUT_ROUTE, "a");
 	}
 
 	private static List<String> ledger(ApplicationContext context) {

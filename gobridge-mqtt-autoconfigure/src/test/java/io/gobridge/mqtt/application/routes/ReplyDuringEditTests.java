@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.TcpTap;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,7 +40,7 @@ class ReplyDuringEditTests extends PanelFixture {
 				tap.cutAll();
 				await().until(() -> engine(context).session().snapshot().connectedAt() == null);
 				routes(context).resume("requests");
-				await().until(() -> engine(context).degradations().has(Degradation.Reason.OUTAGE, "requests"));
+				await().until(() -> engine(context).degradations().has(ProblemKind.OUTAGE, "requests"));
 				CompletableFuture<Void> replaced = routes(context).replace(route.concurrency(2).build());
 				await().during(Duration.ofSeconds(2)).until(() -> handled("requests").size() == 1);
 				tap.welcome();

@@ -8,6 +8,7 @@ import java.util.List;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.StoreDirectory;
 import org.junit.jupiter.api.AfterEach;
@@ -91,7 +92,7 @@ class InboxHealthTests {
 
 	@Test
 	void closingEndsOnlyItsOwnReports() throws IOException {
-		this.degradations.begin(Reason.INBOX_STRANDED, "route", "stranded", "Bring it back");
+		this.degradations.begin(ProblemKind.BACKLOG_WITHOUT_ROUTE, "route", "stranded", "Bring it back");
 		this.health.checkSize(1000);
 		this.health.full(true);
 		this.health.missing(this.path.resolve("segment"), "lost");

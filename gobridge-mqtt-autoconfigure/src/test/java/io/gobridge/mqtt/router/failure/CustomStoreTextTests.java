@@ -6,6 +6,7 @@ import io.gobridge.mqtt.harness.DeadLetterStores;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,7 +28,7 @@ class CustomStoreTextTests extends InboxRouterFixture {
 		settle();
 		assertThat(this.degradations.current()).singleElement().satisfies((problem) -> {
 			assertThat(problem.text()).contains("IllegalStateException").doesNotContain("sesame");
-			assertThat(this.degradations.causeText(problem)).contains("sesame");
+			assertThat(problem(ProblemKind.DEAD_LETTERS).exceptionText()).contains("sesame");
 		});
 	}
 

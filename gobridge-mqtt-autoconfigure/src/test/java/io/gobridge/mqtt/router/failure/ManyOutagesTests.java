@@ -27,8 +27,8 @@ import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.inbound.Delivered;
 import io.gobridge.mqtt.router.inbound.RouterFixture;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,12 +101,12 @@ class ManyOutagesTests extends RouterFixture {
 		assertThat(Duration.ofNanos(System.nanoTime() - start)).as("60 probes at 50 a second")
 			.isGreaterThan(Duration.ofMillis(500));
 		this.loop.advance(Duration.ofMinutes(2));
-		assertThat(this.router.watch().troubles()).as("no stuck handler").isEmpty();
+		assertThat(healthProblems()).as("no stuck handler").isEmpty();
 		await().until(() -> this.degradations.current().size() == OutageReports.NAMED_ROUTES + 1);
-		this.degradations.begin(Degradation.Reason.WINDOW_FULL, "", "another problem", "Solve it.");
+		this.degradations.begin(ProblemKind.OUTBOX, "", "another problem", "Solve it.");
 		assertThat(this.degradations.current()).as("other problems still have room")
 			.hasSize(OutageReports.NAMED_ROUTES + 2);
-		this.degradations.end(Degradation.Reason.WINDOW_FULL, "");
+		this.degradations.end(ProblemKind.OUTBOX, "");
 		this.down = false;
 		await().until(() -> this.threads.get() == 0);
 		assertThat(this.done.values()).hasSize(1000).containsOnly(MESSAGES);

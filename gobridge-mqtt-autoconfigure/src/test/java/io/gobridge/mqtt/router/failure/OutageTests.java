@@ -29,6 +29,7 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,10 +86,10 @@ class OutageTests extends RouterFixture {
 		assertThat(this.degradations.current()).singleElement().satisfies((problem) -> {
 			assertThat(problem.reason()).isEqualTo(Degradation.Reason.OUTAGE);
 			assertThat(problem.text()).contains("route 'r'", "ConnectException").doesNotContain("Connection refused");
-			assertThat(this.degradations.causeText(problem)).contains("Connection refused");
+			assertThat(problem(ProblemKind.OUTAGE).exceptionText()).contains("Connection refused");
 		});
 		this.loop.advance(Duration.ofMinutes(2));
-		assertThat(this.router.watch().troubles()).as("no stuck handler").isEmpty();
+		assertThat(healthProblems()).as("no stuck handler").isEmpty();
 		recover("1", "2", "3");
 		assertThat(this.connection.written).containsExactly("PUBACK 1", "PUBACK 2", "PUBACK 3");
 	}
@@ -187,14 +188,13 @@ class OutageTests extends RouterFixture {
 			int probing = call;
 			await().until(() -> this.calls.size() == probing);
 			this.loop.advance(Duration.ofSeconds(45));
-			assertThat(this.router.watch().troubles()).isEmpty();
+			assertThat(healthProblems()).isEmpty();
 			answers.release();
 		}
 		await().until(() -> this.calls.size() == 5);
 		this.loop.advance(Duration.ofSeconds(90));
 		answers.release(100);
-		assertThat(this.router.watch().troubles()).extracting(Degradation::reason)
-			.containsExactly(Degradation.Reason.STUCK_HANDLER);
+		assertThat(healthProblems()).extracting(Degradation::reason).containsExactly(Degradation.Reason.STUCK_HANDLER);
 	}
 
 	@Test

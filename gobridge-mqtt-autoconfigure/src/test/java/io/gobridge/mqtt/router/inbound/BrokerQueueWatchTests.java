@@ -5,6 +5,7 @@ import java.util.function.IntConsumer;
 
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,10 +37,10 @@ class BrokerQueueWatchTests extends RouterFixture {
 		receive("b", 2);
 		assertThat(warnsWithin(4)).isFalse();
 		assertThat(warnsWithin(2)).isTrue();
-		assertThat(this.router.watch().brokerQueue().warning().text()).contains("queued for 5 s", "[other]");
+		assertThat(problem(ProblemKind.BROKER_QUEUEING).show().text()).contains("queued for 5 s", "[other]");
 		runLanes();
 		this.loop.advance(Duration.ofSeconds(1));
-		assertThat(this.router.watch().brokerQueue().warning()).isNull();
+		assertThat(problem(ProblemKind.BROKER_QUEUEING)).isNull();
 	}
 
 	@Test
@@ -123,7 +124,7 @@ class BrokerQueueWatchTests extends RouterFixture {
 		for (int step = 0; step < Duration.ofSeconds(seconds).dividedBy(STEP); step++) {
 			traffic.accept(step);
 			this.loop.advance(STEP);
-			if (this.router.watch().brokerQueue().warning() != null) {
+			if (problem(ProblemKind.BROKER_QUEUEING) != null) {
 				return true;
 			}
 		}

@@ -14,6 +14,8 @@ import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.runtime.ApplicationThreads;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,11 +66,11 @@ class HandlerWatchTests extends RouterFixture {
 		this.loop.advance(STUCK_AFTER.minusSeconds(1));
 		assertThat(troubles()).as("it has waited, but its handler has just begun").isEmpty();
 		this.loop.advance(STUCK_AFTER.dividedBy(2));
-		assertThat(this.router.watch().troubles()).singleElement()
+		assertThat(healthProblems()).singleElement()
 			.satisfies((trouble) -> assertThat(trouble.text()).contains("'slow'", "'a/1'", "60 s",
 					"gobridge.mqtt.sessions.test.route.stuck-after", "runbooks.md#stuck-handler"));
 		assertThat(this.router.needsAttention()).as("the session does what it should").isFalse();
-		assertThat(this.router.watch().stack(this.router.watch().troubles().get(0))).as("the handler has returned")
+		assertThat(this.router.watch().stack(problem(ProblemKind.STUCK_HANDLER))).as("the handler has returned")
 			.isEmpty();
 		this.acknowledgments.get(0).acknowledge();
 		this.loop.advance(STUCK_AFTER.dividedBy(4));
@@ -83,7 +85,7 @@ class HandlerWatchTests extends RouterFixture {
 		open(1, false).accept(delivered("a", "x", 1), 1, NONE);
 		await().until(end::hasQueuedThreads);
 		this.loop.advance(STUCK_AFTER.multipliedBy(2));
-		Degradation problem = this.router.watch().troubles().get(0);
+		Problem problem = problem(ProblemKind.STUCK_HANDLER);
 		assertThat(this.router.watch().stack(problem))
 			.anyMatch((frame) -> frame.startsWith("java.util.concurrent.Semaphore.acquire("))
 			.anyMatch((frame) -> frame.contains("(HandlerWatchTests.java:"));
@@ -112,8 +114,8 @@ class HandlerWatchTests extends RouterFixture {
 	}
 
 	@ParameterizedTest
-	@EnumSource(names = { "LEASE_LAPSED", "INBOX_BLOCKED", "OUTAGE", "DEAD_LETTERS" })
-	void aFullWindowIsNoProblemOfItsOwnWhileItsCauseIsReported(Degradation.Reason cause) {
+	@EnumSource(names = { "LEASE_LAPSED", "INBOX_FULL", "OUTAGE", "DEAD_LETTERS" })
+	void aFullWindowIsNoProblemOfItsOwnWhileItsCauseIsReported(ProblemKind cause) {
 		fillWindow();
 		this.degradations.begin(cause, "", "it is down", "");
 		this.loop.advance(STUCK_AFTER.multipliedBy(2));
@@ -157,7 +159,7 @@ class HandlerWatchTests extends RouterFixture {
 	}
 
 	private List<Degradation.Reason> troubles() {
-		return this.router.watch().troubles().stream().map(Degradation::reason).toList();
+		return healthProblems().stream().map(Degradation::reason).toList();
 	}
 
 	private record Timed(String topic, Instant receivedAt) implements FirstDelivery {

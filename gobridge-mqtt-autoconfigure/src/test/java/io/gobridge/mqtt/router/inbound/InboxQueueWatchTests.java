@@ -11,6 +11,8 @@ import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.store.PowerLossDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +76,7 @@ class InboxQueueWatchTests extends RouterFixture {
 			.doesNotContain("inbox.enabled");
 		sync();
 		this.loop.advance(Duration.ofSeconds(1));
-		assertThat(this.router.watch().brokerQueue().warning()).isNull();
+		assertThat(problem(ProblemKind.BROKER_QUEUEING)).isNull();
 	}
 
 	@Test
@@ -133,11 +135,11 @@ class InboxQueueWatchTests extends RouterFixture {
 						UserProperties.empty(), List.of(), "test", this.clock.now()), ++this.packetId, NONE);
 			}
 			this.loop.advance(Duration.ofMillis(STEP_MILLIS));
-			if (this.router.watch().brokerQueue().warning() != null) {
+			if (problem(ProblemKind.BROKER_QUEUEING) != null) {
 				break;
 			}
 		}
-		return this.router.watch().brokerQueue().warning();
+		return this.degradations.list().warnings().stream().map(Problem::show).findFirst().orElse(null);
 	}
 
 	private void sync() {

@@ -30,7 +30,11 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
+import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
+import io.gobridge.mqtt.session.ReportedProblems;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.SteppedClock;
@@ -113,6 +117,15 @@ public abstract class RouterFixture {
 
 	public final TestRouter builder() {
 		return builder(8);
+	}
+
+	/** The problems that degrade health, but not the state. */
+	public List<Degradation> healthProblems() {
+		return ReportedProblems.ofHealth(this.degradations);
+	}
+
+	public @Nullable Problem problem(ProblemKind kind) {
+		return ReportedProblems.first(this.degradations, kind);
 	}
 
 	/** This class's constructor calls it too, before the fields of a subclass are set. */

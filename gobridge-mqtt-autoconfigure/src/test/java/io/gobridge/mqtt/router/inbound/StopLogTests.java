@@ -3,7 +3,7 @@ package io.gobridge.mqtt.router.inbound;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.router.inbox.InboxRouterFixture;
-import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -29,9 +29,9 @@ class StopLogTests extends InboxRouterFixture {
 	void warnsIfTheSessionWasDegraded(CapturedOutput log) {
 		deploy(paused("readings", "t"));
 		publish("t", "1");
-		this.degradations.begin(Reason.OUTAGE, "readings", "the database is down", "");
+		this.degradations.begin(ProblemKind.OUTAGE, "readings", "the database is down", "");
 		this.degradations.stopping(true);
-		this.degradations.end(Reason.OUTAGE, "readings");
+		this.degradations.end(ProblemKind.OUTAGE, "readings");
 		assertThat(lineOfStop(log)).contains("WARN", "was degraded");
 	}
 

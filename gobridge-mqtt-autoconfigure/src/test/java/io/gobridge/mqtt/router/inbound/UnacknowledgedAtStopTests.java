@@ -4,8 +4,8 @@ import java.util.List;
 
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.session.Degradation.Reason;
 import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +53,7 @@ class UnacknowledgedAtStopTests extends RouterFixture {
 		this.router = router(AckOrder.RECEIVED, 8);
 		InboundFlow.OfEpoch epoch = open(1, false);
 		if (degraded) {
-			this.degradations.begin(Reason.LEASE_LAPSED, "", "the database is down", "");
+			this.degradations.begin(ProblemKind.LEASE_LAPSED, "", "the database is down", "");
 		}
 		this.degradations.stopping(true);
 		this.router.closeIntake();

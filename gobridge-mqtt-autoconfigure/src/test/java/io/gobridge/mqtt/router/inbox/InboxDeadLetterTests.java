@@ -96,7 +96,7 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 		assertThat(this.handled).hasSize(BAD);
 		assertThat(reported(Reason.DEAD_LETTERS)).hasSize(1);
 		assertThat(output).contains("They wait in the inbox");
-		assertThat(this.router.watch().troubles()).isEmpty();
+		assertThat(healthProblems()).isEmpty();
 		assertThat(Objects.requireNonNull(this.router.inbox()).unrouted()).isEqualTo(BAD - 2);
 
 		this.capacity = Integer.MAX_VALUE;
@@ -245,7 +245,7 @@ class InboxDeadLetterTests extends InboxRouterFixture {
 		publish("a", "bad");
 		pass(Duration.ofSeconds(10));
 		assertThat(reported(Reason.DEAD_LETTERS)).hasSize(1);
-		assertThat(this.router.watch().troubles()).isEmpty();
+		assertThat(healthProblems()).isEmpty();
 	}
 
 	@Test

@@ -53,7 +53,7 @@ class InboxHangingJournalTests extends InboxRouterFixture {
 			hang.reached().get();
 			this.loop.advance(Duration.ofMinutes(1));
 			assertThat(reported(Reason.INBOX_BLOCKED)).containsExactly("stalled");
-			assertThat(this.router.watch().troubles()).isEmpty();
+			assertThat(healthProblems()).isEmpty();
 		}
 		finally {
 			this.inboxThread = this.loop;

@@ -99,7 +99,7 @@ class LimitedLanesTests extends LimitedLanesFixture {
 		hang();
 		pass(Duration.ofSeconds(30));
 		assertThat(this.handled).containsExactly("a:1");
-		assertThat(this.router.watch().troubles()).extracting(Degradation::subject).containsExactly("hanging");
+		assertThat(healthProblems()).extracting(Degradation::subject).containsExactly("hanging");
 		release();
 		assertThat(this.handled).containsExactly("a:1", "a:1");
 	}
@@ -149,7 +149,7 @@ class LimitedLanesTests extends LimitedLanesFixture {
 		startWithLimit(1, awaiting());
 		publish("a", "1");
 		pass(Duration.ofSeconds(15));
-		assertThat(this.router.watch().troubles()).extracting(Degradation::subject).containsExactly("a");
+		assertThat(healthProblems()).extracting(Degradation::subject).containsExactly("a");
 		this.router.interruptHandlers();
 		work();
 		assertThat(isIdle("a")).isTrue();

@@ -19,8 +19,9 @@ import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttBatch;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
-import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradation.Reason;
+import io.gobridge.mqtt.session.Problem;
+import io.gobridge.mqtt.session.ProblemKind;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,15 +208,15 @@ class SkipRunningTests extends SkipFixture {
 		publish("a", "bad");
 		awaitCalls("bad");
 		pass(Duration.ofSeconds(6));
-		assertThat(this.router.watch().troubles()).singleElement()
+		assertThat(healthProblems()).singleElement()
 			.satisfies((stuck) -> assertThat(stuck.text()).contains("(id 1)", "{\"message\": \"1\"}", "console",
 					" test/routes/r/skip of the mqtt endpoint"));
-		Degradation problem = this.router.watch().troubles().get(0);
+		Problem problem = problem(ProblemKind.STUCK_HANDLER);
 		until(() -> this.router.watch().stack(problem).toString().contains("SkipFixture.hang("));
 
 		assertThat(skip(1).causes().get(0).frames()).anyMatch((frame) -> frame.contains("SkipFixture.hang("));
 
-		assertThat(this.router.watch().troubles()).isEmpty();
+		assertThat(healthProblems()).isEmpty();
 		assertThat(this.router.watch().stack(problem)).isEmpty();
 	}
 

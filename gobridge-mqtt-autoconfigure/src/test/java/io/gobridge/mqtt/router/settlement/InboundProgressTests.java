@@ -86,11 +86,11 @@ class InboundProgressTests extends RouterFixture {
 		runLanes();
 		this.acknowledgments.get(0).reject("bad");
 		this.loop.advance(Duration.ofMinutes(2));
-		assertThat(this.router.watch().troubles()).singleElement()
+		assertThat(healthProblems()).singleElement()
 			.satisfies((trouble) -> assertThat(trouble.text()).contains("dead letter"));
 		store.complete(0);
 		this.loop.advance(Duration.ofMinutes(1));
-		assertThat(this.router.watch().troubles()).isEmpty();
+		assertThat(healthProblems()).isEmpty();
 	}
 
 	@Test
@@ -105,7 +105,7 @@ class InboundProgressTests extends RouterFixture {
 		pauseRoute(this.routes.get(0));
 		runLanes();
 		this.loop.advance(Duration.ofMinutes(2));
-		assertThat(this.router.watch().troubles()).singleElement()
+		assertThat(healthProblems()).singleElement()
 			.satisfies((trouble) -> assertThat(trouble.text()).contains("[paused]"));
 	}
 

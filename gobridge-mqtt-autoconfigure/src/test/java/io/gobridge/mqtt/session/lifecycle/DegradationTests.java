@@ -6,6 +6,7 @@ import java.time.Instant;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionDegradedEvent;
 import org.junit.jupiter.api.Test;
@@ -23,15 +24,15 @@ class DegradationTests {
 		assertThat(this.fixture.state()).isEqualTo(SessionState.ACTIVE);
 		Instant begun = this.fixture.clock.now();
 
-		this.degradations.begin(Degradation.Reason.DEAD_LETTERS, "", "the store is full", "Make room.");
+		this.degradations.begin(ProblemKind.DEAD_LETTERS, "", "the store is full", "Make room.");
 		this.fixture.clock.advance(Duration.ofMinutes(1));
-		this.degradations.begin(Degradation.Reason.DEAD_LETTERS, "", "the disk is full", "Make room.");
+		this.degradations.begin(ProblemKind.DEAD_LETTERS, "", "the disk is full", "Make room.");
 
 		assertThat(this.fixture.state()).isEqualTo(SessionState.DEGRADED);
 		assertThat(this.fixture.session.snapshot().degradations()).containsExactly(
 				new Degradation(Degradation.Reason.DEAD_LETTERS, "", "the disk is full", "Make room.", begun));
 
-		this.degradations.end(Degradation.Reason.DEAD_LETTERS, "");
+		this.degradations.end(ProblemKind.DEAD_LETTERS, "");
 
 		assertThat(this.fixture.state()).isEqualTo(SessionState.ACTIVE);
 		assertThat(this.fixture.session.snapshot().degradations()).isEmpty();
@@ -39,10 +40,10 @@ class DegradationTests {
 
 	@Test
 	void anotherTroubleKeepsItDegraded() {
-		this.degradations.begin(Degradation.Reason.REDELIVERY_REPEATS, "one", "it comes back", "");
-		this.degradations.begin(Degradation.Reason.REDELIVERY_REPEATS, "two", "it comes back", "");
+		this.degradations.begin(ProblemKind.REDELIVERY_REPEATS, "one", "it comes back", "");
+		this.degradations.begin(ProblemKind.REDELIVERY_REPEATS, "two", "it comes back", "");
 
-		this.degradations.end(Degradation.Reason.REDELIVERY_REPEATS, "one");
+		this.degradations.end(ProblemKind.REDELIVERY_REPEATS, "one");
 
 		assertThat(this.fixture.state()).isEqualTo(SessionState.DEGRADED);
 		assertThat(this.fixture.session.snapshot().degradations()).extracting(Degradation::subject)
@@ -51,7 +52,7 @@ class DegradationTests {
 
 	@Test
 	void aConnectionThatIsLostIsNotHiddenByIt() {
-		this.degradations.begin(Degradation.Reason.DEAD_LETTERS, "", "the store is full", "Make room.");
+		this.degradations.begin(ProblemKind.DEAD_LETTERS, "", "the store is full", "Make room.");
 
 		this.fixture.end(new Disconnection(Disconnection.Kind.LOST, -1, "gone", null));
 
@@ -63,10 +64,10 @@ class DegradationTests {
 	void eachBeginningAndEndIsOneEvent() {
 		this.fixture.events.clear();
 
-		this.degradations.begin(Degradation.Reason.DEAD_LETTERS, "", "the store is full", "Make room.");
-		this.degradations.begin(Degradation.Reason.DEAD_LETTERS, "", "the store is full", "Make room.");
-		this.degradations.end(Degradation.Reason.DEAD_LETTERS, "");
-		this.degradations.end(Degradation.Reason.DEAD_LETTERS, "");
+		this.degradations.begin(ProblemKind.DEAD_LETTERS, "", "the store is full", "Make room.");
+		this.degradations.begin(ProblemKind.DEAD_LETTERS, "", "the store is full", "Make room.");
+		this.degradations.end(ProblemKind.DEAD_LETTERS, "");
+		this.degradations.end(ProblemKind.DEAD_LETTERS, "");
 
 		assertThat(this.fixture.events).extracting((event) -> ((MqttSessionDegradedEvent) event).isOver())
 			.containsExactly(false, true);
