@@ -106,7 +106,7 @@ public final class Degradations {
 		this.list.begin(this, problem);
 	}
 
-	/** The same for a {@link Problem#Problem problem} without further parts. */
+	/** The same for a {@link Problem} that has no detail and no exception. */
 	public void begin(ProblemKind kind, String subject, String summary, String remedy) {
 		begin(new Problem(kind, subject, summary, remedy));
 	}

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * One occurrence of a {@link ProblemKind}. Its texts stay apart until it is shown, as in
- * "summary: detail. Remedy. Runbook". A check completes it before reporting it, and must
- * not change it afterwards. Internal.
+ * One occurrence of a {@link ProblemKind}. Its texts are separate fields, joined only for
+ * display: "summary: detail. Remedy. Runbook". A check completes it before reporting it,
+ * and must not change it afterwards. Internal.
  */
 public final class Problem {
 
@@ -84,13 +84,19 @@ public final class Problem {
 		return this;
 	}
 
-	/** Operators see only the first of the problems that have an equal fault. */
+	/**
+	 * Names what is broken, if that causes several problems. Operators see only the first
+	 * of those with an equal value.
+	 */
 	public Problem withFault(Object fault) {
 		this.fault = fault;
 		return this;
 	}
 
-	/** Sets the beginning of a problem that is polled, and not reported. */
+	/**
+	 * Sets when the problem began. Only a {@link ProblemList#poll polled} check has to
+	 * call this.
+	 */
 	public Problem since(Instant since) {
 		this.since = since;
 		return this;
@@ -108,7 +114,7 @@ public final class Problem {
 		return this.exceptionText;
 	}
 
-	/** Joins the texts into the released form of a problem. */
+	/** Joins the texts into the form that applications get. */
 	public Degradation show() {
 		return showWithDetail(this.detail);
 	}

@@ -118,11 +118,11 @@ public enum ProblemKind {
 	/**
 	 * Creates an entry.
 	 * @param runbook the runbook whose address ends the remedy. It is {@code null} only
-	 * for kinds whose text was released without one
+	 * for older kinds, whose texts must not change
 	 * @param disclosure what the customer of a provided session may read
-	 * @param causes the kinds that this one may only follow from. While such a cause
-	 * lasts, operators see the cause alone, since no other remedy would help. A cause
-	 * stands above its consequences, so there is no cycle
+	 * @param causes the kinds that can bring this one about. While such a cause lasts,
+	 * operators see the cause alone, since no other remedy would help. A cause is
+	 * declared before its consequences, so there is no cycle
 	 */
 	ProblemKind(Reason reason, @Nullable Runbook runbook, Effect effect, Disclosure disclosure, ProblemKind... causes) {
 		this.reason = reason;
@@ -136,12 +136,13 @@ public enum ProblemKind {
 		return this.reason;
 	}
 
-	/** What a problem degrades. Meters count all problems. */
+	/** What a problem degrades. The meter of degradations counts it in each case. */
 	enum Effect {
 
 		/**
-		 * The session's state and its health. The problem is also in the session's
-		 * snapshot, and its beginning and end are events.
+		 * The session's state and its health. Unless it is
+		 * {@link ProblemList#pollWhileDegraded polled}, the problem is also in the
+		 * session's snapshot, and its beginning and end are events.
 		 */
 		STATE,
 

@@ -208,8 +208,11 @@ class ArchitectureTests {
 		JavaClass catalogue = engine.get(ProblemKind.class);
 		assertThat(ProblemKind.values())
 			.allSatisfy((kind) -> assertThat(catalogue.getField(kind.name()).getAccessesToSelf())
-				.as("uses of %s outside the catalogue", kind)
-				.anyMatch((access) -> !access.getOriginOwner().equals(catalogue)));
+				.as("uses of %s in a class that reports problems", kind)
+				.flatMap((access) -> access.getOriginOwner().getCodeUnitAccessesFromSelf())
+				.anyMatch((call) -> call.getTarget()
+					.getFullName()
+					.matches(".*\\.(Degradations\\.begin|Problem\\.<init>)\\(.*")));
 	}
 
 	@Test

@@ -161,7 +161,7 @@ public final class LeftInboxWatch {
 		}
 		Problem problem = new Problem(ProblemKind.INBOX_WITHOUT_SESSION, inbox.location(), inbox.problem("session"),
 				remedy(session, home));
-		// The remedy for a removed session ends with a page of its own.
+		// The remedy for a removed session already links to the page on erasing it.
 		this.problems.begin((session != null && home) ? problem.withRunbook(null) : problem);
 		current.put(inbox.location(), this.problems);
 	}
