@@ -102,14 +102,17 @@ public final class Problem {
 		return this;
 	}
 
+	/** Returns its entry in the catalogue. */
 	public ProblemKind kind() {
 		return this.kind;
 	}
 
+	/** Returns which of several it concerns, such as a route, or an empty text. */
 	public String subject() {
 		return this.subject;
 	}
 
+	/** Returns the text of {@link #withExceptionText}. */
 	public @Nullable String exceptionText() {
 		return this.exceptionText;
 	}

@@ -15,93 +15,129 @@ import org.jspecify.annotations.Nullable;
  */
 public enum ProblemKind {
 
+	/** A replica cannot read or renew its lease. */
 	LEASE_LAPSED(Reason.LEASE_LAPSED, Runbook.LEASE_LAPSED, Effect.STATE, Disclosure.NOTHING),
 
 	// The inbox
 
+	/** The inbox, or its volume, has no room left. */
 	INBOX_FULL(Reason.INBOX_BLOCKED, Runbook.INBOX_FULL, Effect.STATE, Disclosure.NOT_STORED, LEASE_LAPSED),
 
+	/** The inbox's disk does not answer. */
 	INBOX_DISK_STALLED(Reason.INBOX_BLOCKED, Runbook.INBOX_FULL, Effect.STATE, Disclosure.NOT_STORED, LEASE_LAPSED),
 
+	/** The inbox's database does not answer. */
 	INBOX_DATABASE_STALLED(Reason.INBOX_BLOCKED, Runbook.LEASE_LAPSED, Effect.STATE, Disclosure.NOT_STORED,
 			LEASE_LAPSED),
 
+	/** The inbox's files cannot be read or written. */
 	INBOX_FAILING(Reason.INBOX_BLOCKED, Runbook.INBOX_FULL, Effect.STATE, Disclosure.NOT_STORED, LEASE_LAPSED),
 
+	/** The inbox's directory was deleted or moved while in use. */
 	INBOX_GONE(Reason.INBOX_BLOCKED, null, Effect.STATE, Disclosure.NOT_STORED, LEASE_LAPSED),
 
+	/** A replica has the lease, but cannot open the inbox. */
 	INBOX_NOT_OPEN(Reason.INBOX_BLOCKED, Runbook.LEASE_LAPSED, Effect.STATE, Disclosure.NOT_STORED, LEASE_LAPSED),
 
+	/** The inbox is nearly full. */
 	INBOX_FILLING(Reason.INBOX_FILLING, Runbook.INBOX_FULL, Effect.STATE, Disclosure.only("the inbox is nearly full"),
 			INBOX_FULL),
 
+	/** The inbox cannot take QoS 0 messages. */
 	INBOX_DROPPING(Reason.INBOX_DROPPING, Runbook.INBOX_DROPPING, Effect.STATE,
 			Disclosure.only("QoS 0 messages are dropped")),
 
+	/** Messages of the inbox were found damaged or missing. */
 	INBOX_DAMAGED(Reason.INBOX_DAMAGED, Runbook.INBOX_DAMAGED, Effect.STATE, Disclosure.NOTHING),
 
+	/** An inbox has messages, but no session reads it. */
 	INBOX_WITHOUT_SESSION(Reason.INBOX_STRANDED, Runbook.INBOX_STRANDED, Effect.STATE, Disclosure.NOTHING),
 
+	/** The session's inbox has messages that no route reads. */
 	BACKLOG_WITHOUT_ROUTE(Reason.INBOX_STRANDED, Runbook.INBOX_STRANDED, Effect.STATE, Disclosure.NOTHING),
 
 	// Receiving and handling
 
+	/** The broker's subscriptions differ from those that are wanted. Polled. */
 	SUBSCRIPTIONS(Reason.SUBSCRIPTIONS, null, Effect.STATE, Disclosure.ALL),
 
+	/** Messages of a wanted filter wait for a route. Polled. */
 	MESSAGES_WAIT(Reason.MESSAGES_WAIT, null, Effect.STATE, Disclosure.ALL),
 
+	/** A route waits for a dependency, or because most of its keys fail. */
 	OUTAGE(Reason.OUTAGE, Runbook.OUTAGE, Effect.STATE,
 			Disclosure.subjectAnd("messages wait, since the application cannot handle them now"), LEASE_LAPSED),
 
+	/** A route holds so many messages that all of its keys wait. */
 	HOLD_LIMIT(Reason.HOLD_LIMIT, Runbook.HELD_KEYS, Effect.STATE, Disclosure.ALL, OUTAGE),
 
+	/** A route's oldest message is older than its {@code max-lag}. */
 	ROUTE_LAG(Reason.ROUTE_LAG, Runbook.ROUTE_LAG, Effect.STATE, Disclosure.ALL),
 
+	/** Dead letters cannot be written. */
 	DEAD_LETTERS(Reason.DEAD_LETTERS, null, Effect.STATE,
 			Disclosure.only("dead letters cannot be written, so failed messages wait"), LEASE_LAPSED),
 
+	/** A message fails on one connection after another. */
 	REDELIVERY_REPEATS(Reason.REDELIVERY_REPEATS, null, Effect.STATE, Disclosure.ALL),
 
+	/** A handler still works on a message that was skipped. */
 	ABANDONED_CALL(Reason.ABANDONED_CALL, Runbook.STUCK_HANDLER, Effect.STATE, Disclosure.ALL),
 
+	/** A handler does not end, or does not acknowledge. */
 	STUCK_HANDLER(Reason.STUCK_HANDLER, Runbook.STUCK_HANDLER, Effect.HEALTH, Disclosure.NOTHING),
 
+	/** Unacknowledged messages keep the broker from sending more. */
 	WINDOW_FULL(Reason.WINDOW_FULL, Runbook.STUCK_HANDLER, Effect.HEALTH, Disclosure.NOTHING, LEASE_LAPSED, INBOX_FULL,
 			INBOX_DISK_STALLED, INBOX_DATABASE_STALLED, INBOX_FAILING, INBOX_GONE, INBOX_NOT_OPEN, MESSAGES_WAIT,
 			OUTAGE, DEAD_LETTERS, STUCK_HANDLER),
 
+	/** Messages that were left to the broker wait for a new connection. */
 	RECOVERY_PENDING(Reason.RECOVERY_PENDING, Runbook.STUCK_HANDLER, Effect.HEALTH, Disclosure.NOTHING),
 
+	/** Messages queue, so the broker may drop later ones. */
 	BROKER_QUEUEING(Reason.BROKER_QUEUEING, Runbook.BROKER_QUEUEING, Effect.NONE, Disclosure.NOTHING),
 
 	// Publishing
 
+	/** The outbox fails, or holds a message that the broker does not take. */
 	OUTBOX(Reason.OUTBOX, null, Effect.STATE, Disclosure.only("not all durable messages can be sent"), LEASE_LAPSED),
 
+	/** The broker does not answer a durable publish. */
 	PUBLISH_UNANSWERED(Reason.PUBLISH_STALLED, Runbook.OUTBOX_BACKLOG, Effect.STATE, Disclosure.ALL),
 
+	/** The broker refuses durable publishes for now. */
 	PUBLISH_OVER_QUOTA(Reason.PUBLISH_STALLED, Runbook.QUOTA, Effect.STATE, Disclosure.ALL),
 
+	/** The broker refuses the durable publishes of some topics. */
 	TOPICS_REFUSED(Reason.PUBLISH_STALLED, Runbook.OUTBOX_BACKLOG, Effect.STATE, Disclosure.ALL),
 
+	/** The second connection is down, or the broker refuses this instance. */
 	PUBLISH_CONNECTION(Reason.PUBLISH_CONNECTION, Runbook.PUBLISH_CONNECTION, Effect.STATE, Disclosure.ALLOWED_DETAIL),
 
 	// Leaders and standbys
 
+	/** A standby is set up for another broker than its leader. */
 	OTHER_BROKER(Reason.OTHER_BROKER, Runbook.OTHER_BROKER, Effect.STATE, Disclosure.NOTHING),
 
+	/** The lock of an exclusive session cannot be requested. */
 	LEADER_LOCK(Reason.LEADER_LOCK, null, Effect.STATE, Disclosure.NOTHING),
 
+	/** A standby could not take over its store directory or inbox. */
 	TAKEOVER_FAILED(Reason.TAKEOVER_FAILED, Runbook.TAKEOVER_FAILED, Effect.STATE, Disclosure.NOTHING),
 
+	/** The import of {@code store.import-from} is incomplete. */
 	IMPORT_PENDING(Reason.IMPORT_PENDING, null, Effect.STATE, Disclosure.NOTHING),
 
 	// Providers of routes and sessions
 
+	/** A provider fails or hangs. */
 	PROVIDER_FAILING(Reason.TOPOLOGY_PROVIDER, Runbook.PROVIDED_ROUTES, Effect.STATE, Disclosure.NOTHING),
 
+	/** A standby's providers have not answered yet. Polled. */
 	PROVIDER_AWAITED(Reason.TOPOLOGY_PROVIDER, Runbook.PROVIDED_ROUTES, Effect.HEALTH, Disclosure.NOTHING),
 
+	/** A provided route or session is refused. */
 	ENTRY_REFUSED(Reason.TOPOLOGY_ENTRY, Runbook.PROVIDED_ROUTES, Effect.STATE,
 			Disclosure.only("a change of the session's routes is refused"));
 
@@ -132,6 +168,7 @@ public enum ProblemKind {
 		this.causes = List.of(causes);
 	}
 
+	/** Returns the name of this kind for applications, meters and alerts. */
 	public Reason reason() {
 		return this.reason;
 	}
