@@ -406,7 +406,10 @@
 						<configuration>
 							<target>
 								<concat taskname="skipped" encoding="UTF-8">
-									<fileset dir="${project.build.directory}/surefire-reports" includes="TEST-*.xml" erroronmissingdir="false" />
+									<fileset dir="${project.build.directory}/surefire-reports" includes="TEST-*.xml" erroronmissingdir="false">
+										<!-- Leaves out the reports of earlier builds. -->
+										<date datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX" when="after" />
+									</fileset>
 									<filterchain>
 										<containsregex pattern="^ *&lt;skipped (?:message=&quot;|.*?Exception: )([^&quot;]*).*" replace="\1" />
 										<sortfilter />
