@@ -158,7 +158,7 @@ final class Event implements AutoCloseable {
 		awaitTraffic(this.service.plain, this.service.deduplicated);
 		ReadingTable plain = this.service.plain;
 		ReadingTable deduplicated = this.service.deduplicated;
-		List<String> letters = this.service.deadLetters().stream().skip(this.earlierLetters).toList();
+		List<String> letters = this.service.awaitDeadLetters(this.earlierLetters, expectedLetters);
 		String result = String.format(Locale.ROOT,
 				"%s: sent=%d; plain: %s; deduplicateBy: %s; dead letters=%d takeovers=%d longest pause=%.1f s",
 				this.name, end - this.first, describe(plain, end), describe(deduplicated, end), letters.size(),

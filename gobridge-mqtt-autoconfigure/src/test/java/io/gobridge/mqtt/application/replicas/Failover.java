@@ -236,7 +236,7 @@ final class Failover implements AutoCloseable {
 		// Waits for further readings. Any late or duplicate reading would arrive before
 		// them.
 		this.event.awaitTraffic(plain, deduplicated);
-		List<String> letters = this.service.deadLetters().stream().skip(this.earlierLetters).toList();
+		List<String> letters = this.service.awaitDeadLetters(this.earlierLetters, List.of(deadLetters));
 		String result = "%s: sent=%d, of them later=%d; plain: %s; deduplicateBy: %s".formatted(this.name,
 				end - this.first, end - this.later, describe(plain, end), describe(deduplicated, end));
 		System.out.println("replicas: " + result);

@@ -256,6 +256,16 @@ final class Metering implements AutoCloseable {
 				"select concat(route, ' ', error_code) from GOBRIDGE_DEAD_LETTER order by failed_at", String.class);
 	}
 
+	/**
+	 * Returns the dead letters that follow the earlier ones, once they include those that
+	 * are expected. A dead letter passes through the inbox, so later messages can be
+	 * handled before it is in its table.
+	 */
+	List<String> awaitDeadLetters(int earlier, List<String> expected) {
+		return await("the dead letters " + expected + ", logs in " + this.logs)
+			.until(() -> deadLetters().stream().skip(earlier).toList(), (letters) -> letters.containsAll(expected));
+	}
+
 	private JdbcTemplate storeJdbc() {
 		return (this.store != null) ? new JdbcTemplate(this.store.dataSource()) : this.deduplicated.jdbc();
 	}
