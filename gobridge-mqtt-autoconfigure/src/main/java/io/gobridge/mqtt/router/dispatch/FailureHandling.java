@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.route.MqttFailureDecision;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,10 +53,9 @@ public interface FailureHandling extends Recovery {
 	 * Decides what becomes of a message that was stored for a later retry and has failed
 	 * again. The decision is made on a thread that may block.
 	 * @param message the message before this attempt
-	 * @param then gets the decision: {@link MqttFailureDecision#DEFAULT} if the message
-	 * waits out an outage, {@code null} if the session stops
+	 * @param then gets the verdict
 	 */
-	void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then);
+	void decideLater(DeadLetter message, Throwable failure, Consumer<FailureVerdict> then);
 
 	/**
 	 * Reports that a QoS 0 message was dropped because the queue in front of its handler

@@ -76,15 +76,15 @@ final class Blame {
 	 * Notes a failure, and decides whether the message is exempt from waiting for an
 	 * inferred outage.
 	 */
-	Verdict judge(String key, FailureHistory message, Instant arrival, boolean ownFault) {
+	Exemption exempt(String key, FailureHistory message, Instant arrival) {
 		boolean shortRun = this.runs.of(key).length() < this.runLimit;
 		// In a short run, the time that a message was queued is deducted from its retry
 		// delays. A long run may be an outage of this one topic, and then only the full
 		// delays limit how fast its messages are given up.
-		this.runs.failed(key, message, arrival, this.clock.now(), ownFault || shortRun);
+		this.runs.failed(key, message, arrival, this.clock.now(), message.ownFault || shortRun);
 		FailureCause cause = message.cause;
 		if (cause == null) {
-			return Verdict.NONE;
+			return Exemption.NONE;
 		}
 		List<Entry> known = entries().filter((one) -> one.cause.matches(cause)).toList();
 		known.forEach((one) -> one.lastSeen = this.clock.now());
@@ -94,14 +94,14 @@ final class Blame {
 		if (this.requests.keySet()
 			.stream()
 			.anyMatch((one) -> one.matches(cause) && !arrived.isAfter(this.requests.get(one)))) {
-			return Verdict.GIVEN_UP;
+			return Exemption.GIVEN_UP;
 		}
 		// A test never gives up the last message of a key, since no success could follow
 		// it.
 		if (tests(key) && this.budget > 0 && this.left > 1) {
-			return Verdict.TESTED;
+			return Exemption.TESTED;
 		}
-		return (!known.isEmpty() && shortRun) ? Verdict.BLAMED : Verdict.NONE;
+		return (!known.isEmpty() && shortRun) ? Exemption.BLAMED : Exemption.NONE;
 	}
 
 	boolean tests(String key) {
@@ -139,9 +139,9 @@ final class Blame {
 		return chosen;
 	}
 
-	void givenUp(String key, FailureHistory message, boolean ownFault) {
-		this.runs.givenUp(key, message, this.clock.now(), ownFault || message.verdict == Verdict.GIVEN_UP);
-		this.budget -= (message.verdict == Verdict.TESTED) ? 1 : 0;
+	void givenUp(String key, FailureHistory message) {
+		this.runs.givenUp(key, message, this.clock.now(), message.ownFault || message.exemption == Exemption.GIVEN_UP);
+		this.budget -= (message.exemption == Exemption.TESTED) ? 1 : 0;
 		this.left -= tests(key) ? 1 : 0;
 	}
 
@@ -217,7 +217,7 @@ final class Blame {
 	}
 
 	/** Why a message does not wait for an inferred outage. */
-	enum Verdict {
+	enum Exemption {
 
 		NONE, TESTED, BLAMED, GIVEN_UP
 

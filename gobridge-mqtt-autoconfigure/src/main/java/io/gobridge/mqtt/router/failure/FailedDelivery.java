@@ -2,16 +2,22 @@ package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.CallScope;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
 import io.gobridge.mqtt.router.failure.LaneGate.Outcome;
+import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.router.settlement.Settlement;
-import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.router.support.FailureCause;
+import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +64,12 @@ final class FailedDelivery {
 
 	private boolean held;
 
+	/**
+	 * Whether the failed call held up the messages queued behind it. A future that fails
+	 * after the handler has returned does not.
+	 */
+	private boolean blockedLane;
+
 	/** The outcome of the attempts since this delivery was last begun or resumed. */
 	private Outcome outcome = Outcome.ENDED;
 
@@ -95,7 +107,7 @@ final class FailedDelivery {
 		// A failed future may be held behind other failed futures, which must not use up
 		// its outage timeout.
 		this.awaitsTurn = !onLane && this.history.attempts == 0;
-		this.history.tookLane = onLane;
+		this.blockedLane = onLane;
 		proceed(false, (outcome) -> {
 			if (outcome == Outcome.WAITS) {
 				this.scheduler.holdInLane(this.delivery.lane(), this, onLane);
@@ -135,35 +147,84 @@ final class FailedDelivery {
 			return;
 		}
 		if (this.wait != null) {
-			follow(MqttFailureDecision.DEFAULT, hasTurn);
+			awaitOutage(hasTurn);
 		}
 		else if (this.delivery.isSettled()) {
 			failedAfterSettling();
 		}
-		else if (this.policy.stoppedInProbe) {
-			// The stop's interrupt may have caused the failure, so it does not count
-			// against the message.
-			this.policy.abandon(this.delivery, this.failure);
-		}
 		else {
 			// On its first turn, a failed future is treated as waiting for an outage, and
 			// so gets a probe: the outage may have ended while it was queued.
-			follow(decision(hasTurn), hasTurn);
+			decide(this.policy.stoppedInProbe, hasTurn);
 		}
 	}
 
-	/** Calls the handler again, unless the message has to wait or to end. */
-	private void follow(MqttFailureDecision decision, boolean hasTurn) {
-		this.delivery.waits();
-		if (decision != MqttFailureDecision.DEFAULT) {
-			retryOrEnd(decision);
+	/**
+	 * Gets the verdict on the last attempt, and carries it out.
+	 * @param stoppedInProbe whether a stop began during a probe, which it may interrupt
+	 */
+	private void decide(boolean stoppedInProbe, boolean hasTurn) {
+		boolean inOutage = !stoppedInProbe && (hasTurn || outage().excuses(this.failure));
+		this.policy.life.clearInterrupt();
+		FailureVerdict verdict = this.delivery.context()
+			.call(() -> this.policy.judge(
+					(stoppedInProbe || this.policy.life.isStopped()) ? FailedAttempt.INTERRUPTED : examine(inOutage),
+					this.history, this.blockedLane ? this.delivery.lane() : null));
+		this.policy.noteFailure(this.delivery, verdict);
+		if (verdict instanceof FailureVerdict.AwaitOutage) {
+			awaitOutage(hasTurn);
 			return;
 		}
+		if (verdict instanceof FailureVerdict.Leave && stoppedInProbe) {
+			this.policy.abandon(this.delivery, this.failure);
+			return;
+		}
+		this.delivery.waits();
+		this.scheduler.endWait(outage());
+		if (verdict instanceof FailureVerdict.Retry retry) {
+			awaitRetry(retry);
+		}
+		else if (verdict instanceof FailureVerdict.GiveUp last) {
+			this.policy.end(this.delivery, this.failure, last.end());
+		}
+		else {
+			this.policy.leaveUnfinished(this.delivery);
+		}
+	}
+
+	private FailedAttempt examine(boolean inOutage) {
+		Outages.Wait outage = outage();
+		MqttDelivery message = this.delivery.delivery();
+		MqttFailureDecision requested = this.policy.examiner.askFailureHandler(message, this.failure, this.attempt);
+		Set<Fact> facts = this.policy.examiner.factsOf(this.failure, requested, inOutage);
+		if (requested == MqttFailureDecision.DEFAULT) {
+			AbandonableCall call = this.delivery.call();
+			Fact.MAY_INFER_OUTAGE.addTo(facts, !inOutage && outage.mayInfer(this.failure));
+			Fact.TIMED_OUT.addTo(facts, outage.isPastTimeout());
+			Fact.STOPPING.addTo(facts, this.policy.life.isStopping());
+			Fact.FLOOD.addTo(facts,
+					facts.contains(Fact.RETRYABLE) && !inOutage && this.policy.isFlood(this.delivery, this.failure));
+			Fact.LONG_CALL.addTo(facts,
+					call != null && call.since().plus(SlowBranchTracker.BUDGET).isBefore(this.scheduler.clock.now()));
+		}
+		FailedAttempt.Key key = null;
+		if (this.scheduler.isolates(this.delivery)) {
+			Route route = this.delivery.route();
+			boolean mayBeOutage = facts.contains(Fact.MAY_INFER_OUTAGE) && !facts.contains(Fact.OWN_FAULT);
+			key = new FailedAttempt.Key(route.orderKey(message.topic()), route.laneIndex(message.topic()),
+					message.receivedAt(), mayBeOutage ? FailureCause.of(this.failure) : null);
+		}
+		return new FailedAttempt(this.attempt, this.delivery.probes(), facts, requested, key);
+	}
+
+	/** Calls the handler as a probe, unless the message has to wait or to end. */
+	private void awaitOutage(boolean hasTurn) {
+		this.delivery.waits();
 		Outcome instead = insteadOfProbe(hasTurn);
 		if (instead != null) {
 			this.outcome = instead;
 		}
-		else if (!Worker.postponesForTurn(() -> step(() -> follow(decision, hasTurn)))) {
+		else if (!Worker.postponesForTurn(() -> step(() -> awaitOutage(hasTurn)))) {
 			this.delivery.beginProbe();
 			this.delivery.callAgain(new ProbeInterrupt(this.policy.life, this.delivery::endProbe),
 					(none, failure) -> called(true, failure));
@@ -182,14 +243,9 @@ final class FailedDelivery {
 		}
 		this.failure = (thrown != null) ? thrown
 				: new CancellationException("The session stopped before the handler completed");
-		if (probed && this.policy.life.isStopping()) {
-			// The stop's interrupt may have caused the failure, so it does not count
-			// against the message.
-			this.policy.abandon(this.delivery, this.failure);
-			return;
-		}
+		boolean stoppedInProbe = probed && this.policy.life.isStopping();
 		this.attempt++;
-		step(() -> follow(decision(false), false));
+		step(() -> decide(stoppedInProbe, false));
 	}
 
 	private void conclude(Outcome outcome) {
@@ -212,67 +268,24 @@ final class FailedDelivery {
 		}
 	}
 
-	private MqttFailureDecision decision(boolean excused) {
-		Outages.Wait outage = outage();
-		this.history.attempts = this.attempt;
-		return this.policy.decide(this.delivery, this.failure, this.attempt, counted(),
-				excused || outage.excuses(this.failure), this::review);
-	}
-
-	private MqttFailureDecision review(MqttFailureDecision bySettings) {
-		boolean floods = bySettings == MqttFailureDecision.RETRY && this.policy.isFlood(this.delivery, this.failure);
-		MqttFailureDecision proposed = floods ? this.policy.decisions.end() : bySettings;
-		// A lock conflict is retried beyond the last retry, since contention now and then
-		// uses up any number of retries.
-		boolean outlasts = proposed != MqttFailureDecision.DEFAULT && outage().outlasts(this.failure)
-				&& this.policy.decisions.retries(this.failure);
-		if (!this.scheduler.isolates(this.delivery)) {
-			return outlasts ? MqttFailureDecision.RETRY : proposed;
-		}
-		MqttFailureDecision decision = this.scheduler.review(this.delivery, this.history, this.failure, proposed,
-				outage().mayInfer(this.failure), outlasts);
-		if (this.history.inferred) {
-			// The message gets back the retries that it used before the outage was
-			// inferred.
-			this.history.uncounted += counted() - 1;
-
-			this.history.timeoutStart = null;
-		}
-		return decision;
-	}
-
-	private int counted() {
-		return this.attempt - this.delivery.probes() - this.history.uncounted;
-	}
-
 	private Outages.Wait outage() {
 		if (this.wait == null) {
 			this.wait = this.policy.outages.failed(this.delivery, this.history);
 			if (this.awaitsTurn) {
-				this.history.timeoutStart = null;
+				this.history.restartTimeout();
 			}
 		}
 		return this.wait;
 	}
 
-	/**
-	 * Ends the message, holds its key, or waits out the retry delay, as the decision
-	 * requires.
-	 */
-	private void retryOrEnd(MqttFailureDecision decision) {
-		this.scheduler.endWait(outage());
-		if (decision != MqttFailureDecision.RETRY) {
-			this.policy.end(this.delivery, this.failure, decision);
-			return;
-		}
-		RouterSettings.Retry retry = this.policy.decisions.retry();
-		int counted = counted();
-		Duration delay = retry.delayAfter(counted);
-		if (counted == 1) {
+	/** Holds the message's key for the delay, or waits it out in the lane. */
+	private void awaitRetry(FailureVerdict.Retry verdict) {
+		Duration delay = verdict.delay();
+		if (this.history.counted(this.delivery.probes()) == 1) {
 			this.policy.log.log(Level.WARN, this.delivery, HandlingFailure.of(this.failure),
 					"is retried in " + delay.toMillis() + " ms", "were retried");
 		}
-		this.held = this.scheduler.holdForRetry(this.delivery, this.history, this.failure, delay);
+		this.held = this.scheduler.holdForRetry(this.delivery, this.history, this.failure, verdict.remaining());
 		if (!this.held) {
 			// The wait ends at once if the session is stopping.
 			this.delivery.waitInLane(isForNextVersion() ? Duration.ZERO : delay, this.delivery.withdrawal(),
@@ -337,7 +350,7 @@ final class FailedDelivery {
 			return this.delivery.begins() ? null : Outcome.ENDED;
 		}
 		boolean first = this.history.outageFailures == 1;
-		this.held = this.scheduler.holdForOutage(this.delivery, this.history, this.failure, outage());
+		this.held = this.scheduler.holdForOutage(this.delivery, this.history, this.failure, outage(), this.blockedLane);
 		if (this.held ? first : this.scheduler.reportWait(outage(), this.failure)) {
 			this.policy.log.waitsForOutage(this.delivery, HandlingFailure.of(this.failure));
 		}

@@ -107,7 +107,7 @@ final class FailureEvidence {
 		}
 		// Only a message's first failure counts, since the retries of bad messages fall
 		// due together.
-		if (first && message.verdict == Blame.Verdict.NONE && this.failedInARow.size() < UNDELAYED_KEYS) {
+		if (first && message.exemption == Blame.Exemption.NONE && this.failedInARow.size() < UNDELAYED_KEYS) {
 			this.failedInARow.add(KeyLog.id(key));
 		}
 	}

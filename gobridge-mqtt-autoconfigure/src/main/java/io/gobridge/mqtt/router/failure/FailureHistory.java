@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The record of one message's failures. It stays in memory while the message is
  * <i>held</i>, which means waiting on disk, so it refers to neither the message nor an
  * exception. Attempts run one after the other, and each sees the changes of the previous
- * attempt.
+ * attempt. It changes while {@link FailureRules} judges an attempt, and otherwise only
+ * through its own methods.
  * <p>
  * An outage is either <i>recognized</i> by its exception, or <i>inferred</i> because most
  * order keys of the route fail. An order key is normally the topic. To <i>test</i> an
@@ -32,7 +33,7 @@ final class FailureHistory {
 	/**
 	 * When the timeout of an outage began, or {@code null} if the next failure starts it.
 	 */
-	@Nullable Long timeoutStart;
+	private @Nullable Long timeoutStart;
 
 	/** The sequence number that {@link FailureEvidence} gave the first failure, or 0. */
 	long firstFailure;
@@ -63,12 +64,6 @@ final class FailureHistory {
 	 */
 	Duration overlap = Duration.ZERO;
 
-	/**
-	 * Whether the last handler call held up the messages queued behind it until it
-	 * failed. A future that fails after the handler has returned does not.
-	 */
-	boolean tookLane;
-
 	/** Whether most keys were failing at the last failure, which suggests an outage. */
 	boolean suspectsOutage;
 
@@ -84,7 +79,7 @@ final class FailureHistory {
 	 */
 	boolean ownFault;
 
-	Blame.Verdict verdict = Blame.Verdict.NONE;
+	Blame.Exemption exemption = Blame.Exemption.NONE;
 
 	/**
 	 * Whether the message would have waited for an inferred outage, had its cause not
@@ -93,11 +88,36 @@ final class FailureHistory {
 	boolean spared;
 
 	/**
+	 * How many attempts count against the route's retries.
+	 * @param probes see {@link RoutedDelivery#probes}
+	 */
+	int counted(int probes) {
+		return this.attempts - probes - this.uncounted;
+	}
+
+	/** Notes that the next attempt probes an outage, and so uses up no retry. */
+	void expectProbe() {
+		this.uncounted++;
+	}
+
+	/** Starts the timeout of an outage unless it runs, and returns when it began. */
+	long startTimeout(long now) {
+		long start = (this.timeoutStart != null) ? this.timeoutStart : now;
+		this.timeoutStart = start;
+		return start;
+	}
+
+	/** Lets the next failure start the timeout again. */
+	void restartTimeout() {
+		this.timeoutStart = null;
+	}
+
+	/**
 	 * Whether the message would have waited for an inferred outage, but for a test, a
 	 * blamed cause or an operator.
 	 */
 	boolean wouldHaveWaited() {
-		return this.spared || this.verdict == Blame.Verdict.TESTED || this.verdict == Blame.Verdict.GIVEN_UP;
+		return this.spared || this.exemption == Blame.Exemption.TESTED || this.exemption == Blame.Exemption.GIVEN_UP;
 	}
 
 	/**

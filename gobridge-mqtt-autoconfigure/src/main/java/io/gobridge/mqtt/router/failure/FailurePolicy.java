@@ -5,7 +5,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
@@ -15,9 +14,11 @@ import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.CallScope;
 import io.gobridge.mqtt.router.dispatch.FailureHandling;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.dispatch.KeyWaits;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.HandlerLife;
+import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.topic.TopicNames;
@@ -39,7 +40,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	private final Route route;
 
-	final FailureDecisions decisions;
+	final FailureExaminer examiner;
 
 	final Outages outages;
 
@@ -67,11 +68,11 @@ public final class FailurePolicy implements FailureHandling {
 	 * Creates the policy of one route.
 	 * @param retryLater runs the retries of a handler that failed after it had returned
 	 */
-	public FailurePolicy(Route route, FailureDecisions decisions, Outages outages, RouteScheduler scheduler,
+	public FailurePolicy(Route route, FailureExaminer examiner, Outages outages, RouteScheduler scheduler,
 			DeliveryRecoverer recoverer, Executor retryLater, HandlerLife life, FailureLog log) {
 		this.scheduler = scheduler;
 		this.route = route;
-		this.decisions = decisions;
+		this.examiner = examiner;
 		this.recoverer = recoverer;
 		this.hourlyLimit = recoverer.newHourlyLimit();
 		this.retryLater = retryLater;
@@ -91,7 +92,7 @@ public final class FailurePolicy implements FailureHandling {
 
 	@Override
 	public boolean mayPass(Throwable failure) {
-		return this.decisions.retries(failure) || this.outages.isOutage(failure);
+		return this.examiner.retries(failure) || this.outages.isOutage(failure);
 	}
 
 	@Override
@@ -99,13 +100,16 @@ public final class FailurePolicy implements FailureHandling {
 		return (failure == null || !blamesDependency(failure)) && this.hourlyLimit.drops(message, code, failure);
 	}
 
-	/**
-	 * Whether a message gets no retries, since it would be dropped after them. Otherwise
-	 * each success within a flood would bring them back, and the flood would fill the
-	 * inbox.
-	 */
+	/** Whether the hourly limit would drop a message after its retries. */
 	boolean isFlood(RoutedDelivery delivery, Throwable failure) {
 		return this.hourlyLimit.isFlood(delivery.delivery(), failure) && !blamesDependency(failure);
+	}
+
+	/** Tells the hourly limit of a failed attempt, unless the message was a duplicate. */
+	void noteFailure(RoutedDelivery delivery, FailureVerdict verdict) {
+		if (!(verdict instanceof FailureVerdict.GiveUp last && last.end() == MqttFailureDecision.DUPLICATE)) {
+			this.hourlyLimit.failed(delivery.delivery());
+		}
 	}
 
 	/** Such a failure is not the device's, and the outage's timeout may have ended it. */
@@ -173,16 +177,13 @@ public final class FailurePolicy implements FailureHandling {
 		return this.scheduler;
 	}
 
-	/** Nobody is asked about a failure that our own interrupt has caused. */
-	MqttFailureDecision decide(RoutedDelivery delivery, Throwable failure, int attempt, int counted, boolean excused,
-			UnaryOperator<MqttFailureDecision> review) {
-		this.life.clearInterrupt();
-		MqttFailureDecision decision = this.life.isStopped() ? MqttFailureDecision.DEAD_LETTER : delivery.context()
-			.call(() -> this.decisions.decide(delivery.delivery(), failure, attempt, counted, excused, review));
-		if (decision != MqttFailureDecision.DUPLICATE) {
-			this.hourlyLimit.failed(delivery.delivery());
+	/** See {@link RouteScheduler#judge}. */
+	FailureVerdict judge(FailedAttempt attempt, FailureHistory history, @Nullable Lane blocked) {
+		FailureVerdict verdict = this.scheduler.judge(attempt, history, blocked);
+		if (attempt.requested() == MqttFailureDecision.RETRY && verdict instanceof FailureVerdict.GiveUp last) {
+			this.log.retriesUsedUp(this.route, this.examiner.retry().maxRetries(), last.end());
 		}
-		return decision;
+		return verdict;
 	}
 
 	@Override
@@ -214,7 +215,7 @@ public final class FailurePolicy implements FailureHandling {
 	@Override
 	public void leave(RoutedDelivery delivery, Throwable failure) {
 		if (delivery.isAtMostOnce() && !this.life.isStopped()) {
-			end(delivery, failure, this.decisions.end());
+			end(delivery, failure, this.examiner.end());
 		}
 		else {
 			leave(delivery, failure, "the session stops");
@@ -237,21 +238,23 @@ public final class FailurePolicy implements FailureHandling {
 
 	/** Applies the decision that ends a message, unless the stop has run out of time. */
 	void end(RoutedDelivery delivery, Throwable failure, MqttFailureDecision decision) {
-		if (!delivery.takeSettlement()) {
-			return;
-		}
 		if (this.life.isStopped()) {
-			// It was our interrupt that the handler ran into: the source keeps the
-			// message.
+			leaveUnfinished(delivery);
+		}
+		else if (delivery.takeSettlement()) {
+			recover(delivery, HandlingFailure.of(failure), decision);
+		}
+	}
+
+	/** Leaves a message to its source, since the stop has interrupted its handler. */
+	void leaveUnfinished(RoutedDelivery delivery) {
+		if (delivery.takeSettlement()) {
 			delivery.context()
 				.run(() -> logger.warn(
 						"Route '{}': the handler of the message on {} did not end before the session "
 								+ "stopped. The message is {}",
 						this.route.id(), TopicNames.printable(delivery.delivery().topic()), fate(delivery)));
 			delivery.leaveAndTell();
-		}
-		else {
-			recover(delivery, HandlingFailure.of(failure), decision);
 		}
 	}
 
@@ -285,16 +288,23 @@ public final class FailurePolicy implements FailureHandling {
 	}
 
 	@Override
-	public void decideLater(DeadLetter message, Throwable failure, Consumer<@Nullable MqttFailureDecision> then) {
-		int attempt = message.metadata().attempts() + 1;
+	public void decideLater(DeadLetter message, Throwable failure, Consumer<FailureVerdict> then) {
 		try {
-			this.retryLater
-				.execute(() -> then.accept(this.life.isStopped() ? null : this.decisions.decide(message.delivery(),
-						failure, attempt, attempt, this.outages.excuses(message, failure), UnaryOperator.identity())));
+			this.retryLater.execute(() -> then.accept(judge(examine(message, failure), new FailureHistory(), null)));
 		}
 		catch (RejectedExecutionException ex) {
-			then.accept(null);
+			then.accept(new FailureVerdict.Leave());
 		}
+	}
+
+	private FailedAttempt examine(DeadLetter stored, Throwable failure) {
+		if (this.life.isStopped()) {
+			return FailedAttempt.INTERRUPTED;
+		}
+		int attempt = stored.metadata().attempts() + 1;
+		boolean inOutage = this.outages.excuses(stored, failure);
+		MqttFailureDecision requested = this.examiner.askFailureHandler(stored.delivery(), failure, attempt);
+		return new FailedAttempt(attempt, 0, this.examiner.factsOf(failure, requested, inOutage), requested, null);
 	}
 
 	@Override

@@ -49,7 +49,7 @@ final class FailureRuns {
 		Instant start = (message.ahead != null) ? message.ahead.start : message.firstFailed;
 		Run last = of(key);
 		List<FailureCause> tested = new ArrayList<>(last.tested);
-		if (message.verdict == Blame.Verdict.TESTED) {
+		if (message.exemption == Blame.Exemption.TESTED) {
 			tested.add(message.cause);
 		}
 		// The run must not start in the future, although the wall clock may have been set

@@ -19,15 +19,12 @@ import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.settlement.Fingerprint;
-import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.ClockSteps;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
-import io.gobridge.mqtt.transaction.ReadOnlyConnections;
-import io.gobridge.mqtt.transaction.TransactionRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,8 +73,6 @@ public final class Outages {
 
 	private final SessionClock clock;
 
-	private final OutageReports reports;
-
 	private final FailureLog log;
 
 	/**
@@ -89,17 +84,10 @@ public final class Outages {
 	private final ClockSteps ages;
 
 	/**
-	 * Advice for the outage report, set once a slow failed call has delayed a healthy
-	 * key.
-	 */
-	private volatile String delayRemedy = "";
-
-	/**
 	 * Reads the outage settings of one route.
 	 * @param end the decision that follows the route's last retry
 	 */
-	public Outages(RouterContext context, Route route, MqttFailureDecision end, HandlerLife life, FailureLog log,
-			OutageReports reports) {
+	public Outages(RouterContext context, Route route, MqttFailureDecision end, HandlerLife life, FailureLog log) {
 		this.route = route;
 		this.settings = context.settings();
 		OnOutage declared = route.definition().onOutage();
@@ -110,7 +98,6 @@ public final class Outages {
 		this.failures = new OutageFailures(this.settings.outages().exceptions(), this.settings.outages().http());
 		this.life = life;
 		this.clock = context.clock();
-		this.reports = reports;
 		this.log = log;
 		this.ages = new ClockSteps(this.clock);
 	}
@@ -124,7 +111,7 @@ public final class Outages {
 	 * Whether the route gets messages from the inbox. An inbox that was switched off
 	 * still feeds the routes that have a backlog.
 	 */
-	private boolean readsInbox() {
+	boolean readsInbox() {
 		return this.settings.inbox().enabled() || this.route.hasBacklog();
 	}
 
@@ -173,8 +160,7 @@ public final class Outages {
 
 	/** Starts the timeout of a message, or continues that of its earlier delivery. */
 	Wait failed(RoutedDelivery delivery, FailureHistory history) {
-		long since = (history.timeoutStart != null) ? history.timeoutStart : this.clock.nanoTime();
-		history.timeoutStart = since;
+		long since = history.startTimeout(this.clock.nanoTime());
 		MqttDelivery message = delivery.delivery();
 		boolean comesAgain = this.waitsWithoutInbox && !delivery.isAtMostOnce() && !readsInbox();
 		return new Wait(message, comesAgain ? Fingerprint.of(message) : null, delivery.isAtMostOnce(), since);
@@ -198,42 +184,6 @@ public final class Outages {
 				.min(Map.Entry.comparingByValue())
 				.ifPresent((oldest) -> this.firstFailures.remove(oldest.getKey()));
 		}
-	}
-
-	/**
-	 * Returns an action that reports the session as degraded. The exception is read now,
-	 * so that its methods are not called under a lock.
-	 */
-	Runnable prepareReport(Throwable failure, boolean inInbox, @Nullable FailureCause inferred) {
-		String exception = OutageFailures.describeWithoutText(failure);
-		String line = (inferred != null && inferred.line() != null) ? " at " + inferred.line() : "";
-		String reason = "route '" + this.route.id() + "' waits" + ((inferred != null)
-				? ", since most of its keys fail" + line : " for a dependency that is unavailable");
-		String remedy = ((inferred != null) ? "Fix it, roll back, or give these messages up. They wait "
-				: "Restore the dependency; the route resumes by itself. Its messages wait ")
-				+ (inInbox ? "in the inbox." : "at the broker, up to its queue limit.")
-				+ (DatabaseFailures.isReadOnly(failure) ? " " + ReadOnlyConnections.REMEDY : "")
-				+ ((deduplicates() && TransactionRefusals.contains(failure)) ? " " + TransactionRefusals.REMEDY : "");
-		String text = OutageFailures.text(failure);
-		// An inferred outage needs its own report, from which an operator can give it up.
-		boolean mayShare = inferred == null && this.route.registration().isDynamic();
-		return () -> this.reports.begin(this.route.id(), mayShare,
-				new OutageReports.Report(reason, exception, remedy + this.delayRemedy, text));
-	}
-
-	/**
-	 * Adds advice to the outage report, after a failed call of this length has delayed a
-	 * healthy key on the same lane.
-	 */
-	void delayedOthers(Duration call) {
-		this.delayRemedy = " A failed call has held its lane for " + call.toSeconds()
-				+ " s, which delays the keys that "
-				+ "still work: shorten the pool's timeout (HikariCP's connectionTimeout), or that of the client.";
-	}
-
-	void reportEnd() {
-		this.delayRemedy = "";
-		this.reports.end(this.route.id());
 	}
 
 	/**
@@ -288,11 +238,6 @@ public final class Outages {
 			return waits() && !isOutage(failure) && mayWait();
 		}
 
-		/** Whether a failure is a lock conflict that is retried beyond the last retry. */
-		boolean outlasts(Throwable failure) {
-			return DatabaseFailures.isLockConflict(failure) && mayInfer(failure) && !isPastTimeout();
-		}
-
 		/**
 		 * Whether a failure may be treated as an outage. A removed route has to finish,
 		 * so it may do that only if the message can go back to the broker or inbox.
@@ -309,7 +254,7 @@ public final class Outages {
 			return Outages.this.route.isRemoved() && !(this.reply && Outages.this.route.isReplaced());
 		}
 
-		private boolean isPastTimeout() {
+		boolean isPastTimeout() {
 			return !isWithinTimeout(Duration.ofNanos(Outages.this.clock.nanoTime() - this.since));
 		}
 
@@ -334,15 +279,11 @@ public final class Outages {
 			return this.delays.next();
 		}
 
-		private void remember() {
+		/** Keeps the start of the timeout for the next delivery of the same message. */
+		void remember() {
 			if (this.fingerprint != null) {
 				Outages.this.remember(this.fingerprint, this.since);
 			}
-		}
-
-		Runnable prepareReport(Throwable failure) {
-			remember();
-			return Outages.this.prepareReport(failure, readsInbox(), null);
 		}
 
 		Lane lane() {

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.router.failure;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,8 +13,11 @@ import java.util.stream.Stream;
 
 import io.gobridge.mqtt.deadletter.CauseChain;
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.dispatch.KeyWaits;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
+import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
+import io.gobridge.mqtt.router.failure.RouteOutageReport.Inferred;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Route;
@@ -27,11 +29,9 @@ import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import io.gobridge.mqtt.router.support.InferredOutage;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,25 +47,18 @@ import org.jspecify.annotations.Nullable;
  * <i>untried</i> key waits for its first attempt, and an <i>own fault</i> is a failure
  * that no dependency can have caused.
  * <p>
- * One lock guards the gates and the rules, and is taken before the locks of the route's
- * inbox feed and the lanes. The scheduler never sleeps, and no handler, interceptor or
- * failure handler runs under its lock: a gate is opened only after the lock is released.
+ * One lock guards the gates and the {@link KeyOutcomes}, and is taken before the locks of
+ * the route's inbox feed and the lanes. The scheduler never sleeps, and no handler,
+ * interceptor or failure handler runs under its lock: a gate is opened only after the
+ * lock is released.
  */
 public final class RouteScheduler implements KeyWaits {
-
-	/**
-	 * How many messages in a row {@link Blame} may give up to tell bad messages from an
-	 * outage, on a route that keeps dead letters.
-	 */
-	private static final int RUN_LIMIT = 8;
 
 	final Route route;
 
 	private final boolean isolates;
 
 	private final boolean drops;
-
-	private final FailureDecisions decisions;
 
 	private final Outages outages;
 
@@ -75,7 +68,7 @@ public final class RouteScheduler implements KeyWaits {
 
 	private final SessionLoop loop;
 
-	private final SessionClock clock;
+	final SessionClock clock;
 
 	private final FailureLog log;
 
@@ -88,26 +81,15 @@ public final class RouteScheduler implements KeyWaits {
 	/** The gates that open when the lock is released. */
 	private final List<KeyGate> opening = new ArrayList<>();
 
-	private final KeyIsolation rules;
+	private final KeyOutcomes keys;
 
-	private final FailureEvidence evidence;
+	private final FailureRules rules;
 
-	private final Blame blame;
+	private final RouteOutageReport report;
 
 	private final KeyProbeOrder order;
 
 	private final KeyTurns keyTurns = new KeyTurns();
-
-	private final LaneRests rests;
-
-	/** The inferred outage that operators see, with the action that reports it. */
-	private @Nullable Shown shown;
-
-	/**
-	 * The last long call of this outage, kept until a healthy key is seen to have waited
-	 * behind it.
-	 */
-	private @Nullable LongCall longCall;
 
 	private int keysInOutage;
 
@@ -116,25 +98,24 @@ public final class RouteScheduler implements KeyWaits {
 	 */
 	private volatile int[] lastCause;
 
-	public RouteScheduler(RouterContext context, Route route, FailureDecisions decisions, Outages outages,
-			ProbeScheduler probes, HandlerLife life, FailureLog log) {
+	public RouteScheduler(RouterContext context, Route route, FailureExaminer examiner, Outages outages,
+			OutageReports reports, ProbeScheduler probes, HandlerLife life, FailureLog log) {
 		RouterSettings.Inbox inbox = context.settings().inbox();
 		this.route = route;
 		this.lastCause = CauseTree.pathOf(route);
 		this.isolates = inbox.enabled() && inbox.isolateFailures();
-		this.decisions = decisions;
 		this.outages = outages;
 		this.probes = probes;
 		this.life = life;
 		this.loop = context.loop();
 		this.clock = context.clock();
 		this.log = log;
-		this.drops = decisions.end() == MqttFailureDecision.DROP || context.ports().deadLetters() == null;
-		this.blame = new Blame(this.drops ? 1 : RUN_LIMIT, context.settings().outages().testInterval(), this.clock);
-		this.evidence = new FailureEvidence(this.clock::nanoTime);
-		this.rules = new KeyIsolation(this.clock, this.evidence, this.blame);
+		this.drops = examiner.end() == MqttFailureDecision.DROP || context.ports().deadLetters() == null;
+		this.keys = new KeyOutcomes(this.isolates ? route.lanes() : 0, this.drops,
+				context.settings().outages().testInterval(), this.clock);
+		this.rules = new FailureRules(examiner.retry(), examiner.end(), this.keys, this.clock);
+		this.report = new RouteOutageReport(route, reports);
 		this.order = new KeyProbeOrder(this.clock::nanoTime);
-		this.rests = new LaneRests(this.isolates ? route.lanes() : 0, this.clock::nanoTime);
 	}
 
 	/** Whether the session stops or the route was removed, which ends every wait. */
@@ -156,8 +137,7 @@ public final class RouteScheduler implements KeyWaits {
 			return false;
 		}
 		String key = key(delivery);
-		return FailureHistory.of(delivery).attempts > 0 || this.lock
-			.get(() -> this.evidence.isBroken(key) || this.rules.needsTurn(key) || this.rests.isSlow(key));
+		return FailureHistory.of(delivery).attempts > 0 || this.lock.get(() -> this.keys.isSuspect(key));
 	}
 
 	/**
@@ -177,11 +157,11 @@ public final class RouteScheduler implements KeyWaits {
 			if (isProbe(key) || (history.outageFailures > 0 && !history.inferred)) {
 				return false;
 			}
-			Duration rest = this.rests.left(laneIndex(delivery));
-			if (!rest.isZero() && this.rests.isSlow(key)) {
+			Duration rest = this.keys.rests.left(laneIndex(delivery));
+			if (!rest.isZero() && this.keys.rests.isSlow(key)) {
 				return openAfter(close(delivery, Cause.THROTTLED, history, null), rest);
 			}
-			return history.attempts == 0 && this.rules.needsTurn(key)
+			return history.attempts == 0 && this.keys.delaysFirstAttempt(key)
 					&& close(delivery, Cause.UNTRIED, history, null) != null;
 		});
 	}
@@ -192,7 +172,7 @@ public final class RouteScheduler implements KeyWaits {
 	 */
 	boolean callBegins(RoutedDelivery delivery) {
 		return this.isolates && this.lock.get(() -> {
-			this.rests.callBegins(laneIndex(delivery));
+			this.keys.rests.callBegins(laneIndex(delivery));
 			if (this.keysInOutage == 0) {
 				return false;
 			}
@@ -201,7 +181,7 @@ public final class RouteScheduler implements KeyWaits {
 				this.order.probeBegins();
 				return true;
 			}
-			return FailureHistory.of(delivery).outageFailures > 0 || this.evidence.isFailing();
+			return FailureHistory.of(delivery).outageFailures > 0 || this.keys.evidence.isFailing();
 		});
 	}
 
@@ -211,45 +191,32 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Weighs the settings' decision about a failure against the outcomes of other keys.
-	 * See {@link KeyIsolation#review}.
+	 * Returns the verdict of the {@link FailureRules} on an attempt, and opens the gates
+	 * that the failure has shown to be needless.
+	 * @param blocked the lane whose other messages had to wait for the call, if any
 	 */
-	MqttFailureDecision review(RoutedDelivery delivery, FailureHistory history, Throwable thrown,
-			MqttFailureDecision proposed, boolean mayInfer, boolean outlasts) {
-		String key = key(delivery);
-		int lane = laneIndex(delivery);
-		boolean recognized = proposed == MqttFailureDecision.DEFAULT;
-		boolean ownFault = !recognized && !this.decisions.mayBeOutage(thrown);
-		boolean conflict = DatabaseFailures.mayBeConflict(thrown);
-		boolean retryable = this.decisions.isRetryable(thrown);
-		FailureCause cause = (mayInfer && !recognized && !ownFault) ? FailureCause.of(thrown) : null;
-		// A stop may have caused the failure, so the message keeps its retries.
-		MqttFailureDecision end = this.life.isStopping() ? proposed : this.decisions.end();
-		AbandonableCall call = delivery.call();
-		boolean slow = call != null && call.since().plus(SlowBranchTracker.BUDGET).isBefore(this.clock.now());
+	FailureVerdict judge(FailedAttempt attempt, FailureHistory history, @Nullable Lane blocked) {
+		FailedAttempt.Key isolated = attempt.key();
+		if (isolated == null || attempt.requested() != MqttFailureDecision.DEFAULT) {
+			// Other keys have no part in this verdict.
+			return this.rules.judge(attempt, history);
+		}
+		String key = isolated.name();
 		return change(() -> {
-			boolean broken = this.evidence.isBroken(key);
-			if (ownFault) {
-				this.rests.excuse(key);
-			}
-			else {
-				this.rests.failed(lane, key, history.tookLane && !isProbe(key) && delivery.lane().hasNext());
-			}
-			MqttFailureDecision reviewed = this.rules.review(key, history,
-					new KeyIsolation.Failure(proposed, end, ownFault, conflict, outlasts, retryable, cause,
-							delivery.delivery().receivedAt(), Duration.ofNanos(this.rests.callLength(lane)),
-							!ownFault && (slow || this.rests.isResting(lane))));
-			if (reviewed != MqttFailureDecision.DEFAULT) {
+			boolean broken = this.keys.evidence.isBroken(key);
+			boolean delayed = blocked != null && !isProbe(key) && blocked.hasNext();
+			FailureVerdict verdict = this.rules.judge(delayed ? attempt.with(Fact.DELAYED_OTHERS) : attempt, history);
+			if (!(verdict instanceof FailureVerdict.AwaitOutage)) {
 				endInferredOutage(false);
 			}
-			boolean givenUp = reviewed != MqttFailureDecision.DEFAULT && reviewed != MqttFailureDecision.RETRY;
-			if (ownFault || (givenUp && !slow && !this.rests.isSlow(key))) {
+			if (history.ownFault || (verdict instanceof FailureVerdict.GiveUp && !attempt.has(Fact.LONG_CALL)
+					&& !this.keys.rests.isSlow(key))) {
 				releaseUntried(key);
 			}
-			if (!broken && this.evidence.isBroken(key)) {
+			if (!broken && this.keys.evidence.isBroken(key)) {
 				this.log.keyBroken(this.route, key);
 			}
-			return reviewed;
+			return verdict;
 		});
 	}
 
@@ -261,7 +228,7 @@ public final class RouteScheduler implements KeyWaits {
 	private void releaseUntried(String key) {
 		if (isProbe(key)
 				&& this.keyGates.values().stream().noneMatch((gate) -> gate.isEvidence && !gate.owner().equals(key))) {
-			this.rules.endDelays();
+			this.keys.endDelays();
 			this.order.take(Cause.UNTRIED).forEach(this::open);
 		}
 	}
@@ -271,22 +238,20 @@ public final class RouteScheduler implements KeyWaits {
 	 * @return {@code false} if the message has to wait in its lane
 	 */
 	boolean holdForRetry(RoutedDelivery delivery, FailureHistory history, Throwable failure, Duration delay) {
-		history.outageFailures = 0;
 		if (!isolates(delivery)) {
 			return false;
 		}
-		// While most keys fail, the retry delay is not shortened, since it takes time to
-		// see whether other keys succeed.
-		Duration pause = history.suspectsOutage ? delay : history.shorten(delay);
 		String exception = OutageFailures.describeWithoutText(failure);
-		return change(() -> openAfter(close(delivery, Cause.RETRY, history, exception), pause));
+		return change(() -> openAfter(close(delivery, Cause.RETRY, history, exception), delay));
 	}
 
 	/**
 	 * Holds the key of a message until it probes, or the outage ends.
+	 * @param blockedLane whether the lane had to wait for the failed call
 	 * @return {@code false} if the message has to wait at the gate of its lane
 	 */
-	boolean holdForOutage(RoutedDelivery delivery, FailureHistory history, Throwable failure, Outages.Wait wait) {
+	boolean holdForOutage(RoutedDelivery delivery, FailureHistory history, Throwable failure, Outages.Wait wait,
+			boolean blockedLane) {
 		if (!isolates(delivery)) {
 			return false;
 		}
@@ -294,54 +259,45 @@ public final class RouteScheduler implements KeyWaits {
 		Cause cause = (inferred != null) ? Cause.INFERRED_OUTAGE : Cause.OUTAGE;
 		String exception = OutageFailures.describeWithoutText(failure);
 		BooleanSupplier postponed = wait.postponement(failure);
-		Runnable report = this.outages.prepareReport(failure, true, inferred);
+		Runnable report = this.report.prepare(failure, true, inferred);
 		this.lastCause = CauseTree.pathOf(delivery, failure);
 		return change(() -> {
 			KeyGate gate = close(delivery, cause, history, exception);
 			if (gate == null) {
 				return false;
 			}
-			// The message's next attempt is a probe, which uses up no retry.
-			history.uncounted++;
+			history.expectProbe();
 			if (gate.cause != cause) {
 				return true;
 			}
 			gate.postponed = postponed;
 			if (inferred == null) {
 				report.run();
-				if (history.tookLane && gate.callLength >= Outages.LONGEST_DELAY.toNanos()) {
-					this.longCall = new LongCall(laneIndex(delivery), Duration.ofNanos(gate.callLength),
-							this.clock.now(), report);
+				if (blockedLane) {
+					this.report.blockedLane(laneIndex(delivery), Duration.ofNanos(gate.callLength), this.clock.now(),
+							report);
 				}
 			}
-			else if (this.evidence.hasOutage()) {
+			else if (this.keys.evidence.hasOutage()) {
+				Inferred shown = this.report.infer(new Inferred(inferred, failure, report), this::keysWaitingFor);
 				// The session is reported as degraded only after a probe has failed too.
 				// In a backlog with bad messages, an inferred outage often ends before
 				// its first probe.
-				show(new Shown(inferred, failure, report), history.outageFailures > 1);
-				this.blame.test(history, this.evidence.outageLength(), inferredGates()).ifPresent((tested) -> {
-					this.log.outageTested(this.route, tested.owner());
-					open(tested);
-				});
+				if (history.outageFailures > 1) {
+					shown.report().run();
+				}
+				this.keys.blame.test(history, this.keys.evidence.outageLength(), inferredGates())
+					.ifPresent((tested) -> {
+						this.log.outageTested(this.route, tested.owner());
+						open(tested);
+					});
 			}
 			else {
-				// A success on another lane has ended the outage since review() ran.
+				// A success on another lane has ended the outage since the verdict.
 				open(gate);
 			}
 			return true;
 		});
-	}
-
-	/** Reports the cause for which most keys wait. */
-	private void show(Shown latest, boolean reports) {
-		FailureCause known = (this.shown != null) ? this.shown.cause : null;
-		if (known == null || (known.matches(latest.cause) ? known.line() == null
-				: keysWaitingFor(latest.cause) > keysWaitingFor(known))) {
-			this.shown = latest;
-		}
-		if (reports) {
-			Objects.requireNonNull(this.shown).report.run();
-		}
 	}
 
 	private long keysWaitingFor(FailureCause cause) {
@@ -353,8 +309,8 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	private void endInferredOutage(boolean anyway) {
-		if (this.evidence.endOutage(anyway)) {
-			this.shown = null;
+		if (this.keys.evidence.endOutage(anyway)) {
+			this.report.endInferred();
 			this.order.take(Cause.INFERRED_OUTAGE).forEach(this::open);
 			this.order.take(Cause.UNTRIED).forEach(this::open);
 		}
@@ -370,17 +326,15 @@ public final class RouteScheduler implements KeyWaits {
 		boolean recovered = change(() -> {
 			boolean inOutage = this.keysInOutage > 0;
 			boolean probed = inOutage && isProbe(key);
-			boolean delayed = this.evidence.delays();
-			List<FailureCause> blamed = this.blame.succeeded(key, history, delivery.delivery().receivedAt());
+			boolean delayed = this.keys.evidence.delays();
+			List<FailureCause> blamed = this.keys.blame.succeeded(key, history, delivery.delivery().receivedAt());
 			blamed.forEach((cause) -> this.log.causeBlamed(this.route, cause));
-			this.rests.excuse(key);
-			boolean inSlowBranch = this.rules.succeeded(key,
-					() -> !inOutage && !this.rests.isResting(laneIndex(delivery)));
+			boolean inSlowBranch = this.keys.succeeded(key, () -> laneIndex(delivery), inOutage);
 			KeyGate gate = removeOpened(key);
 			if (inOutage) {
 				this.order.served(delivery.group(), key);
 				if (history.outageFailures == 0 && gate == null) {
-					reportLongCall(delivery);
+					this.report.healthyKeySucceeded(laneIndex(delivery), delivery.delivery().receivedAt());
 				}
 				if (delayed || inSlowBranch) {
 					this.order.take(Cause.UNTRIED).forEach(this::open);
@@ -395,39 +349,27 @@ public final class RouteScheduler implements KeyWaits {
 		}
 	}
 
-	/**
-	 * Reports the last long call if it has delayed this successful message. While all
-	 * keys fail, a long call harms none of them.
-	 */
-	private void reportLongCall(RoutedDelivery healthy) {
-		LongCall call = this.longCall;
-		if (call != null && call.lane == laneIndex(healthy) && healthy.delivery().receivedAt().isBefore(call.end)) {
-			this.longCall = null;
-			this.outages.delayedOthers(call.length);
-			call.report.run();
-		}
-	}
-
 	@Override
 	public @Nullable InferredOutage inferredOutage() {
-		Shown now = this.lock.<@Nullable Shown>get(() -> this.shown);
+		Inferred now = this.lock.<@Nullable Inferred>get(this.report::inferred);
 		// The exception is read outside the lock, since the application may override its
 		// methods.
-		return (now != null) ? new InferredOutage(now.cause, CauseChain.of(now.failure)) : null;
+		return (now != null) ? new InferredOutage(now.cause(), CauseChain.of(now.failure())) : null;
 	}
 
 	@Override
 	public List<BlamedCause> blamedCauses() {
-		return this.lock.get(this.blame::blamedCauses);
+		return this.lock.get(this.keys.blame::blamedCauses);
 	}
 
 	@Override
 	public boolean giveUp(FailureCause cause) {
 		return change(() -> {
-			if (this.shown == null || !this.shown.cause.matches(cause)) {
+			Inferred shown = this.report.inferred();
+			if (shown == null || !shown.cause().matches(cause)) {
 				return false;
 			}
-			this.rules.giveUp(cause);
+			this.keys.giveUp(cause);
 			endInferredOutage(true);
 			return true;
 		});
@@ -447,7 +389,7 @@ public final class RouteScheduler implements KeyWaits {
 			this.lock.run(() -> {
 				if (!this.keyGates.isEmpty()) {
 					String key = key(delivery);
-					this.evidence.endWait(key);
+					this.keys.evidence.endWait(key);
 					removeOpened(key);
 				}
 			});
@@ -482,7 +424,8 @@ public final class RouteScheduler implements KeyWaits {
 	 * @return whether this is the first report of the wait
 	 */
 	boolean reportWait(Outages.Wait wait, Throwable failure) {
-		Runnable report = wait.prepareReport(failure);
+		wait.remember();
+		Runnable report = this.report.prepare(failure, this.outages.readsInbox(), null);
 		return this.lock.get(() -> {
 			boolean begins = close(wait.lane()).reported.add(wait);
 			if (begins) {
@@ -594,8 +537,8 @@ public final class RouteScheduler implements KeyWaits {
 		gate.begun = this.clock.nanoTime();
 		// A key that is known to fail slowly ranks lower, so that keys without any
 		// outcome are tried first.
-		gate.outageFailures += (cause == Cause.UNTRIED && this.rests.isSlow(gate.owner())) ? 1 : 0;
-		gate.callLength = (exception != null) ? this.rests.callLength(laneIndex(delivery)) : 0;
+		gate.outageFailures += (cause == Cause.UNTRIED && this.keys.rests.isSlow(gate.owner())) ? 1 : 0;
+		gate.callLength = (exception != null) ? this.keys.rests.callLength(laneIndex(delivery)) : 0;
 		if (gate.isForOutage()) {
 			if (this.keysInOutage++ == 0) {
 				this.order.reset();
@@ -610,7 +553,7 @@ public final class RouteScheduler implements KeyWaits {
 		this.keyGates.put(gate.owner(), gate);
 		messages.whenVoid(() -> this.lock.run(() -> {
 			remove(gate);
-			this.evidence.endWait(gate.owner());
+			this.keys.evidence.endWait(gate.owner());
 		}));
 		return gate;
 	}
@@ -648,9 +591,7 @@ public final class RouteScheduler implements KeyWaits {
 
 	private void endOutageIfOver() {
 		if (this.keysInOutage == 0 && this.laneGates.values().stream().allMatch((gate) -> gate.reported.isEmpty())) {
-			this.shown = null;
-			this.longCall = null;
-			this.outages.reportEnd();
+			this.report.end();
 		}
 	}
 
@@ -664,17 +605,6 @@ public final class RouteScheduler implements KeyWaits {
 
 	private int laneIndex(RoutedDelivery delivery) {
 		return this.route.laneIndex(delivery.delivery().topic());
-	}
-
-	private record Shown(FailureCause cause, Throwable failure, Runnable report) {
-
-	}
-
-	/**
-	 * A call that has blocked its lane for a long time before it failed with a recognized
-	 * outage.
-	 */
-	private record LongCall(int lane, Duration length, Instant end, Runnable report) {
 	}
 
 	/**

@@ -30,6 +30,7 @@ import io.gobridge.mqtt.deadletter.RedriveException;
 import io.gobridge.mqtt.deadletter.RetryStore;
 import io.gobridge.mqtt.deadletter.StoredRetry;
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.dispatch.OpenRedeliveries;
 import io.gobridge.mqtt.router.dispatch.RedriveSource;
 import io.gobridge.mqtt.router.dispatch.RouteDispatch;
@@ -341,18 +342,19 @@ public final class StoredRetries {
 			return;
 		}
 		if (!(failure instanceof RedriveException undecided)) {
-			CompletableFuture<@Nullable MqttFailureDecision> decided = new CompletableFuture<>();
-			track(decided.thenAccept((decision) -> {
-				if (decision == null) {
+			CompletableFuture<FailureVerdict> decided = new CompletableFuture<>();
+			track(decided.thenAccept((verdict) -> {
+				if (verdict instanceof FailureVerdict.Leave) {
 					release(message, Duration.ZERO);
 				}
-				else if (decision == MqttFailureDecision.DEFAULT) {
+				else if (verdict instanceof FailureVerdict.AwaitOutage) {
 					this.log.log(Level.WARN, route.route(), message.message().delivery(), HandlingFailure.of(failure),
 							"waits in the store for the outage to end", "waited for an outage to end");
 					release(message, Outages.LONGEST_DELAY);
 				}
 				else {
-					failed(message, route, HandlingFailure.of(failure), decision);
+					failed(message, route, HandlingFailure.of(failure),
+							(verdict instanceof FailureVerdict.GiveUp last) ? last.end() : MqttFailureDecision.RETRY);
 				}
 			}));
 			route.failures().decideLater(message.message(), failure, decided::complete);

@@ -22,7 +22,7 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import io.gobridge.mqtt.router.dispatch.RouteTable;
 import io.gobridge.mqtt.router.failure.DeadLetterWriter;
 import io.gobridge.mqtt.router.failure.DeliveryRecoverer;
-import io.gobridge.mqtt.router.failure.FailureDecisions;
+import io.gobridge.mqtt.router.failure.FailureExaminer;
 import io.gobridge.mqtt.router.failure.FailureLog;
 import io.gobridge.mqtt.router.failure.FailurePolicy;
 import io.gobridge.mqtt.router.failure.OutageReports;
@@ -241,18 +241,19 @@ final class RouteSet {
 
 	private RouteDispatch add(RouteRegistration registration, RouteTraffic traffic) {
 		Route route = new Route(registration, this.lanes, this.context.settings().memory());
-		FailureDecisions decisions = new FailureDecisions(route, this.context.settings(), this.log);
-		if (this.retries != null && decisions.end() == MqttFailureDecision.RETRY_LATER) {
+		FailureExaminer examiner = new FailureExaminer(route, this.context.settings(), this.log);
+		if (this.retries != null && examiner.end() == MqttFailureDecision.RETRY_LATER) {
 			this.retries.expect();
 		}
 		Executor executor = route.context().on(route.takesTurns() ? this.limitedThreads : this.lanes.executor());
 		HandlerLife life = life();
 		ProbeScheduler probes = this.life.probes();
-		Outages outages = new Outages(this.context, route, decisions.end(), life, this.log, this.outageReports);
-		RouteScheduler scheduler = new RouteScheduler(this.context, route, decisions, outages, probes, life, this.log);
+		Outages outages = new Outages(this.context, route, examiner.end(), life, this.log);
+		RouteScheduler scheduler = new RouteScheduler(this.context, route, examiner, outages, this.outageReports,
+				probes, life, this.log);
 		RouteDispatch dispatch = new RouteDispatch(this.context, route, life,
-				new FailurePolicy(route, decisions, outages, scheduler, this.recoverer, executor, life, this.log),
-				new ReplySender(this.context, route, decisions.retry(), outages, scheduler, life, executor,
+				new FailurePolicy(route, examiner, outages, scheduler, this.recoverer, executor, life, this.log),
+				new ReplySender(this.context, route, examiner.retry(), outages, scheduler, life, executor,
 						this.deadLetters, this.log),
 				new AnsweredRequests(() -> this.sessionStart), this.batches, traffic);
 		if (registration.state() == RouteState.PAUSED) {

@@ -1,0 +1,102 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.Set;
+
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.support.FailureCause;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that {@link FailureRules} may know about a failed call of a handler. It does not
+ * refer to the exception, since an exception's methods are the application's code, which
+ * must not run under a lock.
+ *
+ * @param number the number of the attempt, from 1
+ * @param probes how many of its attempts only tested whether an outage was over, while
+ * the message waited in memory
+ * @param requested the answer of the route's failure handler, or {@code DEFAULT}
+ * @param key {@code null} unless the failure holds up only the message's order key
+ */
+record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecision requested, @Nullable Key key) {
+
+	/** Nothing else matters about such an attempt, and no failure handler is asked. */
+	static final FailedAttempt INTERRUPTED = new FailedAttempt(0, 0, EnumSet.of(Fact.INTERRUPTED),
+			MqttFailureDecision.DEFAULT, null);
+
+	boolean has(Fact fact) {
+		return this.facts.contains(fact);
+	}
+
+	FailedAttempt with(Fact fact) {
+		Set<Fact> more = EnumSet.of(fact);
+		more.addAll(this.facts);
+		return new FailedAttempt(this.number, this.probes, more, this.requested, this.key);
+	}
+
+	/**
+	 * What is needed to compare an attempt with those of other order keys.
+	 *
+	 * @param name the order key, which is normally the topic
+	 * @param lane the index of the key's lane
+	 * @param arrival when the message arrived
+	 * @param cause {@code null} if no outage may be inferred from the failure: the
+	 * attempt lacks {@link Fact#MAY_INFER_OUTAGE}, or has {@link Fact#OWN_FAULT}
+	 */
+	record Key(String name, int lane, Instant arrival, @Nullable FailureCause cause) {
+	}
+
+	enum Fact {
+
+		/** A stop may have interrupted the call. */
+		INTERRUPTED,
+
+		/** The session is stopping, but still lets its handlers finish. */
+		STOPPING,
+
+		/** The exception means an outage, and the message may still wait for its end. */
+		OUTAGE,
+
+		/** The route waits out outages, but this exception is not known to mean one. */
+		MAY_INFER_OUTAGE,
+
+		/** The message has been failing for longer than the timeout of an outage. */
+		TIMED_OUT,
+
+		/** The route's settings let this exception be retried. */
+		RETRYABLE,
+
+		/** The de-duplication key is missing, or was used for another payload. */
+		BAD_DEDUPLICATION_KEY,
+
+		/** No dependency can have caused the failure. */
+		OWN_FAULT,
+
+		/** Another transaction may have caused the failure. */
+		MAY_BE_CONFLICT,
+
+		/**
+		 * The database has reported a deadlock, a lock timeout or a serialization
+		 * failure.
+		 */
+		LOCK_CONFLICT,
+
+		/** The {@link HourlyLimit} would drop the message after its last retry. */
+		FLOOD,
+
+		/** The call took longer than {@link SlowBranchTracker#BUDGET}. */
+		LONG_CALL,
+
+		/** Other messages of the lane had to wait for the call, which was no probe. */
+		DELAYED_OTHERS;
+
+		void addTo(Set<Fact> facts, boolean holds) {
+			if (holds) {
+				facts.add(this);
+			}
+		}
+
+	}
+
+}

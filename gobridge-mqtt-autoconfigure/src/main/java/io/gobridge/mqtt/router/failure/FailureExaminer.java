@@ -1,0 +1,115 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+import io.gobridge.mqtt.RunsOn;
+import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.MqttConversionException;
+import io.gobridge.mqtt.route.MqttDeduplicationException;
+import io.gobridge.mqtt.route.MqttFailure;
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.route.MqttFailureHandler;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.PayloadValidationException;
+import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
+import io.gobridge.mqtt.router.lane.Route;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.UnreadableFailure;
+
+/**
+ * Finds out what a handler's exception means on one route, and asks the route's failure
+ * handler. Both run the application's code, so no lock may be held.
+ */
+public final class FailureExaminer {
+
+	private final Route route;
+
+	private final RouterSettings.Retry retry;
+
+	private final RetryableFailures retryable;
+
+	private final MqttFailureDecision end;
+
+	private final FailureLog log;
+
+	public FailureExaminer(Route route, RouterSettings settings, FailureLog log) {
+		this.route = route;
+		this.retry = settings.retry().with(route.definition().retry());
+		this.retryable = new RetryableFailures(this.retry.notRetryable(), this.retry.retryable());
+		OnFailure declared = route.definition().onFailure();
+		this.end = switch ((declared != OnFailure.DEFAULT) ? declared : settings.onFailure()) {
+			case DEFAULT, DEAD_LETTER -> MqttFailureDecision.DEAD_LETTER;
+			case DROP -> MqttFailureDecision.DROP;
+			case REDELIVER -> MqttFailureDecision.REDELIVER;
+			case RETRY_LATER -> MqttFailureDecision.RETRY_LATER;
+		};
+		this.log = log;
+	}
+
+	public RouterSettings.Retry retry() {
+		return this.retry;
+	}
+
+	/** Returns what follows the route's last retry. */
+	public MqttFailureDecision end() {
+		return this.end;
+	}
+
+	/**
+	 * Returns a new set with the facts that an exception shows.
+	 * @param requested the failure handler's answer. Any but {@code DEFAULT} needs no
+	 * facts
+	 */
+	Set<Fact> factsOf(Throwable failure, MqttFailureDecision requested, boolean inOutage) {
+		Set<Fact> facts = EnumSet.noneOf(Fact.class);
+		if (requested != MqttFailureDecision.DEFAULT) {
+			return facts;
+		}
+		Fact.OUTAGE.addTo(facts, inOutage);
+		boolean retryable = isRetryable(failure);
+		Fact.RETRYABLE.addTo(facts, retryable);
+		Fact.BAD_DEDUPLICATION_KEY.addTo(facts, failure instanceof MqttDeduplicationException);
+		Fact.OWN_FAULT.addTo(facts, !retryable || DatabaseFailures.isConstraintViolation(failure)
+				|| DatabaseFailures.causes(failure).stream().anyMatch(FailureExaminer::blamesMessage));
+		Fact.MAY_BE_CONFLICT.addTo(facts, DatabaseFailures.mayBeConflict(failure));
+		Fact.LOCK_CONFLICT.addTo(facts, DatabaseFailures.isLockConflict(failure));
+		return facts;
+	}
+
+	/** Whether the settings retry a first failure with this exception. */
+	boolean retries(Throwable failure) {
+		return this.retry.maxRetries() > 0 && isRetryable(failure);
+	}
+
+	private boolean isRetryable(Throwable failure) {
+		return !(failure instanceof MqttDeduplicationException) && this.retryable.contains(failure);
+	}
+
+	private static boolean blamesMessage(Throwable failure) {
+		return failure instanceof MqttConversionException || failure instanceof PayloadValidationException
+				|| failure instanceof MqttDeduplicationException;
+	}
+
+	/** Returns {@code DEFAULT} if there is no failure handler, or it gives no answer. */
+	@RunsOn(RunsOn.Kind.HANDLER)
+	MqttFailureDecision askFailureHandler(MqttDelivery delivery, Throwable failure, int attempt) {
+		try {
+			MqttFailureHandler handler = this.route.registration().failureHandler();
+			if (handler == null) {
+				return MqttFailureDecision.DEFAULT;
+			}
+			MqttFailureDecision decision = handler.handle(new MqttFailure(this.route.id(), delivery, failure, attempt));
+			if (decision != null) {
+				return decision;
+			}
+			this.log.undecided(this.route, "returned null", null);
+		}
+		catch (Throwable ex) {
+			this.log.undecided(this.route, "failed", UnreadableFailure.replace(ex));
+		}
+		return MqttFailureDecision.DEFAULT;
+	}
+
+}

@@ -1,0 +1,218 @@
+package io.gobridge.mqtt.router.failure;
+
+import java.time.Duration;
+
+import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict.AwaitOutage;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict.GiveUp;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict.Leave;
+import io.gobridge.mqtt.router.dispatch.FailureVerdict.Retry;
+import io.gobridge.mqtt.router.failure.Blame.Exemption;
+import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
+import io.gobridge.mqtt.router.failure.FailedAttempt.Key;
+import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.SessionClock;
+
+/**
+ * Judges the failed attempts of one route. {@link #judge} has the order of the rules,
+ * which take no lock and never wait. {@link FailedDelivery} collects the facts, and
+ * carries out the verdict.
+ * <p>
+ * If failures are isolated, the rules also compare the message's order key with the
+ * route's other keys. They then read and change the {@link KeyOutcomes}, so the caller
+ * must hold the lock that guards those.
+ */
+final class FailureRules {
+
+	private final RouterSettings.Retry retry;
+
+	/** What follows the last retry. */
+	private final GiveUp end;
+
+	private final KeyOutcomes keys;
+
+	private final SessionClock clock;
+
+	FailureRules(RouterSettings.Retry retry, MqttFailureDecision end, KeyOutcomes keys, SessionClock clock) {
+		this.retry = retry;
+		this.end = new GiveUp(end);
+		this.keys = keys;
+		this.clock = clock;
+	}
+
+	/** Judges an attempt, and adds it to its message's history. */
+	FailureVerdict judge(FailedAttempt attempt, FailureHistory history) {
+		if (attempt.has(Fact.INTERRUPTED)) {
+			// Our own interrupt must not count against the message.
+			return new Leave();
+		}
+		history.attempts = attempt.number();
+		FailureVerdict verdict;
+		if (attempt.requested() != MqttFailureDecision.DEFAULT) {
+			verdict = byFailureHandler(attempt, history);
+		}
+		else if (attempt.key() == null) {
+			verdict = outlastsRetries(attempt) ? retry(attempt, history) : bySettings(attempt, history);
+		}
+		else {
+			verdict = byOtherKeys(attempt, attempt.key(), history, bySettings(attempt, history));
+		}
+		if (!(verdict instanceof Retry next)) {
+			return verdict;
+		}
+		history.outageFailures = 0;
+		// While most keys fail, the delay is not shortened, since it takes time to see
+		// whether other keys succeed.
+		return (attempt.key() != null && !history.suspectsOutage)
+				? new Retry(next.delay(), history.shorten(next.delay())) : next;
+	}
+
+	/** The application's failure handler has the last word, but gets no extra retry. */
+	private FailureVerdict byFailureHandler(FailedAttempt attempt, FailureHistory history) {
+		if (attempt.requested() != MqttFailureDecision.RETRY) {
+			return new GiveUp(attempt.requested());
+		}
+		return hasRetryLeft(attempt, history) ? retry(attempt, history) : this.end;
+	}
+
+	private FailureVerdict bySettings(FailedAttempt attempt, FailureHistory history) {
+		if (attempt.has(Fact.OUTAGE)) {
+			return new AwaitOutage();
+		}
+		if (attempt.has(Fact.BAD_DEDUPLICATION_KEY)) {
+			return new GiveUp(MqttFailureDecision.DEAD_LETTER);
+		}
+		if (!attempt.has(Fact.RETRYABLE)) {
+			// A message that cannot be handled now cannot be handled later either.
+			return (this.end.end() == MqttFailureDecision.RETRY_LATER) ? new GiveUp(MqttFailureDecision.DEAD_LETTER)
+					: this.end;
+		}
+		// The messages of a flood would be dropped after their retries, and would fill
+		// the inbox until then.
+		return (hasRetryLeft(attempt, history) && !attempt.has(Fact.FLOOD)) ? retry(attempt, history) : this.end;
+	}
+
+	/**
+	 * A lock conflict is retried beyond the last retry, since contention now and then
+	 * uses up any number of retries.
+	 */
+	private boolean outlastsRetries(FailedAttempt attempt) {
+		return attempt.has(Fact.LOCK_CONFLICT) && attempt.has(Fact.RETRYABLE) && this.retry.maxRetries() > 0
+				&& attempt.has(Fact.MAY_INFER_OUTAGE) && !attempt.has(Fact.TIMED_OUT);
+	}
+
+	/**
+	 * The rules of {@code route.isolate-failures}. If most keys fail, an outage is
+	 * inferred. A key that fails while the others succeed is broken.
+	 */
+	private FailureVerdict byOtherKeys(FailedAttempt attempt, Key key, FailureHistory history,
+			FailureVerdict proposed) {
+		boolean slow = record(attempt, key, history);
+		inferOutage(history, proposed, slow);
+		if (history.inferred) {
+			// The message gets back the retries that it used before the outage showed.
+			history.uncounted += history.counted(attempt.probes()) - 1;
+			history.restartTimeout();
+		}
+		if (attempt.has(Fact.OUTAGE) || history.inferred) {
+			history.outageFailures++;
+			this.keys.evidence.beginWait(key.name(), history);
+			this.keys.blame.endTest(key.name());
+			return new AwaitOutage();
+		}
+		history.outageFailures = 0;
+		this.keys.evidence.endWait(key.name());
+		FailureVerdict verdict = withoutOutage(attempt, key.name(), history, proposed);
+		if (verdict instanceof GiveUp) {
+			this.keys.blame.givenUp(key.name(), history);
+		}
+		return verdict;
+	}
+
+	/**
+	 * Adds a failure to the outcomes of its key.
+	 * @return whether the call was slow, alone or with other failures of its lane
+	 */
+	private boolean record(FailedAttempt attempt, Key key, FailureHistory history) {
+		boolean recognized = attempt.has(Fact.OUTAGE);
+		boolean ownFault = !recognized && attempt.has(Fact.OWN_FAULT);
+		boolean first = history.firstFailure == 0;
+		if (ownFault) {
+			this.keys.rests.excuse(key.name());
+		}
+		else {
+			this.keys.rests.failed(key.lane(), key.name(), attempt.has(Fact.DELAYED_OTHERS));
+		}
+		boolean slow = !ownFault && (attempt.has(Fact.LONG_CALL) || this.keys.rests.isResting(key.lane()));
+		history.ownFault = ownFault;
+		history.cause = key.cause();
+		history.exemption = this.keys.blame.exempt(key.name(), history, key.arrival());
+		if (recognized ? history.outageFailures == 0 : first && slow && history.exemption == Exemption.NONE) {
+			this.keys.branches.failed(key.name(), Duration.ofNanos(this.keys.rests.callLength(key.lane())));
+		}
+		// A failure counts towards an outage even if its cause is blamed on bad messages.
+		// Otherwise, in a real outage with that cause, a busy key could give up its whole
+		// backlog before other keys show the outage.
+		this.keys.evidence.failed(key.name(), history, recognized || history.cause != null);
+		if (recognized) {
+			history.firstFailureTime = this.clock.nanoTime();
+		}
+		else if (history.inferred && history.exemption != Exemption.NONE) {
+			history.overlap = Duration.ofNanos(this.clock.nanoTime() - history.firstFailureTime);
+		}
+		return slow;
+	}
+
+	/**
+	 * A message that fails quickly first uses up its retries, since an apparent outage
+	 * often ends before they do. After a slow failure it waits at once, since its last
+	 * retry may be minutes away.
+	 */
+	private void inferOutage(FailureHistory history, FailureVerdict proposed, boolean slow) {
+		boolean exempt = history.exemption != Exemption.NONE;
+		boolean mostKeysFail = history.cause != null && (!exempt || history.exemption == Exemption.BLAMED)
+				&& this.keys.evidence.isOutage(history);
+		boolean wouldWait = mostKeysFail && (proposed instanceof GiveUp || history.inferred || slow);
+		history.suspectsOutage = mostKeysFail && !exempt;
+		history.inferred = wouldWait && !exempt;
+		history.spared |= wouldWait && exempt;
+	}
+
+	private FailureVerdict withoutOutage(FailedAttempt attempt, String key, FailureHistory history,
+			FailureVerdict proposed) {
+		// A stop may have caused the failure, so the message then keeps its retries.
+		FailureVerdict withoutRetry = attempt.has(Fact.STOPPING) ? proposed : this.end;
+		boolean conflict = attempt.has(Fact.MAY_BE_CONFLICT);
+		if (history.exemption == Exemption.GIVEN_UP) {
+			return withoutRetry;
+		}
+		if (outlastsRetries(attempt)) {
+			return retry(attempt, history);
+		}
+		if (this.keys.evidence.isBroken(key)) {
+			// A broken key keeps its retries while other keys fail too, since it may have
+			// been marked broken just as an outage began.
+			boolean keepsRetries = conflict || history.suspectsOutage
+					|| (history.cause != null && this.keys.evidence.isFailing());
+			return (proposed instanceof Retry && !keepsRetries) ? withoutRetry : proposed;
+		}
+		// An exempt message does not mark its key as broken. Blame may be wrong, and the
+		// failures of a broken key no longer count towards an outage.
+		if (proposed instanceof GiveUp && !conflict && attempt.has(Fact.RETRYABLE)
+				&& history.exemption == Exemption.NONE) {
+			this.keys.evidence.retriesUsedUp(key, history);
+		}
+		return proposed;
+	}
+
+	private boolean hasRetryLeft(FailedAttempt attempt, FailureHistory history) {
+		return history.counted(attempt.probes()) <= this.retry.maxRetries();
+	}
+
+	private Retry retry(FailedAttempt attempt, FailureHistory history) {
+		Duration delay = this.retry.delayAfter(history.counted(attempt.probes()));
+		return new Retry(delay, delay);
+	}
+
+}
