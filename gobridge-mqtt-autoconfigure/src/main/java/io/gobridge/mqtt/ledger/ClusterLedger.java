@@ -17,14 +17,16 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ledger of one session, whose <i>history</i> (its recorded subscriptions) follows it
+ * The ledger of one session. It moves the session's history (its recorded subscriptions)
  * when {@code cluster-id} is set, renamed or removed. Internal.
  * <p>
- * A cluster takes over the history of each of its broker addresses, and leaves a
- * <i>forward</i> there, which points to the cluster's history (see
- * {@link StoredHistory}). A session that finds a forward copies the history that it
- * points to. Nothing is removed before its copy is durable, and each step can be
- * repeated, so the next read completes an interrupted move. This works with any
+ * With a {@code cluster-id}, the history that is stored under each broker address is
+ * merged into the cluster's history. It is replaced by a forward, an entry that points to
+ * the cluster's history (see {@link StoredHistory}). A session that finds a forward
+ * copies the history that the forward points to.
+ * <p>
+ * Nothing is removed before its copy is durable, and each step can be repeated, so the
+ * next read completes an interrupted move. This works with any
  * {@link SubscriptionLedger}.
  */
 public final class ClusterLedger implements SubscriptionLedger {
@@ -88,8 +90,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 
 	@Override
 	public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity, @Nullable LedgerIdentity earlier) {
-		// The identity that earlier releases used applies only without a cluster, since
-		// they recorded histories by broker address alone.
+		// Use the identity of earlier releases only without a cluster-id, since those
+		// releases recorded histories by broker address alone.
 		return this.own.read(identity, this.addresses.isEmpty() ? earlier : null).thenCompose((found) -> {
 			StoredHistory target = StoredHistory.of(identity, this.own, found);
 			return (this.addresses.isEmpty() && target.forwards().isEmpty())
@@ -189,7 +191,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 			SubscriptionLedger shared = ClusterLedger.this.ledger;
 			BooleanSupplier leads = ClusterLedger.this.ours;
 			// A new leader also takes over this history, to block late writes of the
-			// previous leader, which may have used it under other settings.
+			// previous leader. With other settings, that leader may have recorded its
+			// filters here.
 			return ((leads != null) ? shared.takeOver(identity, leads) : CompletableFuture.completedFuture(shared))
 				.thenCompose((taken) -> taken.read(identity, earlier)
 					.thenAccept((found) -> histories.put(identity, StoredHistory.of(identity, taken, found))));

@@ -52,9 +52,9 @@ final class PhysicalConnection {
 
 	/**
 	 * Sets the isolation level to read committed, at which a statement that has waited
-	 * for a row lock continues instead of failing. Changes nothing on PostgreSQL, since
-	 * PgBouncer would pass the setting to other clients, and run our next statement on
-	 * another connection.
+	 * for a row lock continues instead of failing. Changes nothing on PostgreSQL:
+	 * PgBouncer would pass the setting on to other clients, and may run our next
+	 * statement on a server connection that lacks it.
 	 * @return {@code false} if each transaction has to set the level itself
 	 */
 	boolean isolate() throws SQLException {

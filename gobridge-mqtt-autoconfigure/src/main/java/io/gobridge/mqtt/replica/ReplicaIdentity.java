@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clientId the MQTT client identifier. The names of application and session would
  * not be unique, since the members of a shared subscription have the same names. A
- * <i>provided</i> session, which a topology provider declares at run time, has a
- * {@linkplain #ofProvided key} instead
+ * provided session, which a topology provider declares at run time, has a
+ * {@linkplain #ofProvided key made from its name} here instead
  * @param application the name of the application, or empty
  */
 public record ReplicaIdentity(String clientId, String application) {

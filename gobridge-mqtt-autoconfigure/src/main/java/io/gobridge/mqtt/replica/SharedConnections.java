@@ -30,8 +30,8 @@ import org.springframework.jdbc.datasource.SmartDataSource;
 /**
  * The few database connections, outside the application's pool, that the sessions of a
  * replica share. One connection is reserved for renewing the leases. The rest are lent
- * for one statement at a time, and at most half of them to the JDBC stores, which call
- * {@link #getConnection()}. The connection that was idle longest is lent first, so a
+ * for one statement at a time. The JDBC stores, which call {@link #getConnection()}, get
+ * at most half of them. The connection that was idle longest is lent first, so a
  * standby's polling keeps all connections in use. Thread-safe.
  * <p>
  * If a statement hangs on each of the lent connections, all sessions wait up to 10 s, but
@@ -425,7 +425,7 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	public enum Use {
 
 		/**
-		 * Renewing the leases, which never waits for another borrower and keeps its
+		 * Renewing the leases. A renewal never waits for another borrower, and keeps its
 		 * connection between statements.
 		 */
 		RENEWAL,

@@ -40,7 +40,9 @@ public final class StatementRunner implements AutoCloseable {
 
 	private final Use use;
 
-	/** Keeps an abort from hitting a connection that has gone to the next borrower. */
+	/**
+	 * Keeps {@link #abort} from aborting a connection that the next borrower already has.
+	 */
 	private final Mutex lock = new Mutex();
 
 	private @Nullable PhysicalConnection borrowed;
@@ -133,7 +135,10 @@ public final class StatementRunner implements AutoCloseable {
 		return run((own) -> Database.of(own.jdbc));
 	}
 
-	/** Returns {@link JdbcFailures#schemaAdvice}, or nothing without a connection. */
+	/**
+	 * Returns {@link JdbcFailures#schemaAdvice}, or an empty string if the database
+	 * cannot be asked.
+	 */
 	public static String schemaAdvice(DataSource source) {
 		try {
 			return once(source, (runner) -> runner.run((own) -> JdbcFailures.schemaAdvice(own.jdbc)));

@@ -15,8 +15,8 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * The template of a store's operation whose statements commit by themselves. It gives
- * each a {@link StatementDeadline}.
+ * The {@link JdbcTemplate} for a store's operation that runs in auto-commit mode. It
+ * gives each statement a {@link StatementDeadline}.
  */
 final class AutoCommitTemplate extends JdbcTemplate {
 

@@ -39,7 +39,7 @@ public final class BrokerSchema {
 		return this.missing.get();
 	}
 
-	/** Takes the result of the query for the {@link #VERSION}. */
+	/** Records the result of the query for the {@link #VERSION}. */
 	public void found(int version) {
 		if (version < FIRST_VERSION) {
 			lacks("the database has version " + version);

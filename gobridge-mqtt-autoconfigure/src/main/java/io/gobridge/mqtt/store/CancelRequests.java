@@ -12,13 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the open requests to cancel a statement. Each holds a thread and a socket while
- * the server is silent. A request that cannot be sent at once is dropped, since a
- * restarted MariaDB may later give the connection's id to another client. Thread-safe.
- * Internal.
+ * Limits how many requests to cancel a statement are open at once, since each holds a
+ * thread and a socket while the server does not answer. A request that cannot be sent at
+ * once is dropped, since a restarted MariaDB may later give the connection's id to
+ * another client. Thread-safe. Internal.
  * <p>
- * A statement whose cancel was dropped keeps one of the server's connections until the
- * block ends. No request waits forever, or vanished servers would use up the bound.
+ * If a request is dropped, its statement keeps one of the server's connections for as
+ * long as it is blocked. No request may wait forever, since requests to servers that have
+ * vanished would then use up the limit.
  */
 public final class CancelRequests {
 
@@ -43,8 +44,9 @@ public final class CancelRequests {
 	}
 
 	/**
-	 * Sends a cancel within the bound, and waits briefly for its answer, since PgBouncer
-	 * ignores the cancel of a client that has disconnected.
+	 * Sends a cancel request unless the limit is reached, and waits briefly for the
+	 * answer. The caller must stay connected that long, since PgBouncer ignores the
+	 * request of a client that has disconnected.
 	 */
 	public static void send(StatementCancel cancel) {
 		CompletableFuture<Boolean> answered = new CompletableFuture<>();

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import io.gobridge.mqtt.runtime.Threads;
 
 /**
- * Bounds the opening of a connection, since a driver may wait forever for a server that
- * accepts and then says nothing. Internal.
+ * Limits the time for opening a connection, since a driver may wait forever for a server
+ * that accepts the socket and then never answers. Internal.
  */
 public final class ConnectTimeout {
 

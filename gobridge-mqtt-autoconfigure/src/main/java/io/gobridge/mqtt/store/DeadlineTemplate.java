@@ -12,8 +12,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * The template of one transaction of a store. As a synchronization of that transaction,
- * it gives each statement and the commit a {@link StatementDeadline}.
+ * The {@link JdbcTemplate} for one transaction of a store. It is also registered as a
+ * synchronization of that transaction, and gives each statement and the commit a
+ * {@link StatementDeadline}.
  */
 final class DeadlineTemplate extends JdbcTemplate implements TransactionSynchronization {
 

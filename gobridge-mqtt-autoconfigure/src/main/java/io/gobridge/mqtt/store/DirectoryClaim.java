@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * directory stays locked, whether the store's file is open or not. While another process
  * has the directory, the context's store refuses all operations.
  * <p>
- * A process that makes no claim, and has its ledger and dead letters elsewhere, locks
- * only its inboxes. So the inbox locks are tested too, but only under the directory's
- * lock: a test takes the inbox's lock briefly, which could otherwise lock out the process
- * that has just won the directory. Used by one thread at a time. Internal.
+ * Another process may lock only its inboxes and not the directory, if it makes no claim
+ * and keeps its ledger and dead letters elsewhere. So the locks of the inboxes are tested
+ * too. A test takes an inbox's lock briefly, which could lock out a process that has just
+ * won the directory. Tests therefore run only under the directory's lock. Used by one
+ * thread at a time. Internal.
  */
 public final class DirectoryClaim {
 
@@ -64,9 +65,9 @@ public final class DirectoryClaim {
 	/**
 	 * Takes the directory if it is free. Otherwise only lock files are read.
 	 * @return whether the claim is held
-	 * @throws StoreException if the directory cannot be locked, or if another
-	 * application, or one with other sessions, uses it or has used it since the previous
-	 * attempt
+	 * @throws StoreException if the directory cannot be locked, or if a foreign process
+	 * uses it or has used it since the previous attempt. A process is foreign if it runs
+	 * another application, or has sessions that this context lacks
 	 */
 	public boolean attempt() {
 		try {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 
-/** Looks at a store directory without opening its files. Internal. */
+/** Inspects a store directory without opening its store or inboxes. Internal. */
 public final class DirectoryProbe {
 
 	private DirectoryProbe() {

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file of checksummed frames behind a preamble, as the embedded store and the inbox
- * write them. A frame has a header, a <i>list</i> that describes its records, and their
- * <i>values</i>, which are checked only when they are read. For one thread at a time.
- * Internal.
+ * write them. A frame has a header, a list that describes its records, and the values of
+ * those records. The checksum of a value is verified only when the value is read. For one
+ * thread at a time. Internal.
  */
 public final class FrameFile implements Closeable {
 

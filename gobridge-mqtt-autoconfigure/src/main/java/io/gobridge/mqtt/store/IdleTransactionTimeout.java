@@ -21,7 +21,7 @@ import io.gobridge.mqtt.transaction.Database.IdleTimeout;
 /**
  * Has the database end a transaction when its client goes silent. Otherwise a suspended
  * process keeps its row locks, and blocks its successor, for as long as its connection
- * lives. Nothing outlasts the transaction, so it works behind a pool or a proxy.
+ * lives. The setting ends with the transaction, so it is safe behind a pool or a proxy.
  * Internal.
  */
 public final class IdleTransactionTimeout {
@@ -49,8 +49,8 @@ public final class IdleTransactionTimeout {
 
 	/**
 	 * The timeout for a handler's transaction. It saves the connection's previous timeout
-	 * in its own SQL variable. A store may use the connection before that value is
-	 * restored, and would overwrite a shared variable.
+	 * in another SQL variable than the stores do. A store may use the connection before
+	 * that timeout is restored, and would overwrite a shared variable.
 	 * @param timeout must be positive
 	 */
 	public static IdleTransactionTimeout ofHandlers(Duration timeout) {

@@ -64,8 +64,9 @@ public enum JdbcRefusal {
 	}
 
 	/**
-	 * Wraps a connection failure whose SQLState would look like a failed statement. The
-	 * wrapper is the exception type that HikariCP uses.
+	 * Wraps a failure to connect if its SQLState would make it look like a failed
+	 * statement. The wrapper has the exception type that HikariCP uses for such a
+	 * failure.
 	 */
 	public static SQLException whileConnecting(SQLException failure) {
 		return String.valueOf(failure.getSQLState()).startsWith(STATEMENT_REFUSED)
@@ -75,8 +76,9 @@ public enum JdbcRefusal {
 	}
 
 	/**
-	 * The database's own words, to be appended to the name of a failure. Empty unless
-	 * they are known to hold neither values nor credentials.
+	 * Quotes the database's error message, to be appended to the name of a failure.
+	 * Returns an empty string unless the message is known to contain neither values nor
+	 * credentials.
 	 */
 	public static String quote(SQLException failure) {
 		// A driver may add the statement on further lines.

@@ -79,8 +79,9 @@ public final class JdbcStatements {
 	}
 
 	/**
-	 * Runs a write and rolls it back. PostgreSQL's commit then waits for the synchronous
-	 * standby, as after {@link #rewrite}. That of MySQL and MariaDB does not.
+	 * Runs a write and rolls it back to a savepoint. On PostgreSQL, the commit then waits
+	 * for the synchronous standby, as after {@link #rewrite}. On MySQL and MariaDB, it
+	 * does not wait.
 	 */
 	public static void writeAndUndo(JdbcTemplate template, String write, Object... arguments) {
 		template.execute("SAVEPOINT GOBRIDGE_UNDO");

@@ -33,8 +33,9 @@ import io.gobridge.mqtt.transaction.Database;
  * escape has no slash or wildcard, so this also serves for {@code LIKE} patterns. The
  * first non-ASCII text on a connection costs a query for the column's encoding.
  * <p>
- * An escape takes up to nine of the 200 characters that a column for names holds. On
- * MariaDB and MySQL, a column for topics holds 64 KB.
+ * An escape is up to nine characters long, and counts towards the size of its column. A
+ * column for names holds 200 characters. On MariaDB and MySQL, a column for topics holds
+ * 64 KB.
  */
 public final class JdbcText implements SqlValue {
 
@@ -133,8 +134,8 @@ public final class JdbcText implements SqlValue {
 	}
 
 	/**
-	 * The characters that PostgreSQL can store, derived from its encoding. A trial
-	 * conversion could fail, and abort the transaction.
+	 * The characters that PostgreSQL can store, derived from its encoding. Converting the
+	 * text as a test is not possible here, since a failure would abort the transaction.
 	 */
 	private static IntPredicate ofDatabase(Connection connection) throws SQLException {
 		String encoding = askOnce(connection, "", "SELECT current_setting('server_encoding')");
@@ -157,8 +158,8 @@ public final class JdbcText implements SqlValue {
 	}
 
 	/**
-	 * The characters that the column can store, found by a trial conversion. That also
-	 * detects characters which the connection's encoding lacks.
+	 * The characters that the column can store, found by letting the server convert the
+	 * text. That also detects characters which the connection's encoding lacks.
 	 */
 	private IntPredicate ofColumn(Connection connection, String wanted) throws SQLException {
 		String characterSet = askOnce(connection, connection.getCatalog(),

@@ -237,7 +237,10 @@ public final class JdbcTransactions {
 		}
 	}
 
-	/** Exposes the transaction flag of the bound connection. */
+	/**
+	 * Tells whether the connection that is bound to the thread is in a JDBC transaction,
+	 * which Spring exposes only to subclasses.
+	 */
 	private static final class Manager extends JdbcTransactionManager {
 
 		Manager(DataSource dataSource) {

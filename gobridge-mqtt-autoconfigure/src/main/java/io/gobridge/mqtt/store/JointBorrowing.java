@@ -13,10 +13,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
- * Lets one wait for the pool serve all operations that have queued up meanwhile, each in
- * its own transaction. While handlers catch up, a store's thread waits behind all of them
- * for each connection. With one such wait per operation, the leases of many outboxes
- * would run out before their first read. Thread-safe.
+ * Borrows one connection from the pool for all operations that have queued up during the
+ * wait for it. Each operation runs in its own transaction. Thread-safe.
+ * <p>
+ * While handlers work off a backlog, a store's thread waits behind all of them for each
+ * connection. If each operation waited separately, the leases of many outboxes would run
+ * out before these outboxes had read any message.
  */
 final class JointBorrowing {
 
@@ -41,11 +43,15 @@ final class JointBorrowing {
 		return task.result();
 	}
 
-	/** Stops at the first failure, after which the connection may be broken. */
+	/**
+	 * Runs a task and then the waiting tasks on one connection. Stops at the first
+	 * failure, after which the connection may be broken.
+	 */
 	private boolean runFrom(Task<?> first) {
 		try (Connection connection = this.store.transactions().borrow()) {
 			boolean usable = run(first, connection);
-			// Later operations borrow again, so that the application gets its turn too.
+			// Run only the operations that already wait. Later operations borrow again,
+			// so that the application can get the connection in between.
 			for (int left = this.waiting.size(); usable && left > 0; left--) {
 				Task<?> next = this.waiting.poll();
 				usable = next != null && run(next, connection);

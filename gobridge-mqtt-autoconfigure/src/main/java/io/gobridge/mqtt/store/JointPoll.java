@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets several members, such as the outboxes of different sessions, poll a database with
- * one shared statement. A member gets the last answer if that is recent and new to the
- * member, and otherwise polls for all. So the database is polled about as often as by one
- * member, and a lone member never gets an old answer. Internal. Thread-safe.
+ * one shared statement. A member gets the result of the last poll if that is recent and
+ * the member has not had it yet. Otherwise it runs a new poll for all members. So all
+ * members together poll about as often as one would, and a member that is alone always
+ * gets a fresh result. Internal. Thread-safe.
  *
  * @param <M> the members
  * @param <A> the answer for all of them

@@ -14,15 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a lock file: who holds the lock, or held it last.
  * <p>
- * Format 1 is the process identifier. Format 2 pads that to a line of 20 bytes, which is
- * what a reader of format 1 shows. Then follow the lines {@code format=2},
- * {@code application=}, one {@code client-id=} for each session, and {@code end}. Values
- * are URL-encoded. Without the last line the file is being written, and names no owner.
+ * Format 1 is the process identifier. Format 2 pads that to a line of 20 bytes, since a
+ * release that knows only format 1 shows the first 20 bytes. Then follow the lines
+ * {@code format=2}, {@code application=}, one {@code client-id=} for each session, and
+ * {@code end}. Values are URL-encoded. Without the last line the file is being written,
+ * and names no owner.
  *
  * @param process the process, in words
  * @param format the format of the file
- * @param owner on whose behalf it holds the lock, or {@code null} if the file does not
- * say
+ * @param owner the application and sessions for which the process holds the lock, or
+ * {@code null} if the file does not say
  */
 record LockHolder(String process, int format, @Nullable StoreOwner owner) {
 
@@ -89,7 +90,8 @@ record LockHolder(String process, int format, @Nullable StoreOwner owner) {
 
 	/**
 	 * Whether the holder is another application, or has sessions that the successor
-	 * lacks. A file of a later format counts as such, since its owner cannot be read.
+	 * lacks. A file of a later format always counts as a stranger's, since its owner
+	 * cannot be read.
 	 */
 	boolean isStrangerTo(StoreOwner successor) {
 		return this.format > FORMAT || (this.owner != null && !successor.succeeds(this.owner));

@@ -11,12 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits a periodic query to a twentieth of a database connection's time, by a pause
- * (<i>rest</i>) after slow polls. Internal. Thread-safe.
+ * Limits a periodic query to a twentieth of a database connection's time. After slow
+ * polls, the query rests, which means that its polls are skipped for a while. Internal.
+ * Thread-safe.
  * <p>
- * A rest must not prolong an outage. So a single slow poll causes no rest, and the next
- * poll is preceded by a statement that reads no row. That statement absorbs any wait for
- * a lock or for the server, and measures the round trip, which is deducted.
+ * A rest must not prolong an outage, so only two slow polls in a row cause a rest. After
+ * a slow poll, the next poll is preceded by a statement that reads no row. Any wait for a
+ * lock or for the server then delays that statement and not the poll. The statement's
+ * duration is also deducted from the poll's, as the time of a round trip.
  */
 public final class PollPace {
 
@@ -116,7 +118,8 @@ public final class PollPace {
 	}
 
 	/**
-	 * Lengthens the current rest, if any, for work that took the place of a failed poll.
+	 * Lengthens the current rest, if any, to account for other database work that the
+	 * caller has done because a poll failed.
 	 */
 	public synchronized void charge(long nanos) {
 		Long until = this.restsUntil;

@@ -60,8 +60,8 @@ public final class ReadErrors {
 	}
 
 	/**
-	 * Ages the failing sectors. The caller guarantees that at least this much time has
-	 * passed.
+	 * Adds to the time for which the bad sectors have been failing. The caller guarantees
+	 * that at least this much time has passed.
 	 */
 	public void elapse(Duration time) {
 		for (BadSectors bad : this.files.values()) {

@@ -45,7 +45,10 @@ public interface SharedVolume {
 	 */
 	long survivingRenewals();
 
-	/** Reports lost commits as soon as it is certain that no erasure has deleted them. */
+	/**
+	 * Runs a report of lost commits once the session is known to still exist. An erasure
+	 * deletes rows too, and must not be reported as a loss.
+	 */
 	void unlessErased(Runnable report);
 
 	/** Stores all buffered writes, unless the lease has ended. */

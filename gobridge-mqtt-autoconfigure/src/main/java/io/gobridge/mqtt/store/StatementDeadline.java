@@ -24,12 +24,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Cancels a statement or commit shortly before its connection's network timeout. That
  * timeout only closes the socket, so each blocked statement would keep one of the
- * server's connections until the block ends.
+ * server's connections for as long as it is blocked.
  * <p>
  * The cancel precedes the timeout because PgBouncer ignores the cancel of a disconnected
- * client. It is sent from a separate thread, whereas JDBC's query timeout would make the
- * caller wait for a silent server a second time. Even if {@link CancelRequests} drops the
- * cancel, the commit is distrusted and the connection aborted.
+ * client. It is sent from a separate thread. JDBC's query timeout is not used for it,
+ * since the caller would then also wait for the cancel if the server does not answer.
+ * Even if {@link CancelRequests} drops the cancel, the commit counts as unconfirmed and
+ * the connection is aborted.
  * <p>
  * For one thread, while it has the connection. Internal.
  * <p>
@@ -93,8 +94,8 @@ public final class StatementDeadline implements AutoCloseable {
 
 	/**
 	 * Starts the timer for a statement or, with {@code null}, for the commit.
-	 * @param commits whether it may commit a write, and so wait for the database's
-	 * standby
+	 * @param commits whether the statement or commit may commit a write, and so wait for
+	 * the database's standby
 	 */
 	public void start(@Nullable Statement statement, boolean commits) {
 		start(statement, commits, Long.MAX_VALUE);
@@ -102,8 +103,9 @@ public final class StatementDeadline implements AutoCloseable {
 
 	/**
 	 * Starts the timer for a statement that has a query timeout. On PostgreSQL, the timer
-	 * takes its place: that driver would keep the caller, and the query timeouts of the
-	 * whole application, waiting for the answer to its cancel.
+	 * replaces the query timeout. When a query timeout expires, that driver waits for the
+	 * server to answer its cancel request, which blocks the caller and delays all other
+	 * query timeouts of the application.
 	 */
 	void replaceQueryTimeout(Statement statement, boolean commits) throws SQLException {
 		long limit = Long.MAX_VALUE;
@@ -173,8 +175,8 @@ public final class StatementDeadline implements AutoCloseable {
 		}
 		catch (SQLException ex) {
 			logger.debug("The waits for a standby cannot be listed: SQLState {}", ex.getSQLState());
-			// After a silence, a restarted server may have given the id to another
-			// client.
+			// Skip the cancel if the deadline was closed while this query hung. The
+			// server may have restarted, and given the connection's id to another client.
 			return this.closed;
 		}
 		long ownAge = this.timeoutMillis + TimeUnit.NANOSECONDS.toMillis(SessionClock.SYSTEM.nanoTime() - askedAt);
@@ -196,7 +198,7 @@ public final class StatementDeadline implements AutoCloseable {
 
 	/**
 	 * Wraps a failure as a blocked statement if the deadline has passed and the server
-	 * has answered. A silent server's failure stays as it is.
+	 * has answered. If the server has not answered, the failure is returned unchanged.
 	 */
 	public SQLException explain(SQLException failure) throws SQLException {
 		boolean answered = stop() && !this.connection.isClosed();

@@ -180,7 +180,10 @@ public final class StoreDirectory {
 		sync();
 	}
 
-	/** Says what a failure means and how to fix it; the action is a past participle. */
+	/**
+	 * Says what a failure means and how to fix it. The action is a past participle, such
+	 * as "opened".
+	 */
 	public StoreException explain(String action, IOException failure) {
 		return this.failures.io(action, failure);
 	}
@@ -204,8 +207,8 @@ public final class StoreDirectory {
 				}
 			}
 			finally {
-				// Windows may keep a deleted file, and so its directory, while it is
-				// open.
+				// Release the lock before deleting its file. While a deleted file is
+				// open, Windows may keep it, and then cannot delete its directory.
 				locked.release();
 			}
 			Files.delete(directory.resolve(StoreLock.NAME));

@@ -20,13 +20,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Gives an application's thread access to the <i>home</i> of a store: the place that the
- * store's threads reach, which select no tenant. The caller may hold the pool's last
- * connection, so each wait for those threads is bounded. Thread-safe. Internal.
+ * Lets an application's thread find a store's home, and write to it. The home is the
+ * {@link TablePlace} that the store's own threads reach. These threads select no tenant,
+ * whereas the application's thread may have selected one. The caller may hold the pool's
+ * last connection, so each wait for the store's threads has a timeout. Thread-safe.
+ * Internal.
  */
 public final class StoreHome {
 
-	/** How long a caller waits for the pool before it tries to do without. */
+	/**
+	 * How long a caller waits for the pool before it tries a connection outside the pool.
+	 */
 	private static final Duration POOL_WAIT = Duration.ofMillis(250);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -48,14 +52,15 @@ public final class StoreHome {
 		this.pool = pool;
 	}
 
-	/** Returns the last answer of a store's thread. */
+	/** Returns the home as a store's thread has last found it, or {@code null}. */
 	public @Nullable TablePlace known() {
 		return this.known;
 	}
 
 	/**
-	 * Like {@link #seenFrom}, but from the answers so far, without waiting. Keeps asking
-	 * a store's thread until that has confirmed an answer from outside the pool.
+	 * Like {@link #seenFrom}, but uses only what is already known, and does not wait. If
+	 * the home was found with a connection outside the pool, a store's thread is asked in
+	 * the background to confirm it.
 	 */
 	public @Nullable TablePlace knownTo(TablePlace caller) {
 		TablePlace found = onServerOf(caller);
@@ -65,7 +70,7 @@ public final class StoreHome {
 		return (found != null) ? found : this.known;
 	}
 
-	/** Asks a store's thread for its place, unless that question is already open. */
+	/** Has a store's thread find the home, unless such a query is already pending. */
 	public synchronized CompletableFuture<TablePlace> ask() {
 		if (this.question == null || this.question.isDone()) {
 			this.question = this.store.<TablePlace>submit((template) -> {
@@ -78,8 +83,8 @@ public final class StoreHome {
 	}
 
 	/**
-	 * Returns the home, for a comparison with the caller's place. If they seem to differ,
-	 * it asks again, since a restart or failover changes the home.
+	 * Returns the home, for a comparison with the caller's place. If the two seem to
+	 * differ, the home is queried again, since a restart or failover changes the home.
 	 * @throws StoreException if the home cannot be reached
 	 */
 	public TablePlace seenFrom(TablePlace caller) {
@@ -99,8 +104,8 @@ public final class StoreHome {
 	}
 
 	/**
-	 * Whether the caller still holds a connection to the home after its transaction. It
-	 * should use that one, since the pool may have no other.
+	 * Whether the caller still holds a connection to the home after its transaction. The
+	 * caller should then use that connection, since the pool may have no other.
 	 */
 	boolean isHeldByCaller() {
 		JdbcTransactions transactions = this.store.transactions();
@@ -116,13 +121,17 @@ public final class StoreHome {
 		}
 	}
 
-	/** Returns the home if the answers so far put it on the caller's server. */
+	/**
+	 * Returns the home if it is known to be on the caller's server, otherwise
+	 * {@code null}.
+	 */
 	private @Nullable TablePlace onServerOf(TablePlace caller) {
 		TablePlace last = this.known;
 		Login seen = this.login;
 		TablePlace direct = (seen != null && seen.after() == last) ? seen.place() : null;
-		// The pool, or a wrapper around it, may choose another schema than the login. So
-		// no caller is led from its own schema to that of the login.
+		// The pool, or a wrapper around it, may select another schema than a connection
+		// outside the pool gets. So until a store's thread has found the schema, use that
+		// connection's place only if it equals the caller's.
 		if (last == null || last.schema() == null) {
 			return (direct != null && direct.hasTablesOf(caller)) ? direct : null;
 		}
@@ -135,7 +144,8 @@ public final class StoreHome {
 
 	/** Opens one connection outside the pool for all callers that wait. */
 	private synchronized CompletableFuture<Void> askWithoutPool(TablePlace caller) {
-		// The last login may have answered since the caller looked.
+		// Check again, since the previous connection outside the pool may have found the
+		// home after the caller's own check.
 		if (this.bypass == null || (this.bypass.isDone() && onServerOf(caller) == null)) {
 			this.bypass = CompletableFuture.runAsync(this::logIn,
 					(task) -> Threads.start(Threads.detached("gobridge-mqtt-jdbc-call", null, task)));
@@ -194,10 +204,12 @@ public final class StoreHome {
 	}
 
 	/**
-	 * The place of a connection outside the pool, which selects no tenant either.
+	 * The place of a connection outside the pool. Like the store's threads, that
+	 * connection selects no tenant.
 	 *
-	 * @param after the answer of a store's thread at that time. Any later answer, even an
-	 * equal one, outdates this record
+	 * @param after the home that a store's thread had last found when the connection was
+	 * opened. Any later result of such a thread, even an equal one, makes this record
+	 * outdated
 	 */
 	private record Login(TablePlace place, @Nullable TablePlace after) {
 	}

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread and the file behind an {@link EmbeddedStore} and its <i>views</i>, the other
- * instances that share the file. Queued operations are committed together, as a
- * <i>group</i>.
+ * The thread and the file behind an {@link EmbeddedStore} and its views, which are the
+ * other instances that share the file. Queued operations are committed together, as a
+ * group.
  */
 final class StoreWorker {
 
@@ -194,8 +194,8 @@ final class StoreWorker {
 				// Ignore the interrupt: only a close request ends this thread.
 			}
 			catch (RuntimeException | Error ex) {
-				// Fail the group in the next iteration, inside the try: without memory,
-				// that may throw too.
+				// Fail the group in the next iteration, inside the try block, since
+				// failing it may throw too if memory is exhausted.
 				aborted = ex;
 				LockSupport.parkNanos(10_000_000);
 			}
@@ -230,8 +230,8 @@ final class StoreWorker {
 			}
 			open.commit();
 			if (group.stream().anyMatch((request) -> request.sawDamage)) {
-				// Drop the damaged file's state. The next operation reads the file again,
-				// which may have been repaired by then.
+				// Drop what was read from the damaged file. The next operation reads the
+				// file again, and it may have been repaired by then.
 				abandonFile();
 			}
 			group.forEach(Request::complete);

@@ -9,18 +9,22 @@ import io.gobridge.mqtt.transaction.Database;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a connection finds our tables. With tenants, that depends on the thread that took
- * the connection. A copy of a database has another place, though it has the same rows.
- * But two places may share their tables, as the nodes of a cluster do. Internal.
+ * The server and schema in which a connection finds our tables. With tenants, that
+ * depends on the thread that took the connection. A copy of a database is another place,
+ * although it has the same rows. Two different places may also share their tables, as the
+ * nodes of a cluster do. Internal.
  *
- * @param server identifies the running server, and the database if statements cannot
- * leave it. May be a URL with secrets
+ * @param server identifies the running server. It also names the database, if a statement
+ * cannot reach the server's other databases. May be a URL with secrets
  * @param schema the schema, or {@code null} if the tables are known to be missing
  * @param user whose privileges the connection has
  */
 public record TablePlace(String server, @Nullable String schema, @Nullable String user) {
 
-	/** Asks a connection. Reads none of our tables, so a missing one aborts nothing. */
+	/**
+	 * Queries the place of a connection. Reads none of our tables, so a missing table
+	 * cannot abort the transaction.
+	 */
 	public static TablePlace of(Connection connection) throws SQLException {
 		String query = Database.of(connection).tables().identityQuery();
 		if (query != null) {
@@ -33,7 +37,10 @@ public record TablePlace(String server, @Nullable String schema, @Nullable Strin
 				Objects.requireNonNullElse(connection.getSchema(), ""), server.getUserName());
 	}
 
-	/** Whether a statement here can name the other place's tables, by their schema. */
+	/**
+	 * Whether a statement in this place can reach the other place's tables, by qualifying
+	 * their names with the schema.
+	 */
 	public boolean hasServerOf(TablePlace other) {
 		return this.server.equals(other.server);
 	}

@@ -18,7 +18,7 @@ public final class UnansweredRequestException extends IOException {
 		this.mayHaveRun = mayHaveRun;
 	}
 
-	/** Whether the request has run or still may, for all that the standby knows. */
+	/** Whether the request may have run or may still run, as far as the standby knows. */
 	public boolean mayHaveRun() {
 		return this.mayHaveRun;
 	}

@@ -115,7 +115,8 @@ final class AbandonedStatements {
 		Map<DataSource, Map<Long, Long>> found = new ConcurrentHashMap<>();
 		CountDownLatch answers = new CountDownLatch(pools.size());
 		for (DataSource pool : pools) {
-			// Inherits from the handler, whose tenant may select the database.
+			// The thread inherits the handler's inheritable thread-locals, since the
+			// tenant in them may select the database.
 			Threads.start(Threads.daemon("gobridge-mqtt-jdbc-activity", null, () -> {
 				found.put(pool, find(pool, true));
 				answers.countDown();

@@ -17,8 +17,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * A transaction of the application, with its <em>participants</em>: the acknowledgements
- * and durable publishes that depend on its outcome. It is <em>tracked</em> if
+ * A transaction of the application, with the acknowledgements and durable publishes (its
+ * participants) that depend on its outcome. The transaction is called tracked if
  * {@link TransactionTracker} listens to its transaction manager. Confined to the thread
  * of the transaction.
  *

@@ -22,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * For a new product, note that the shared SQL uses {@code LIMIT},
  * {@code SELECT ... FOR UPDATE} and {@code OCTET_LENGTH}, for example. If the product
- * lacks one, as SQL Server does, the statements that use it must first move here. Two
- * traits choose among ways that are written elsewhere: {@code Encoding} in
+ * lacks one of these, as SQL Server does, the statements that use it must first be moved
+ * into this class.
+ * <p>
+ * Two traits only select SQL that is written elsewhere: {@code Encoding} in
  * {@code JdbcText}, and {@code BulkWrite} in {@code KeyTable} and {@code FrameTable}.
- * {@code UNICODE} and {@code ROW_BY_ROW} need no SQL of a vendor. Other code relies on
- * the standard's SQL states, such as class 28 for a refused login.
+ * Their values {@code UNICODE} and {@code ROW_BY_ROW} need no vendor-specific SQL. Other
+ * code relies on the standard's SQL states, such as class 28 for a refused login.
  *
  * @param name the product name, if the driver reports one. MySQL's driver calls MariaDB
  * "MySQL", which then gets MySQL's traits and scripts
@@ -54,8 +56,8 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 						/* isolatedBySql= */ true, PGJDBC_IDLE_TIMEOUT, null),
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_DATABASE,
 						BulkWrite.ARRAYS, "SELECT CURRENT_USER, current_setting('search_path')",
-						// A copy of a server has its system identifier, but not its start
-						// time.
+						// The start time identifies the server. The system identifier
+						// would not, since a copy of the server has it too.
 						"SELECT CONCAT(EXTRACT(EPOCH FROM pg_postmaster_start_time()), ' ', current_database()), "
 								+ "(SELECT nspname FROM pg_namespace WHERE oid = (SELECT relnamespace FROM pg_class "
 								+ "WHERE oid = to_regclass('gobridge_outbox'))), CURRENT_USER"),
@@ -92,8 +94,9 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 						/* isolatedBySql= */ false, idleTimeout, counts),
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_COLUMN,
 						BulkWrite.INSERT_IGNORE, null,
-						// Containers may share a host name. A UUID ends with a number
-						// that the server draws at its start, and with its MAC address.
+						// The host name is not enough, since containers may share it. So
+						// add the end of a UUID, which has the server's MAC address and a
+						// random number that the server chose at its start.
 						"SELECT CONCAT_WS(' ', @@hostname, @@port, SUBSTRING(UUID(), 20)), DATABASE(), CURRENT_USER()"),
 				// Topics are grouped by their hash. Grouping by the text would ignore
 				// trailing spaces, and the end of a long topic.
@@ -164,7 +167,8 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * How the transactions of a database behave.
 	 *
 	 * @param abortOnError whether a failed statement makes all later ones fail, and turns
-	 * the commit into a rollback. A probe then shows whether a transaction is intact
+	 * the commit into a rollback. Running any query then shows whether a transaction is
+	 * intact
 	 * @param commitImplicitly whether ordinary statements, such as DDL, commit an open
 	 * transaction
 	 * @param isolatedBySql whether each transaction must set its isolation level with
@@ -207,8 +211,8 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 *
 	 * @param alteredByCopy whether it alters a table by replacing it with a copy, which
 	 * must not happen twice at once
-	 * @param keepQueryTimeout whether the timeout of a migration would stay on its pooled
-	 * connection
+	 * @param keepQueryTimeout whether a statement's query timeout stays set on its
+	 * connection, so that a migration's timeout would affect later users of the pool
 	 * @param encoding what limits the characters of a text column
 	 * @param bulkWrite the way to insert many rows
 	 * @param placeQuery a query for the current user and the search path, which decide
@@ -227,8 +231,9 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 *
 	 * @param firstLevels builds an expression for the first n topic levels of the column
 	 * TOPIC, or all levels if there are fewer
-	 * @param topicKey what to group by for one group per TOPIC, or {@code null} if the
-	 * database would keep all groups in the application's heap
+	 * @param topicKey the GROUP BY expression that gives one group per TOPIC, or
+	 * {@code null} if the database runs in the application's process and would keep all
+	 * groups in its heap
 	 * @param avoidSorting makes the rest of a transaction read in the order of an index
 	 * even with old statistics, or {@code null} if that is not needed
 	 * @param primaryKeyHint the hint to use the primary key, or empty. It follows a

@@ -26,7 +26,7 @@ public final class HttpRefusals {
 	 * Whether an exception reports an unavailable or overloaded service. Its causes are
 	 * not examined.
 	 * @param failure any exception
-	 * @return whether it stands for the status 429, 502, 503 or 504
+	 * @return whether it reports the HTTP status 429, 502, 503 or 504
 	 */
 	public static boolean contains(Throwable failure) {
 		if (REST_CLIENT && failure instanceof RestClientResponseException answer) {

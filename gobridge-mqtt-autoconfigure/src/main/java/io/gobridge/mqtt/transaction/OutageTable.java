@@ -25,7 +25,7 @@ public final class OutageTable {
 
 	private static final String KAFKA = "org.apache.kafka.common.errors.";
 
-	/** The replies of a Redis server that takes no commands, or no writes. */
+	/** The replies of a Redis server that refuses all commands, or all writes. */
 	private static final String REDIS_REFUSALS = "^(LOADING|BUSY|READONLY|MASTERDOWN|CLUSTERDOWN|MISCONF|NOREPLICAS|OOM"
 			+ "|NOAUTH|WRONGPASS|ERR max number of clients) ";
 
@@ -51,8 +51,9 @@ public final class OutageTable {
 			row(Sign.NO_DATABASE,
 					state("HY000").and(code(4031, 4150, 4151))
 						.and(message("disconnected by the server|User is blocked|account is locked"))),
-			// MySQL and MariaDB: disk full, table full, read-only. The code 1290 also
-			// stands for other server options, so its message must match too.
+			// MySQL and MariaDB: disk full, table full, read-only. The code 1290 is also
+			// reported for other server options than read-only, so its message must match
+			// too.
 			row(Sign.NO_WRITES, state("HY000").and(code(1021, 1114))),
 			row(Sign.READ_ONLY_SERVER, state("HY000").and(code(1836, 1874, 3989))),
 			row(Sign.READ_ONLY_SERVER, state("HY000").and(code(1290)).and(message("read-only"))),
@@ -69,8 +70,8 @@ public final class OutageTable {
 			// shutdown, login refused; no space, read-only, log full, quota reached.
 			row(Sign.NO_DATABASE, sqlServer(926, 976, 978, 982, 983, 988, 6005, 18456, 18486, 18488)),
 			row(Sign.NO_WRITES, sqlServer(1101, 1105, 9002, 40544)), row(Sign.READ_ONLY_SERVER, sqlServer(3906)),
-			// Oracle: errorMap.xml of ojdbc gives these states to limits of sessions,
-			// unreadable files and errors of the network.
+			// Oracle: errorMap.xml of ojdbc assigns these SQL states to exceeded session
+			// limits, unreadable files and network errors.
 			row(Sign.NO_DATABASE,
 					state("6[014]000|99999").and(type("java.sql.", "SQLRecoverableException")).and(message("^ORA-"))),
 			// Oracle: too many sessions, login failed, starting or shutting down, refused

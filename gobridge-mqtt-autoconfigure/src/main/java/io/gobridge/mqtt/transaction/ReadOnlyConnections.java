@@ -25,9 +25,9 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Makes connection pools replace their connections after a write was refused as
- * read-only. Around a failover, new connections may lead to a standby. They pass every
- * validation, so a pool would keep them long after its address leads to the primary.
- * Thread-safe.
+ * read-only. Around a failover, new connections may lead to a standby. Such connections
+ * pass every validation, so a pool would keep them long after the database's address
+ * leads to the primary again. Thread-safe.
  */
 public final class ReadOnlyConnections implements Consumer<Throwable> {
 

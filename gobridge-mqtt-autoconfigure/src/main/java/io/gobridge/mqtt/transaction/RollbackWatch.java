@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the transactions that end on a thread while a batch handler runs, to find out
  * whether a rollback has undone the work for messages that the handler reports as
- * handled. Transactions are told apart by their <em>call site</em>, the stack from which
+ * handled. Transactions are told apart by their call site, which is the stack from which
  * they were begun.
  */
 public final class RollbackWatch {
@@ -37,8 +37,8 @@ public final class RollbackWatch {
 
 	/**
 	 * Creates a watch.
-	 * @param byCallSite whether repeated commits from one call site are taken for a
-	 * transaction per message; otherwise every rollback may concern all messages
+	 * @param byCallSite whether repeated commits from one call site mean that the handler
+	 * uses one transaction per message. If not, every rollback may concern all messages
 	 */
 	public RollbackWatch(boolean byCallSite) {
 		this.byCallSite = byCallSite;
@@ -93,8 +93,8 @@ public final class RollbackWatch {
 
 	/**
 	 * Returns a hash of the stack from which a transaction is being begun. The
-	 * transaction's name would not tell a loop over the messages from two separate calls
-	 * with the whole batch.
+	 * transaction's name is not enough: it is the same whether the handler loops over the
+	 * messages, or calls one method from two places with the whole batch.
 	 */
 	static long callSite() {
 		RollbackWatch watch = current();

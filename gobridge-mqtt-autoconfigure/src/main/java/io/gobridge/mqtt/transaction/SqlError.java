@@ -28,8 +28,8 @@ public enum SqlError {
 	CHECK_VIOLATED(code(3819)),
 
 	/**
-	 * No partition takes the row. PostgreSQL reports that with the state of a violated
-	 * check; the code is MySQL's and MariaDB's.
+	 * The table has no partition for the row. PostgreSQL reports that with the SQL state
+	 * of a violated CHECK constraint. The error code is MySQL's and MariaDB's.
 	 */
 	NO_PARTITION(state("23514").and(ServerRoutine.is("ExecFindPartition")).or(state("HY000").and(code(1526)))),
 
@@ -51,8 +51,9 @@ public enum SqlError {
 		.or(state("40000").and(code(3101)))),
 
 	/**
-	 * The whole transaction is rolled back. The code is MariaDB's, with
-	 * {@code innodb_snapshot_isolation}. Its driver reports 25S03 after reconnecting.
+	 * The whole transaction is rolled back. The error code is MariaDB's, for a conflict
+	 * under {@code innodb_snapshot_isolation}. MariaDB's driver reports the state 25S03
+	 * after it has reconnected.
 	 */
 	ROLLED_BACK(state("40.*|25S03").or(state("HY000").and(code(1020)))),
 

@@ -19,9 +19,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Finds the {@link ApplicationTransaction}s of the calling thread.
  * <p>
  * {@link TransactionSynchronizationManager} tells neither the phase of a transaction nor
- * which of several managers owns a resource, so this listens to the managers. The
- * transaction of a manager that is not {@linkplain #track tracked} is followed through a
- * synchronization, from its first use.
+ * which of several managers owns a resource, so this listens to the managers. If a
+ * manager is not {@linkplain #track tracked}, a synchronization is registered with its
+ * transaction when that transaction is first looked up.
  * <p>
  * With an untracked manager, durable publishes and manual acknowledgements take effect
  * when the innermost transaction commits.
@@ -252,9 +252,10 @@ public final class TransactionTracker implements TransactionExecutionListener {
 		}
 
 		/**
-		 * Whether the transaction is still active on the thread. If it has resources,
-		 * this checks that they are bound, since another manager's transaction suspends
-		 * only its synchronizations.
+		 * Whether the transaction is still active on the thread. If the transaction has
+		 * resources, this checks that they are still bound. The suspended flag would
+		 * mislead here, since a transaction of another manager suspends this
+		 * transaction's synchronizations, but leaves its resources bound.
 		 */
 		boolean isBound() {
 			return this.resources.isEmpty() ? !this.transaction.isSuspended()

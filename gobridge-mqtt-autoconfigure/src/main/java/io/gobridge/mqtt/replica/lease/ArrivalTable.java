@@ -23,14 +23,15 @@ import org.slf4j.LoggerFactory;
  * not expire de-duplication keys that the backlog still needs. The records reuse the
  * table {@code GOBRIDGE_OUTBOX_LEASE}, so they need no schema migration.
  * <p>
- * Each record names its tenure (one replica's time as the leader). So writes need not
- * check the lease: a former leader's late record counts as missing. For one thread at a
- * time.
+ * Each record has the lease number of the leader that wrote it. A record with another
+ * number than the current lease counts as missing, so a write need not check the lease.
+ * For one thread at a time.
  * <p>
  * The column {@code OUTBOX} has the record's key. {@code HOLDER} has the number of the
  * lease, a space, and the time at which the leader inspected its inbox. {@code RENEWAL}
  * has the oldest arrival. Times are in epoch milliseconds. If the lease has another
- * number, the backlog is unknown, except for a provided session, which imports nothing.
+ * number than the record, the backlog is unknown, since the new leader may have imported
+ * older messages. That does not apply to a provided session, which imports nothing.
  * Earlier releases ignore these rows.
  */
 public final class ArrivalTable {

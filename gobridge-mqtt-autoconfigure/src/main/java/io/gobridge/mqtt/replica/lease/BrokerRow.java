@@ -6,8 +6,8 @@ import io.gobridge.mqtt.store.BrokerName;
  * The row in which the leading replica records its broker and the state of its
  * connections, for the standbys and later leaders.
  *
- * @param holder that leader's name in the lease
- * @param reached whether a replica has ever connected to these addresses
+ * @param holder the name of the leader that wrote the row, as it appears in the lease
+ * @param reached whether a replica has ever connected to the broker's addresses
  * @param connection the state of the leader's MQTT connection
  * @param verdict how the broker treats the second connection, which is only for
  * publishing

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the {@link BrokerRow} of one client identifier. If the table is
  * missing or forbidden, reads find nothing and writes are ignored. Thread-safe.
  * <p>
- * Addresses are stored without credentials or a query. If the lease has another holder
- * than the row, the leader is of an earlier release, which does not write this table.
+ * Addresses are stored without credentials or a query. If the lease names another holder
+ * than the row does, the leader may run an earlier release, which does not write this
+ * table.
  */
 public final class BrokerTable {
 

@@ -9,9 +9,10 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a replica with an outdated answer of the topology providers from bringing an
- * erased session back. An erasure and a database failover can both make the lease's row
- * vanish, and only a fresh answer tells them apart. Thread-safe.
+ * Keeps a replica from recreating an erased session because its last answer from the
+ * topology providers is outdated. The lease's row can vanish through an erasure or
+ * through a database failover. To tell which has happened, the guard asks the providers
+ * again whether they still have the session. Thread-safe.
  */
 public final class ErasureGuard {
 
@@ -21,12 +22,18 @@ public final class ErasureGuard {
 
 	private volatile Supplier<CompletableFuture<Boolean>> question = () -> PROVIDED;
 
-	/** The lease number of the row that has raised the present doubt. */
+	/**
+	 * The lease number of the row that made the guard ask the providers, because it was
+	 * missing or held by an erasure. {@code null} if the last row was a normal lease.
+	 */
 	private @Nullable Long doubted;
 
 	private volatile CompletableFuture<Boolean> answer = PROVIDED;
 
-	/** The answer for which the session's first row waits. */
+	/**
+	 * The providers' answer that must arrive before this replica creates the session's
+	 * first row.
+	 */
 	private @Nullable CompletableFuture<Boolean> beforeCreation;
 
 	private volatile long answeredAt;
@@ -43,7 +50,7 @@ public final class ErasureGuard {
 		this.question = question;
 	}
 
-	/** Whether the session may be erased, so that it must not lead or publish. */
+	/** Whether the session may have been erased. If so, it must not lead or publish. */
 	public boolean isInDoubt() {
 		return !this.answer.getNow(false);
 	}
@@ -66,9 +73,11 @@ public final class ErasureGuard {
 	}
 
 	/**
-	 * Whether this replica may write the lease or its broker row now. Without a lease,
-	 * that needs a fresh answer too, since a replica can miss a whole tenure and erasure.
-	 * @param wanted whether it is about to write. If not, an unused answer is dropped
+	 * Whether this replica may write the lease or its broker row now. If the lease has no
+	 * row, the providers must first confirm that the session still exists: the session
+	 * may have been led and erased without this replica ever seeing a row.
+	 * @param wanted whether this replica is about to write. If not, an unused answer of
+	 * the providers is dropped
 	 */
 	public synchronized boolean allowsWrite(LeaseRow row, boolean wanted) {
 		if (!wanted || !LeaseRow.ABSENT.equals(row)) {

@@ -10,14 +10,20 @@ import io.gobridge.mqtt.store.JdbcText;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The lease of a removed session, held in order to erase that session. A deletion in the
- * same database renews it in its own transaction, and so fails once a replica has taken
- * the lease. The lease is never freed. It is deleted, or runs out with a holder that
- * tells standbys of the unfinished erasure. For one thread at a time.
+ * The lease of a removed session, held in order to erase that session. Each transaction
+ * that deletes the session's data in the same database also renews the lease, and so
+ * fails once a replica has taken the lease.
+ * <p>
+ * The lease is never freed: a finished erasure deletes it. After an unfinished erasure,
+ * it runs out, and the name of its holder tells the standbys what has happened. For one
+ * thread at a time.
  */
 public final class ErasureLease {
 
-	/** Begins the name of the holder. The 1 is the version of the stored format. */
+	/**
+	 * The prefix of the holder's name in the lease. The 1 is the version of the stored
+	 * format.
+	 */
 	static final String HOLDER_PREFIX = "gobridge:erasure-1:";
 
 	private static final String HELD = " WHERE INBOX_ID = ? AND HOLDER = ?";

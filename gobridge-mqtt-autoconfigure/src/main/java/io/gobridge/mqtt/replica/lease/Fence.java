@@ -6,14 +6,15 @@ import io.gobridge.mqtt.store.JdbcText;
 
 /**
  * The SQL condition that makes a leader's statement take no effect after a takeover or a
- * database failover. It requires that the lease still belongs to this tenure (one
- * replica's time as the leader), and that the last confirmed renewal and inbox row still
- * exist. A failover loses only the latest commits, so all earlier commits then exist too.
+ * database failover. It requires that the lease still belongs to this tenure, and that
+ * the database still has the last confirmed renewal and the last written inbox row. A
+ * failover loses only the latest commits, so if these two exist, all earlier commits
+ * exist too.
  *
  * @param inbox the key of the lease
  * @param number the lease number of the tenure
- * @param holder the leader's name, which tells two tenures apart that got the same number
- * because a failover lost the first
+ * @param holder the leader's name. Two tenures can get the same number if a failover has
+ * lost the first, and the name then tells them apart
  * @param beat the lowest acceptable value of the lease's renewal counter
  * @param file the file number of the last written inbox row, or 0 before the first write
  * @param at the offset of that row in its file

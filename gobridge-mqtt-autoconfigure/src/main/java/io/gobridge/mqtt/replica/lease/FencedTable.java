@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The base class for a table that only the holder of a lease may change. Repeats each
  * statement until the database answers. If a statement does not pass its {@link Fence},
- * which checks the lease, the tenure (this replica's time as the leader) ends. So methods
- * fail only when the tenure is over. For one thread at a time, except for {@link #abort}.
+ * which checks the lease, this replica's tenure ends. So methods fail only when the
+ * tenure is over. For one thread at a time, except for {@link #abort}.
  */
 public abstract class FencedTable implements AutoCloseable {
 
@@ -49,9 +49,9 @@ public abstract class FencedTable implements AutoCloseable {
 	}
 
 	/**
-	 * Renews the lease to confirm a row that an earlier attempt has inserted, but whose
-	 * answer was lost or whose commit was cancelled. Only a later commit proves that the
-	 * database's synchronous standby has that row.
+	 * Confirms a row that an earlier attempt has inserted, when that attempt got no
+	 * answer or its commit was cancelled. Renews the lease for this purpose, since only a
+	 * later commit proves that the database's synchronous standby has the row.
 	 */
 	private boolean confirmRow(Fence withRow) throws SQLException {
 		boolean passed = new LeaseTable(this.connection, this.lease.identity()).renew(withRow);

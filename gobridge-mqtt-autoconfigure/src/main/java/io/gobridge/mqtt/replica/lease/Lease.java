@@ -24,13 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lease that makes a replica the leader of a session, for one <i>tenure</i> (an
- * unbroken time as the leader). The {@link LeaseGroup} renews the lease several times a
- * second, by raising a counter in its database row. While renewals fail, the lease
- * <i>lapses</i>, which only pauses the tenure. The tenure is over when another replica
- * takes the lease, this replica gives it up, or the database loses commits. Each
- * statement checks for that with an SQL condition, the {@link Fence}. Safe for any
- * thread.
+ * The lease that makes a replica the leader of a session, for one tenure. The
+ * {@link LeaseGroup} renews the lease several times a second, by raising a counter in its
+ * database row. While renewals fail, the lease has lapsed, which only pauses the tenure.
+ * The tenure is over when another replica takes the lease, this replica gives it up, or
+ * the database loses commits. Each statement checks for that with an SQL condition, the
+ * {@link Fence}. Safe for any thread.
  */
 public final class Lease {
 
@@ -49,8 +48,8 @@ public final class Lease {
 	private static final Duration TRUSTED = DURATION.multipliedBy(3).dividedBy(4);
 
 	/**
-	 * How often a freed lease is polled for a successor. A running standby takes the
-	 * lease within that time.
+	 * How many times a freed lease is polled to see whether a successor has taken it. A
+	 * running standby takes the lease before these polls are over.
 	 */
 	private static final int LOOKS_FOR_SUCCESSOR = 10;
 
@@ -164,7 +163,10 @@ public final class Lease {
 		this.requests = watch;
 	}
 
-	/** Reports lost commits as soon as it is certain that no erasure has deleted them. */
+	/**
+	 * Runs a report of lost commits once the session is known to still exist. An erasure
+	 * deletes rows too, and must not be reported as a loss.
+	 */
 	public void unlessErased(Runnable report) {
 		this.exists.thenAccept((provided) -> {
 			if (provided) {

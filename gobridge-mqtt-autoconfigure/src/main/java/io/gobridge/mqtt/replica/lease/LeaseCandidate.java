@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the lease of one session for this replica, and takes the lease when it is free or
- * has run out. A <i>look</i> is one poll, and a <i>tenure</i> is one replica's time as
- * the leader. For one thread at a time.
+ * has run out. For one thread at a time.
  */
 public final class LeaseCandidate implements AutoCloseable {
 
@@ -83,8 +82,9 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/**
 	 * Whether the last write was cancelled or got no answer. If so, the lease is not read
-	 * until a write succeeds: it may show commits that were cancelled before they were
-	 * replicated, and a failover that drops them would be reported as a loss.
+	 * until a write succeeds. The row may show cancelled commits that were never
+	 * replicated. If this replica saw them and a failover then dropped them, it would
+	 * report a loss.
 	 */
 	private boolean writesBlocked;
 
@@ -146,9 +146,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Takes over the knowledge of the lease from the candidate that the session had
-	 * before its settings changed, so that lost commits are still detected. Called before
-	 * the first poll.
+	 * Takes over the {@link LeaseHistory} of the session's previous candidate, so that
+	 * lost commits are still detected after the session's settings have changed. Called
+	 * before the first poll.
 	 */
 	public void continueFrom(LeaseCandidate previous) {
 		this.history = previous.history;
@@ -180,7 +180,10 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.requestWatches = watches;
 	}
 
-	/** Reads the lease, without affecting when it counts as run out. Any thread. */
+	/**
+	 * Reads the lease. Unlike {@link #look}, this does not count towards the lease's
+	 * expiry. Any thread.
+	 */
 	public LeaseRow read() throws SQLException {
 		return StatementRunner.once(this.connections, (runner) -> new LeaseTable(runner, this.identity).read());
 	}
@@ -193,7 +196,9 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.withLedger = true;
 	}
 
-	/** Fails unless the database takes the writes of a leader. Changes nothing. */
+	/**
+	 * Fails unless the database accepts the writes that a leader needs. Changes nothing.
+	 */
 	public void tryWrites() throws SQLException {
 		this.table.retain();
 		try {
@@ -208,9 +213,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Repeats a poll until it yields {@code true} or fails, and then {@link #close
-	 * closes} this candidate. Each poll begins on the few threads that the replica's
-	 * sessions share.
+	 * Repeats a poll until it yields {@code true} or fails, and then
+	 * {@link #close closes} this candidate. Each poll begins on the few threads that the
+	 * replica's sessions share.
 	 */
 	public CompletableFuture<Void> pollUntil(Supplier<CompletableFuture<Boolean>> poll) {
 		CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -257,9 +262,9 @@ public final class LeaseCandidate implements AutoCloseable {
 			allowForRecovery();
 			over = this.watch.saw(row, this.clock.nanoTime());
 			if (this.watch.isNewlyOverdue()) {
-				// If the database takes no writes, this fails and restarts the expiry
-				// timer: the leader cannot renew then, and needs time to recover
-				// afterwards.
+				// Test whether the database accepts writes. If it does not, the leader
+				// cannot renew either, so the failure restarts the expiry timer to give
+				// the leader time to recover.
 				tryWrite();
 			}
 			if (over && row.holder() != null) {
@@ -287,10 +292,10 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Restarts the expiry timer whenever a leader has taken any lease of the group again,
-	 * as it does after a database failover. The leader may need longer than a lease lasts
-	 * to recover all sessions, and must keep its leases, since only it can store the lost
-	 * messages again.
+	 * Restarts the expiry timer whenever a leader has taken one of its own leases in this
+	 * group again, as it does after a database failover. Recovering all its sessions may
+	 * take that leader longer than a lease lasts. It must keep its leases meanwhile,
+	 * since no other replica can store the lost messages again.
 	 */
 	private void allowForRecovery() {
 		long seen = this.group.recoveries();
@@ -311,12 +316,12 @@ public final class LeaseCandidate implements AutoCloseable {
 		}
 	}
 
-	/** Whether the last look was ignored, since the session may have been erased. */
+	/** Whether the last poll was ignored, since the session may have been erased. */
 	public boolean isInDoubt() {
 		return this.inDoubt;
 	}
 
-	/** Whether the last look allows taking the lease. */
+	/** Whether the last poll allows taking the lease. */
 	public boolean isFree() {
 		return this.free != null;
 	}
@@ -331,7 +336,7 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Takes the lease if the last look allows it, and keeps renewing it.
+	 * Takes the lease if the last poll allows it, and keeps renewing it.
 	 * @param renewals called with {@code null} after each renewal, and with the failure
 	 * while the lease cannot be renewed
 	 * @return the lease, or {@code null} if another replica has it

@@ -30,8 +30,7 @@ import org.springframework.util.StringUtils;
 
 /**
  * The leases of one replica's sessions in a database. One statement reads all the leases
- * that the replica waits for, and one renews all that it has. A <i>look</i> is one poll
- * of the leases, and a <i>tenure</i> is one replica's time as the leader of a session.
+ * that the replica waits for, and another renews all the leases that it holds.
  * Thread-safe.
  */
 public final class LeaseGroup {
@@ -43,14 +42,17 @@ public final class LeaseGroup {
 	private static final Duration LEADERS_LOOK_INTERVAL = Duration.ofMillis(300);
 
 	/**
-	 * Lengthens the poll interval beyond 50 sessions, since each poll runs a task for
-	 * each session.
+	 * Makes the poll interval grow once there are more than 50 sessions, since each poll
+	 * runs a task for each session.
 	 */
 	private static final Duration LOOK_INTERVAL_PER_SESSION = Duration.ofMillis(2);
 
 	private static final int MAX_HOST_NAME = 150;
 
-	/** Well above the number of shared connections, which thus stay the limit. */
+	/**
+	 * Well above the number of shared connections, so that the connections limit the
+	 * parallel polls, and not the threads.
+	 */
 	private static final int MAX_THREADS = 16;
 
 	private final Executor threads = new StorePool(MAX_THREADS);
@@ -137,7 +139,10 @@ public final class LeaseGroup {
 		}
 	}
 
-	/** Runs the {@link TrialWrites}, unless those of another session have passed. */
+	/**
+	 * Runs the {@link TrialWrites}, unless they have already succeeded for a session of
+	 * this group.
+	 */
 	void tryWrites(boolean withLedger) throws SQLException {
 		synchronized (this.passedTrials) {
 			if (!this.passedTrials.contains(withLedger)) {

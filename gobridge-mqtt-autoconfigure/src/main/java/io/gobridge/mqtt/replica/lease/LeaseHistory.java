@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * with each renewal. Thread-safe.
  * <p>
  * A standby reports lost renewals only when it takes the lease, since until then the
- * leader may still recover. It reports an undone change of leader at once.
+ * leader may still recover. If the database has lost a change of leader, the standby
+ * reports that at once.
  */
 final class LeaseHistory {
 
@@ -124,8 +125,9 @@ final class LeaseHistory {
 	 * @param used a lease number that the new one must also exceed
 	 */
 	synchronized long beginTake(LeaseRow row, String holder, long used) {
-		// Look for lost renewals, unless the row comes from an earlier attempt that
-		// succeeded without an answer. The result of that attempt then still applies.
+		// Look for lost renewals, unless this replica wrote the row itself, in an attempt
+		// that committed but got no answer. The lost renewals found before that attempt
+		// then still apply.
 		if (!holder.equals(row.holder()) || row.number() < this.firstUnconfirmed) {
 			this.lost = lostBy(row);
 		}

@@ -7,8 +7,8 @@ import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of a lease in the database. It holds no time, so no clocks are compared. A
- * <i>tenure</i> lasts from one taking of the lease to the next.
+ * The row of a lease in the database. It holds no time, so no clocks are compared. A new
+ * tenure begins whenever the lease is taken.
  *
  * @param number rises with each tenure; 0 if there has been none
  * @param beat a counter whose lower 32 bits count the renewals of this tenure, and whose
@@ -53,8 +53,9 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 			return (this.number == refused.number() && this.holder == null) ? Long.MAX_VALUE : 0;
 		}
 		long before = this.beat >>> Integer.SIZE;
-		// The count is known only from the tenure that directly follows, and only if its
-		// leader has updated the upper 32 bits, which earlier releases do not.
+		// The upper 32 bits have the renewal count of the refused tenure only if this row
+		// is of the very next tenure, and its leader has set them. Earlier releases do
+		// not set them.
 		boolean known = this.number == refused.number() + 1 && before != refused.beat() >>> Integer.SIZE;
 		return (known && before < renewals(refused.beat())) ? before : Long.MAX_VALUE;
 	}

@@ -30,7 +30,8 @@ final class LeaseWatch {
 	 * @return whether the lease is free or has run out
 	 */
 	boolean saw(LeaseRow row, long now) {
-		// A longer gap between two polls may hide an outage of the database.
+		// Count at most a sixth of the duration for each poll, since a longer gap between
+		// two polls may hide an outage of the database.
 		long step = Math.min(now - this.lookedAt, this.duration / 6);
 		long before = this.unchangedFor;
 		this.unchangedFor = row.equals(this.last) ? this.unchangedFor + step : 0;

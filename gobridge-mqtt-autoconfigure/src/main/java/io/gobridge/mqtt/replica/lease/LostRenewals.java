@@ -6,7 +6,8 @@ import java.time.Instant;
  * Renewals of a lease that this replica has seen, and the database no longer has. The
  * times are from this replica's clock.
  *
- * @param first about when the replica saw the last surviving renewal, or began to poll
+ * @param first roughly when the replica saw the last renewal that the database still has,
+ * or when it began to poll if it saw no such renewal
  * @param last when the replica saw the last lost renewal
  */
 public record LostRenewals(Instant first, Instant last) {

@@ -25,9 +25,9 @@ import io.gobridge.mqtt.transaction.Database.LeaseRenewal;
  * Renews several leases with one statement, each only if its {@link Fence} holds. If the
  * statement renews too few rows, a query finds out why.
  * <p>
- * The statement also detects operators' requests that standbys have forwarded: it skips a
- * lease that has a waiting request while its {@link RequestWatch} is asleep (not
- * polling). The watch is then woken, and the renewal repeated.
+ * The statement also detects operators' requests that standbys have forwarded. While the
+ * {@link RequestWatch} of a lease is asleep (not polling), a waiting request makes the
+ * statement skip that lease. The watch is then woken, and the renewal repeated.
  */
 final class Renewal {
 
@@ -138,8 +138,8 @@ final class Renewal {
 				lease.saw(found.row().beat(), askedAt, !all && !asked && found.row().beat() == used.beat());
 			}
 			else if (!lease.isOver()) {
-				// Only for a lease that is still held: a lease that this replica has
-				// freed fails its fence too.
+				// Report the refusal only if the lease is still held, since a lease that
+				// this replica has freed fails its fence too.
 				lease.refused(used, found.row(), lease::followUp);
 			}
 		}

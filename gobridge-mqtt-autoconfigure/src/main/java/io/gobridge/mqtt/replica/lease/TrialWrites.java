@@ -8,10 +8,10 @@ import io.gobridge.mqtt.store.JdbcFailures;
 import io.gobridge.mqtt.store.JdbcStore;
 
 /**
- * Tries the writes that a leader needs, with statements that match no row. A standby only
- * reads, so it would otherwise learn of a missing privilege, a read-only server or a
- * setting that the stores cannot work with only after it has replaced a leader that
- * worked.
+ * Tries the writes that a leader needs, with statements that match no row. This reveals a
+ * missing privilege, a read-only server, or a setting that the stores cannot work with. A
+ * standby only reads, so it would otherwise notice these only after it has replaced a
+ * working leader.
  */
 final class TrialWrites {
 

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * An operator's request that a standby passes to the leader through a row of the
  * {@link RequestTable}. Standby and leader update that row alternately, in numbered
  * steps. A write runs only after the leader has claimed it and the standby has confirmed
- * the claim. The stream is the leader's answer, whose parts are fetched as they are read.
- * For one thread at a time, except for {@link #close}.
+ * the claim. Reading this stream returns the leader's answer, which is fetched part by
+ * part. For one thread at a time, except for {@link #close}.
  */
 final class ForwardedRequest extends InputStream {
 

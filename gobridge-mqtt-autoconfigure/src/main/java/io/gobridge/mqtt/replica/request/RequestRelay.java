@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestRelay {
 
-	/** Begins the answer to {@link #errorRequest()}, unless there is no error. */
+	/**
+	 * The prefix of the answer to {@link #errorRequest()}. Without an error, the answer
+	 * is empty.
+	 */
 	private static final String ERROR = "error:";
 
 	private final LeaseCandidate candidate;
@@ -64,8 +67,9 @@ public final class RequestRelay {
 	}
 
 	/**
-	 * Returns the request for the leader's last error. Earlier releases refuse its format
-	 * with JSON, which {@link #readError} ignores.
+	 * Returns the request for the leader's last error. A leader of an earlier release
+	 * does not know this format, and answers with a refusal in JSON, which
+	 * {@link #readError} ignores.
 	 */
 	public static byte[] errorRequest() {
 		return "{\"format\":2}".getBytes(StandardCharsets.UTF_8);
@@ -99,7 +103,7 @@ public final class RequestRelay {
 
 	/**
 	 * Fails unless the leader answers forwarded requests. A leader that has written a
-	 * {@link BrokerRow} does, since both features came with the same release.
+	 * {@link BrokerRow} answers them, since both features came with the same release.
 	 */
 	private void checkAnswers(@Nullable String leader) throws SQLException, UnansweredRequestException {
 		if (leader == null || leader.equals(this.candidate.holder())) {

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * request's row alternately, in numbered steps.
  * <p>
  * The responder sleeps while the table is empty, and the next renewal of the lease wakes
- * it for a new request. One thread runs all statements, so requests never take more than
- * one connection from the inbox.
+ * it for a new request. One thread runs all statements, so requests occupy at most one of
+ * the connections that the inbox needs too.
  */
 final class RequestResponder implements RequestWatch {
 

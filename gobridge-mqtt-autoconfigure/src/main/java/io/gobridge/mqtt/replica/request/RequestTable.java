@@ -12,21 +12,24 @@ import io.gobridge.mqtt.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements on the requests that standbys pass to the leader of one client
- * identifier. A request is one row, whose content the two replace in turn: the
- * {@link ForwardedRequest} makes the even steps, and the {@link RequestResponder} the odd
- * ones.
+ * Reads and writes the requests that standbys pass to the leader of one client
+ * identifier. A request is one row, whose content the standby and the leader replace
+ * alternately, in numbered steps. The standby's {@link ForwardedRequest} writes the even
+ * steps, and the leader's {@link RequestResponder} the odd steps. The content of each
+ * step is:
  * <ol start="0">
  * <li>The request.
- * <li>A random token, with which the leader claims it.
- * <li>The same token, with which the standby lets it run. A read needs no claim, and
- * begins here with the request.
- * <li>A part of the answer, after a byte that is 1 if another follows. The next step asks
- * for that. An empty part says that the leader is still at work.
+ * <li>A random token, with which the leader claims the request.
+ * <li>The same token, with which the standby lets the request run. A request that only
+ * reads needs no claim, so its row begins at this step, with the request as its content.
+ * <li>A part of the answer, after a byte that is 1 if another part follows. The standby
+ * asks for that part with the next step. An empty part means that the leader is still
+ * working.
  * </ol>
- * A write runs at most once, and the standby knows whether it may have run. Neither rests
- * on the database, which may lose commits: the leader runs a write only for a token that
- * it has in memory, and the standby remembers whether it has sent step 2. Thread-safe.
+ * A request that writes runs at most once, and the standby knows whether it may have run.
+ * Neither guarantee relies on the database, which may lose commits: the leader runs a
+ * write only for a token that it has in memory, and the standby remembers whether it has
+ * sent step 2. Thread-safe.
  */
 final class RequestTable {
 
@@ -42,7 +45,8 @@ final class RequestTable {
 	static final Duration LONGEST_STEP = Duration.ofSeconds(60);
 
 	/**
-	 * How many reads, and how many writes, may wait. Concurrent inserts can exceed it.
+	 * The limit on waiting requests, counted separately for reads and writes. Concurrent
+	 * inserts can exceed it.
 	 */
 	static final int MAX_ROWS = 32;
 

@@ -32,8 +32,9 @@ final class FileListing {
 	private static final int FORMAT = 1;
 
 	/**
-	 * The most ranges that one DELETE covers, if they may be large. Storing new messages
-	 * waits for that statement, and on MariaDB the renewal of the lease does too.
+	 * The most ranges of file numbers that one DELETE covers if the files may be large.
+	 * The statement must stay short, since new messages cannot be stored while it runs.
+	 * On MariaDB, it delays the renewal of the lease too.
 	 */
 	private static final int MAX_JOINED = 8;
 
@@ -41,8 +42,9 @@ final class FileListing {
 	private static final int SMALL_BYTES = 16 << 10;
 
 	/**
-	 * How many superseded files and listings wait for their deletion after small
-	 * overwrites. Deleting them at once would cost each checkpoint two more commits.
+	 * After small overwrites, the replaced files and listings are deleted only once this
+	 * many have accumulated. Deleting them at once would cost each checkpoint two more
+	 * commits.
 	 */
 	private static final int MAX_SUPERSEDED = 64;
 

@@ -92,9 +92,9 @@ public final class FormerInbox implements AutoCloseable {
 		try {
 			InboxVolume volume = InboxVolume.open(lease);
 			work.accept(volume.directory());
-			// Clear the note that this inbox has completed an import of its own. Its
-			// messages have just been moved out, so replicas that use this inbox again
-			// must repeat that import.
+			// Clear the lease's record of the import that was once made into this inbox.
+			// The messages have just been moved out, so replicas that use this inbox
+			// again must repeat that import.
 			volume.recordImport("");
 		}
 		catch (StoreException ex) {

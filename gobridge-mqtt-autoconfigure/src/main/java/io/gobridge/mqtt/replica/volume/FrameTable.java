@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the rows of one inbox, under one lease. A row is a piece of a file,
- * usually one <i>frame</i> (a batch of messages), or a {@link FileListing} with the names
- * of the files. Rows never change, and a file's number is never used again. So a
- * statement with an unknown outcome can be repeated, and does no harm if it takes effect
- * late. For one thread at a time.
+ * usually one frame (a batch of messages), or a {@link FileListing} with the names of the
+ * files. Rows never change, and a file's number is never used again. So a statement with
+ * an unknown outcome can be repeated, and does no harm if it takes effect late. For one
+ * thread at a time.
  */
 final class FrameTable extends FencedTable {
 
@@ -102,8 +102,8 @@ final class FrameTable extends FencedTable {
 	}
 
 	/**
-	 * Stores the tails, and then the listing if there is one. Small pieces share one
-	 * commit where the database allows that.
+	 * Stores the bytes that were appended to files, and then the listing if there is one.
+	 * Small pieces share one commit where the database allows that.
 	 */
 	void store(List<StoredFile.Tail> tails, @Nullable Row listing) throws IOException {
 		List<StoredFile.Tail> pieces = new ArrayList<>(tails);

@@ -40,7 +40,7 @@ public final class InboxCatalog {
 	private final DataSource unpooled;
 
 	/**
-	 * Opens no connection.
+	 * Creates a catalog without opening a connection.
 	 * @param unpooled the same database, for connections that may be aborted
 	 */
 	public InboxCatalog(DataSource dataSource, DataSource unpooled, SessionClock clock) {

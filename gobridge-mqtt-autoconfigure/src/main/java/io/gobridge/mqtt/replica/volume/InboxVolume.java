@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the files of an inbox as rows of a database, for one tenure (this replica's time
- * as the leader). As on a disk, a change is kept in memory until it is synced. The
- * {@link WriteBack} stores unsynced changes after a tenth of a second. A file's bytes are
- * never stored later than a {@link FileListing} that names the file. Safe for any thread.
+ * Stores the files of an inbox as rows of a database, for one tenure of this replica. As
+ * on a disk, a change is kept in memory until it is synced. The {@link WriteBack} stores
+ * unsynced changes after a tenth of a second. Before a {@link FileListing} is stored, or
+ * together with it, the bytes of all its files are stored. Safe for any thread.
  */
 public final class InboxVolume {
 
@@ -43,8 +43,8 @@ public final class InboxVolume {
 	private final FrameTable table;
 
 	/**
-	 * Held during statements. The lock is fair, or a flood of incoming messages would
-	 * keep the handlers' progress from being stored.
+	 * Held while a statement runs. The lock is fair, since otherwise a flood of incoming
+	 * messages would keep the handlers' progress from being stored.
 	 */
 	private final ReentrantLock storing = new ReentrantLock(true);
 
@@ -90,7 +90,8 @@ public final class InboxVolume {
 			this.listing.create(LOST_LISTING);
 		}
 		if (!lease.isReadOnly()) {
-			// A listing is stored first, so that its absence later proves damage.
+			// Store a listing before any file, so that a listing that is missing later
+			// proves damage.
 			if (stored == null) {
 				FrameTable.Row first = this.listing.drain();
 				table.insert(first.key(), 0, first.content());
@@ -188,8 +189,8 @@ public final class InboxVolume {
 	void append(StoredFile file, byte[] bytes) throws IOException {
 		write(file, size(file), bytes);
 		this.lag.wrote();
-		// Request it again, since a write-back may have begun before the write was
-		// counted.
+		// Request a write-back again, since the previous write-back may have begun before
+		// the lag counted this write.
 		writeBack(WriteBack::soon);
 	}
 

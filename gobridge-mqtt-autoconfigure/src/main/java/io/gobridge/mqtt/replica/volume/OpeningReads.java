@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Caches the reads with which an inbox opens, to shorten a takeover, during which no
- * replica may be receiving. The inbox asks for the size and header of each file, so these
- * are fetched in bulk. It also scans a few files several times in small steps, so those
- * files are read whole. Valid until the first write. For one thread at a time.
+ * Caches what an inbox reads while it opens. That shortens a takeover, during which
+ * possibly no replica receives messages. The inbox asks for the size and header of each
+ * file, so these are fetched in bulk. It also scans a few files several times in small
+ * steps, so those files are read whole. Valid until the first write. For one thread at a
+ * time.
  */
 final class OpeningReads {
 

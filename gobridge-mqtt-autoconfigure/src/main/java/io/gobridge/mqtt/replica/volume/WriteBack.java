@@ -51,7 +51,10 @@ final class WriteBack {
 		this.demanded.request();
 	}
 
-	/** Statements that run after a delay, once for all requests until they begin. */
+	/**
+	 * Statements that run after a delay. All requests that arrive before a run begins
+	 * share that run.
+	 */
 	private final class Job {
 
 		private final Duration delay;

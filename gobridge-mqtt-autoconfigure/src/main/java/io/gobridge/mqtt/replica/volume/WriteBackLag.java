@@ -10,9 +10,10 @@ import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Tracks how far the database is behind the writes to the output streams of an
- * {@link InboxVolume}, which the {@link WriteBack} stores later, and lets threads wait
- * until it has caught up. The inbox's journal of handled messages is written that way, so
- * the lag is the work that is repeated after a crash. Safe for any thread.
+ * {@link InboxVolume}, and lets threads wait until it has caught up. The
+ * {@link WriteBack} stores these writes in the background. The inbox writes its journal
+ * of handled messages to such a stream, so the lag decides how many messages are handled
+ * again after a crash. Safe for any thread.
  */
 final class WriteBackLag {
 
