@@ -1,8 +1,9 @@
 /**
- * Spring Integration: a route as an inbound channel adapter, the template as an outbound
- * one, both also in the DSL, and a session as the {@code ClientManager} of an
- * application's existing adapters. Also leader election on a {@code LockRegistry}. Only
- * the {@code ClientManager} needs {@code spring-integration-mqtt}.
+ * Adapters for Spring Integration: an inbound channel adapter for a route and an outbound
+ * adapter for the template, both also in the DSL. A session can serve as the
+ * {@code ClientManager} of an application's existing adapters. The package also elects a
+ * leader with a {@code LockRegistry}. Only the {@code ClientManager} needs
+ * {@code spring-integration-mqtt}.
  */
 @NullMarked
 package io.gobridge.mqtt.integration;

@@ -16,8 +16,9 @@ import io.gobridge.mqtt.runtime.SessionClock;
 final class CredentialRenewal {
 
 	/**
-	 * After fresh credentials did not help, only topics that the broker has accepted
-	 * before cause a reconnect for this long.
+	 * How long reconnects are restricted after fresh credentials did not help. During
+	 * this time, a refusal causes a reconnect only if the broker has accepted its topic
+	 * before.
 	 */
 	private static final long SUSPENSION = Duration.ofMinutes(5).toNanos();
 

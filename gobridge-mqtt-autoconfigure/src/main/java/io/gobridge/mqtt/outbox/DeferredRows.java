@@ -15,9 +15,10 @@ import io.gobridge.mqtt.transaction.ApplicationTransaction.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable publishes of a transaction that does not reach the outbox's table. A
- * store's thread commits them just before that transaction commits, so a crash in between
- * can add a message, but not lose one. Confined to the thread of the transaction.
+ * Collects the durable publishes of a transaction whose connection cannot reach the
+ * outbox's table. A thread of the store commits these rows just before that transaction
+ * commits. A crash between the two commits can therefore send an extra message, but
+ * cannot lose a message. Confined to the thread of the transaction.
  */
 final class DeferredRows implements Runnable {
 
@@ -73,8 +74,9 @@ final class DeferredRows implements Runnable {
 	}
 
 	/**
-	 * Writes the row of a late publisher, such as an entity listener in JPA's last flush.
-	 * No callback follows that could throw, so the veto is to close the connection.
+	 * Writes a row that was published during the commit, such as by an entity listener in
+	 * JPA's last flush. No later callback could throw to prevent the commit. So if the
+	 * write fails, this method rolls back and closes the connection.
 	 */
 	private void writeDuringCommit() {
 		try {
@@ -112,7 +114,8 @@ final class DeferredRows implements Runnable {
 	private void end(OutboxRow row, Outcome outcome, CompletableFuture<Void> result) {
 		boolean committed = outcome == Outcome.COMMITTED || outcome == Outcome.COMMITTED_EARLIER;
 		if (committed) {
-			// In an untracked transaction, callbacks publish after the last steps.
+			// If the transaction manager is not tracked (see TransactionTracker), a
+			// transaction callback may have published after run() was called.
 			write();
 		}
 		boolean written = this.unwritten.remove(row.id()) == null;

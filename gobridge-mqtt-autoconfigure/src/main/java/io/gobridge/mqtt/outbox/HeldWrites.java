@@ -50,7 +50,7 @@ final class HeldWrites {
 	/**
 	 * Stores a record now or on release.
 	 * @param deadline until when it may be held, in monotonic time
-	 * @param passed run when the outbox has been given the record
+	 * @param passed runs when the outbox has been given the record
 	 */
 	CompletableFuture<Void> store(OutboxRecord record, long deadline, Runnable passed) {
 		if (this.holding) {

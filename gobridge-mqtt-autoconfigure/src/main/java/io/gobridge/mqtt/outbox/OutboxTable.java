@@ -26,16 +26,18 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds the name under which a publisher's connection reaches the table that the senders
- * read, and warns of transactions that do not reach it. Thread-safe.
+ * Finds the SQL name by which a publisher's connection reaches the outbox table that the
+ * senders read. Also warns of transactions that cannot reach that table. Thread-safe.
  * <p>
- * On the senders' server, the name includes their schema. So a tenant in another schema
- * keeps its atomicity, and needs no second connection from a pool that the tenants share.
+ * If the publisher uses the same database server as the senders, the name is qualified
+ * with the senders' schema. A tenant in another schema then still publishes atomically
+ * with its transaction, and needs no second connection from the shared pool.
  * <p>
- * Elsewhere, a table of the same name may be a tenant's, or the senders' as seen through
- * another node or address. To tell, a store's thread commits a new <i>marker</i> row, and
- * the publisher tries to insert the same key. No earlier copy of the database has that
- * key, and unlike a read, the insert finds it even from an older snapshot.
+ * Otherwise, a table of the same name may belong to a tenant, or may be the senders'
+ * table seen through another node or address. To find out, a thread of the store commits
+ * a marker row with a new key, and the publisher tries to insert the same key. A
+ * duplicate key proves that it is the same table, since no earlier copy of the database
+ * has that key. A read would not do, since it may use an older snapshot.
  * <p>
  * After a restart of the database, the transactions need one further connection to find
  * the table. If the pool is exhausted and its settings cannot be copied, the waiting
@@ -49,12 +51,18 @@ public final class OutboxTable {
 
 	private static final Logger logger = LoggerFactory.getLogger(OutboxTable.class);
 
-	/** A marker has the state of a receipt, which is never sent, and expires. */
+	/**
+	 * Inserts a marker row. Its state is that of a finished message (a receipt), so it is
+	 * never sent, and expires.
+	 */
 	private static final String MARK = "INSERT INTO " + NAME + " (" + COLUMNS + ") VALUES (?, ?, '', ?, 1, ?)";
 
 	private static final String SAVEPOINT = "gobridge_outbox_trial";
 
-	/** How soon new privileges, or another default database, can be noticed. */
+	/**
+	 * The interval after which changed privileges, or a changed default database, are
+	 * looked for again.
+	 */
 	private static final long RECHECK_NANOS = Duration.ofMinutes(1).toNanos();
 
 	private static final long LONGEST_RECHECK_NANOS = Duration.ofDays(1).toNanos();
@@ -73,7 +81,10 @@ public final class OutboxTable {
 
 	private volatile long askedAt;
 
-	/** Creates the table for all outboxes of a store, without opening a connection. */
+	/**
+	 * Creates the instance that all outboxes of a store share, without opening a
+	 * connection.
+	 */
 	public OutboxTable(StoreHome home, SessionClock clock) {
 		this.home = home;
 		this.clock = clock;
@@ -94,7 +105,8 @@ public final class OutboxTable {
 		}
 		Finding finding = this.findings.get(place);
 		if (finding == null || !finding.holds(this.home.knownTo(place), now)) {
-			// Ever more rarely, since servers and drivers log each refused statement.
+			// Double the time until the next test, since servers and drivers log each
+			// refused statement.
 			long life = (finding != null) ? Math.min(2 * finding.life(), LONGEST_RECHECK_NANOS) : RECHECK_NANOS;
 			finding = find(connection, place, outbox, now, life);
 			if (this.findings.size() >= MAX_PLACES) {
@@ -174,8 +186,9 @@ public final class OutboxTable {
 	}
 
 	/**
-	 * Sets a savepoint, and returns {@code null} if that took SQL. JTA may forbid JDBC's
-	 * method, and Druid's firewall forbids the SQL.
+	 * Sets a savepoint through JDBC, or else with an SQL statement, in which case it
+	 * returns {@code null}. Both ways are needed: JTA may forbid the JDBC method, and
+	 * Druid's firewall forbids the statement.
 	 */
 	private static @Nullable Savepoint setSavepoint(Connection connection) throws SQLException {
 		try {
@@ -204,11 +217,12 @@ public final class OutboxTable {
 	}
 
 	/**
-	 * The result of testing one place.
+	 * The result of looking for the table from one {@link TablePlace}.
 	 *
 	 * @param name the table's name there, or {@code null} if it is out of reach
-	 * @param senders their place at the time, or {@code null} if a marker was found,
-	 * which stays true when they move to another node
+	 * @param senders the senders' place at the time of the test. It is {@code null} if
+	 * the marker row was found, since that result stays valid when the senders move to
+	 * another node
 	 * @param time when the place was tested, in monotonic time
 	 * @param life after how many nanoseconds a table that is out of reach is tried again
 	 */

@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Ties durable publishes to the caller's database transaction.
  * <p>
- * A commit that returns proves nothing: PostgreSQL turns it into a rollback after a
- * failed statement, and MySQL starts a new transaction after a deadlock. So the rows are
- * read back right before the commit. After the commit, a row could also be missing
- * because its message was sent.
+ * A successful commit does not prove that the rows are stored: PostgreSQL turns it into a
+ * rollback after a failed statement, and MySQL starts a new transaction after a deadlock.
+ * So the rows are read back right before the commit. Reading them after the commit would
+ * not work, since a row may then be missing because its message was sent.
  */
 public final class OutboxTransactions {
 

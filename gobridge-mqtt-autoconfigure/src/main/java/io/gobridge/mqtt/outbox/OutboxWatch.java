@@ -26,9 +26,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * one statement for all outboxes. Thread-safe.
  * <p>
  * A count also scans the deleted rows that the database still keeps, so it can be slow.
- * It then <i>rests</i> for a while ({@link PollPace}), and a cheaper <i>peek</i> looks
- * only for rows after the last message that was read. A peek misses a row that commits
- * late or reuses an id after a failover; the next count or read finds that row.
+ * Counting then pauses for a while, which {@link PollPace} calls a rest. Meanwhile the
+ * cheaper {@link #peek} query looks only for rows after the last message that was read. A
+ * peek misses a row that commits late or reuses an id after a failover; the next count or
+ * read finds that row.
  */
 public final class OutboxWatch {
 
@@ -38,14 +39,14 @@ public final class OutboxWatch {
 	private static final String PEEK = "SELECT %d, COUNT(*) FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ? AND STATE = 0 AND ID > ?";
 
 	/**
-	 * The minimum time between two joint renewals, in which the requests of several
-	 * outboxes collect. An outbox asks 5 s before its lease ends.
+	 * The minimum time between two joint renewals, so that one statement serves several
+	 * outboxes. Each outbox requests its renewal 5 s before its lease ends.
 	 */
 	private static final Duration BETWEEN_RENEWALS = Duration.ofSeconds(2);
 
 	/**
-	 * A joint renewal is given up after this time, while each outbox can still renew its
-	 * lease alone.
+	 * A joint renewal is given up after this time, which leaves each outbox enough time
+	 * to renew its lease alone.
 	 */
 	private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -80,7 +81,7 @@ public final class OutboxWatch {
 
 	/**
 	 * Gives an outbox a recent count of its messages. Completes with {@code false} if no
-	 * count was made, because counting rests.
+	 * count was made, because counting is paused after slow counts.
 	 */
 	CompletableFuture<Boolean> count(JdbcOutbox outbox) {
 		return this.counts.next(outbox, DurableOutbox.LOOK_INTERVAL, this::poll);
@@ -95,8 +96,8 @@ public final class OutboxWatch {
 	}
 
 	/**
-	 * Lengthens the count's current rest. After a failed count, an outbox reads its
-	 * messages instead, which loads the database too.
+	 * Lengthens the current pause in counting. An outbox calls this after it has read its
+	 * messages in place of a failed count, since that read loads the database too.
 	 */
 	void charge(long nanos) {
 		this.countPace.charge(nanos);

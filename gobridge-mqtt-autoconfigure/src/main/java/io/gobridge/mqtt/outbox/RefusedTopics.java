@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Blocks the topics on which the broker refuses messages without saying why, as a cluster
- * does while the node with a receiver's queue is down. Only a blocked topic's oldest
- * message, its <i>head</i>, is sent. The delays grow, since each attempt can give the
- * other receivers a copy.
+ * does while the node with a receiver's queue is down. Only the oldest message of a
+ * blocked topic (its {@code head}) is retried. The delays grow, since each attempt can
+ * deliver a duplicate to the other receivers.
  * <p>
  * A topic is blocked only while it has messages, so the size of the outbox limits the
  * number of entries. Nothing here is stored: another sender begins its own grace period.
@@ -51,8 +51,8 @@ final class RefusedTopics {
 	private final Queue<Topic> schedule = new PriorityQueue<>((one, other) -> Long.signum(one.dueAt - other.dueAt));
 
 	/**
-	 * The first refusals of topics that were unblocked without a success. A topic that is
-	 * evicted gets a new grace period.
+	 * The time of the first refusal, for topics that were unblocked without a success. A
+	 * topic that is evicted from this map gets a new grace period.
 	 */
 	private final Map<String, Long> remembered = new LinkedHashMap<>();
 
@@ -74,7 +74,10 @@ final class RefusedTopics {
 		return this.blocked.isEmpty();
 	}
 
-	/** Stops a topic before the session thread learns of its refusal. Any thread. */
+	/**
+	 * Blocks a topic at once, before the session thread has processed the refusal. Any
+	 * thread may call this.
+	 */
 	void block(String name) {
 		this.blocked.computeIfAbsent(name, Topic::new);
 	}
@@ -195,7 +198,10 @@ final class RefusedTopics {
 		this.blocked.keySet().forEach(this::reschedule);
 	}
 
-	/** The head has left the outbox, so another sender may have had a success. */
+	/**
+	 * Called when a topic's head is missing from the outbox. Another sender may have sent
+	 * it successfully, so the time of the first refusal is reset.
+	 */
 	void headVanished(String name) {
 		Topic topic = find(name);
 		if (topic != null) {
@@ -209,9 +215,10 @@ final class RefusedTopics {
 	}
 
 	/**
-	 * Lets topics be read again. That is safe only when reading restarts at the oldest
+	 * Unblocks the topics that have recovered or have no messages left, and starts the
+	 * search for unknown heads. That is safe only when reading restarts at the oldest
 	 * message, since later messages would otherwise overtake the skipped ones.
-	 * @param inFlight the topics with messages that may still come back
+	 * @param inFlight the topics with sent messages whose result is not known yet
 	 * @param searched whether the whole outbox has been read since the last call
 	 */
 	void reopen(Set<String> inFlight, boolean searched) {
@@ -248,7 +255,9 @@ final class RefusedTopics {
 
 	enum State {
 
-		/** The head is unknown until the messages in flight have come back. */
+		/**
+		 * The head is unknown until the topic's messages in flight have their results.
+		 */
 		SETTLING,
 
 		/** The next unexpired message that is read becomes the head. */

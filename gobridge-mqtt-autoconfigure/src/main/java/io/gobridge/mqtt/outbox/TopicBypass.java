@@ -20,15 +20,16 @@ import io.gobridge.mqtt.runtime.SessionClock;
  * retries alternate with pages of the other topics, so that neither starves the other.
  * <p>
  * A message may commit late anywhere within a blocked backlog, so only a scan of the
- * whole outbox keeps the other topics in order. A scan therefore lists many pages ahead,
- * and is followed by a rest. A retry needs no scan.
+ * whole outbox keeps the other topics in order. A scan is expensive, so it lists the
+ * messages for many pages, and a pause follows before the next scan. A retry needs no
+ * scan.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class TopicBypass {
 
 	private static final int MAX_LISTED = 16_384;
 
-	/** A rest is this many times as long as its scan. */
+	/** The pause after a scan is this many times as long as the scan took. */
 	private static final int REST = 4;
 
 	private final Outbox outbox;
@@ -67,7 +68,10 @@ final class TopicBypass {
 		this.outdated = false;
 	}
 
-	/** Called periodically, so that the changes of many topics share one scan. */
+	/**
+	 * Checks whether a topic's state calls for a new scan. Called periodically, so that
+	 * one scan serves the changes of many topics.
+	 */
 	void checkTopics() {
 		this.outdated = this.topics.has(State.SETTLING) || this.topics.has(State.RECOVERED)
 				|| (this.listed.isEmpty() && this.topics.has(State.SEARCHING));
@@ -82,7 +86,10 @@ final class TopicBypass {
 				&& (this.outdated || (this.listed.isEmpty() && (more || !this.complete)));
 	}
 
-	/** Prepares a scan, which is needless if no topic stays blocked. */
+	/**
+	 * Reopens the topics and discards the last scan. The caller then scans only if a
+	 * topic is still blocked.
+	 */
 	void restart(Set<String> topicsInFlight) {
 		this.topics.reopen(topicsInFlight, this.complete && this.listed.isEmpty());
 		reset();
@@ -102,12 +109,13 @@ final class TopicBypass {
 		}).thenApply((none) -> found);
 	}
 
-	/** Takes the result of a scan, and returns the length of the rest. */
+	/** Stores the result of a scan, and returns the pause before the next scan. */
 	Duration scanned(Deque<Listed> found) {
 		this.listed = found;
 		this.complete = found.size() < MAX_LISTED;
 		long now = this.clock.nanoTime();
-		// Limited, since the store may only have stalled.
+		// Cap the pause, since the scan may have been slow only because the store
+		// stalled.
 		long rest = Math.min(REST * (now - this.scannedAt), Backoff.LONGEST_IN_OUTAGE.toNanos());
 		this.restsUntil = now + rest;
 		return Duration.ofNanos(rest);
@@ -135,9 +143,10 @@ final class TopicBypass {
 	}
 
 	/**
-	 * Deals with the messages of a page that were not read.
-	 * @param full whether the entries end at the limit of bytes, so that the messages
-	 * behind them may still exist
+	 * Handles the messages of a page that the read did not return. They are chosen again
+	 * later if the byte limit cut them off, and otherwise count as gone.
+	 * @param full whether the byte limit ended the entries, so that the page's later
+	 * messages may still exist
 	 */
 	void pageRead(List<Listed> page, List<Outbox.Entry> entries, boolean full) {
 		Set<String> found = entries.stream().map(Outbox.Entry::key).collect(Collectors.toSet());

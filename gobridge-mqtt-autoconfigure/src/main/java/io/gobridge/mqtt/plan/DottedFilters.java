@@ -8,7 +8,7 @@ import io.gobridge.mqtt.topic.TopicTrie;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes RabbitMQ's rewriting of topics. It treats a dot as a level separator and
+ * Undoes RabbitMQ's rewriting of topics. RabbitMQ treats a dot as a level separator and
  * delivers {@code spBv1.0/g} as {@code spBv1/0/g}, which no longer matches the filter
  * that asked for it. Internal.
  */
@@ -81,7 +81,7 @@ public final class DottedFilters {
 
 	private record Dotted(String filter) {
 
-		/** Gives the topic the separators of the filter, in order. */
+		/** Replaces the topic's slashes, in order, with the filter's dots and slashes. */
 		String restore(String topic) {
 			char[] restored = topic.toCharArray();
 			int position = topic.indexOf('/');

@@ -16,8 +16,9 @@ import io.gobridge.mqtt.session.BrokerConnection;
 final class AnswerWait {
 
 	/**
-	 * Sockets and proxies buffer megabytes, and do not show when those leave. So a link
-	 * is not silent before it could have carried the message at this speed.
+	 * The slowest link speed that is assumed. Sockets and proxies buffer megabytes, and
+	 * do not show when they have sent them. So the time that a message needs at this
+	 * speed does not count as silence.
 	 */
 	private static final int MIN_BYTES_PER_SECOND = 16 * 1024;
 
@@ -42,8 +43,8 @@ final class AnswerWait {
 	}
 
 	/**
-	 * Counts another second. After half of the timeout it sends a PINGREQ, so that the
-	 * evidence is there when the timeout ends.
+	 * Counts another second of waiting. After half of the timeout it sends a PINGREQ,
+	 * whose answer shows by the end of the timeout whether the broker still responds.
 	 * @param moved whether bytes have arrived, or were written ahead of the PINGREQ
 	 * @param overtaken whether the broker has answered a later publish
 	 */
@@ -53,8 +54,9 @@ final class AnswerWait {
 		if (this.laterPacketAnswered) {
 			return isTimeout(this.seconds) ? Verdict.IGNORED : Verdict.WAITING;
 		}
-		// This takes effect at the next check. After a pause the broker reads both
-		// packets at once, and may answer the later one while it stores the message.
+		// An answer to a later packet counts only from the next check. After a pause, the
+		// broker reads both packets at once, and may answer the later packet while it is
+		// still storing the message.
 		this.laterPacketAnswered = overtaken || (this.ping != null && this.ping.isDone());
 		if (this.laterPacketAnswered) {
 			return Verdict.WAITING;

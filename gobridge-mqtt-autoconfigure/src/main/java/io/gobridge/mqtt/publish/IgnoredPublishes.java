@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * handler ignores their results. The handler's message must not be acknowledged until
  * each publish is stored, or the handler has seen its failure.
  * <p>
- * Also tells whether a failed publish of any kind counts as lost, which it does not if
- * the route calls the handler again. Internal.
+ * Also tells whether a failed publish, durable or not, counts as a loss. It is not a loss
+ * if the route calls the handler again. Internal.
  */
 public final class IgnoredPublishes {
 
@@ -132,9 +132,9 @@ public final class IgnoredPublishes {
 	}
 
 	/**
-	 * Waits for the calling handler's publishes that are stored outside its transaction.
-	 * Once the message's de-duplication key has committed, a redelivery is skipped and
-	 * would not repeat a lost publish.
+	 * Waits until the calling handler's publishes outside its transaction are stored.
+	 * This must precede the commit of the message's de-duplication key. After that commit
+	 * a redelivery is skipped, so a lost publish would not be repeated.
 	 * @throws Exception the failure of a publish that the handler has not seen
 	 */
 	public static void awaitIndependent() throws Exception {

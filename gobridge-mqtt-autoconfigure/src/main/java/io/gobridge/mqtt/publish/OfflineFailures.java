@@ -3,8 +3,8 @@ package io.gobridge.mqtt.publish;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells the publishes and requests that failed for lack of a connection from those that a
- * connected broker or responder left unanswered. Internal.
+ * Distinguishes the publishes and requests that failed for lack of a connection from
+ * those that a connected broker or responder left unanswered. Internal.
  */
 public final class OfflineFailures {
 

@@ -59,9 +59,9 @@ public final class PreparedPublish {
 	 * it is stored in the outbox, which has its own retries and dead letters
 	 */
 	public CompletableFuture<?> send(@Nullable Predicate<MqttPublishException> waitsOffline) {
-		// The future tells store() when a failure counts as a lost publish, and never
-		// completes here: this message is a handler's reply, whose failure the route
-		// handles and counts itself.
+		// store() counts a failure as a lost publish once the given future completes.
+		// This future never completes: the message is a handler's reply, and the route
+		// handles and counts its failure itself.
 		return this.template.isDurable(this.options)
 				? this.template
 					.store(this.message.topic(), this.message.payload(), this.options, new CompletableFuture<>())

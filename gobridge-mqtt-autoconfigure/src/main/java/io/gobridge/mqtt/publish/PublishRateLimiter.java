@@ -19,7 +19,8 @@ final class PublishRateLimiter {
 	private static final long PERIOD = Duration.ofMillis(1050).toNanos();
 
 	/**
-	 * The most time that is made up for by sending sooner, after a message was sent late.
+	 * After a message was sent late, the next messages are sent sooner to catch up. This
+	 * limits how much delay they make up.
 	 */
 	private static final long CATCH_UP = Duration.ofMillis(20).toNanos();
 

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconnects when the broker leaves a publish unanswered: it would occupy the in-flight
- * window forever, and may only be resent on a new connection (MQTT 5, section 4.4).
- * {@link AnswerWait} has the rule. Guarded by the lock of {@link OutboundMessages}.
+ * Reconnects when the broker leaves a publish unanswered. Such a publish would occupy the
+ * in-flight window forever, and may only be resent on a new connection (MQTT 5, section
+ * 4.4). {@link AnswerWait} decides when an answer is overdue. Guarded by the lock of
+ * {@link OutboundMessages}.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class PublishWatchdog {
@@ -57,7 +58,9 @@ final class PublishWatchdog {
 
 	private boolean incomingAhead;
 
-	/** The message that caused the last reconnect, until it has ended. */
+	/**
+	 * The publish that caused the last reconnect; cleared when that publish has ended.
+	 */
 	private @Nullable PendingPublish stalled;
 
 	PublishWatchdog(String session, Duration timeout, InFlight inFlight, PublishRateLimiter limiter,
@@ -139,8 +142,9 @@ final class PublishWatchdog {
 					this.session, this.limiter.rate());
 		}
 
-		// The connection has survived, and a suspect that stayed alone would block all
-		// others.
+		// The broker has kept the connection open, so clear the suspicion that a message
+		// makes it disconnect (see Suspects). An unanswered suspect is sent alone, and
+		// would block all other messages.
 		this.inFlight.stream().forEach((pending) -> pending.lostConnections = 0);
 		resend(oldest, wait, "If the broker discards messages above a rate, set " + this.degradations.keys().own()
 				+ "publish.rate-limit");

@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 import io.gobridge.mqtt.session.BrokerConnection;
 
 /**
- * Finds the message for which the broker ends each connection, as some brokers do at a
- * limit that they do not announce. A bad network ends connections too. So a lost
- * connection counts against a message only if that was sent alone, after the broker had
- * answered a PINGREQ on the same connection. One instance serves one connection, under
- * the lock of {@link OutboundMessages}.
+ * Finds a message that makes the broker close the connection each time it is sent. Some
+ * brokers do that when a message exceeds a limit that they do not announce.
+ * <p>
+ * A bad network ends connections too. So once a message is a suspect, a lost connection
+ * counts against it only if it was sent alone, after the broker had answered a PINGREQ on
+ * the same connection. One instance serves one connection, under the lock of
+ * {@link OutboundMessages}.
  */
 final class Suspects {
 
@@ -22,7 +24,7 @@ final class Suspects {
 
 	private final Runnable resume;
 
-	/** The suspects that were sent, until their exchange has ended. */
+	/** The suspects that were sent and still await the broker's final answer. */
 	private final Set<PendingPublish> open = new HashSet<>();
 
 	private @Nullable CompletableFuture<Void> ping;
@@ -50,8 +52,9 @@ final class Suspects {
 		if (!isSuspect(pending)) {
 			return this.open.isEmpty();
 		}
-		// Each answered suspect lets one more be sent at a time. A flapping link can make
-		// thousands of suspects, and a round trip for each would outlast the fault.
+		// Each answered suspect allows one more suspect in flight. A flapping link can
+		// create thousands of suspects, and sending them one by one would take longer
+		// than the fault itself.
 		if (Math.max(unanswered, this.open.size()) > this.answered) {
 			return false;
 		}
@@ -65,7 +68,7 @@ final class Suspects {
 	}
 
 	/**
-	 * Notes a PUBLISH.
+	 * Records that a PUBLISH was sent.
 	 * @param unanswered the number of unanswered PUBLISH packets before it
 	 */
 	void sent(PendingPublish pending, int unanswered) {
@@ -76,7 +79,7 @@ final class Suspects {
 		}
 	}
 
-	/** Notes the last answer of an exchange. */
+	/** Records the broker's final answer to a publish. */
 	void answered(PendingPublish pending) {
 		if (!this.open.isEmpty() && this.open.remove(pending)) {
 			this.alone = null;

@@ -11,11 +11,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A future of a durable publish, or a stage derived from one, that notices when the
- * caller receives the failure to store: by waiting, or in a stage that can recover from
- * it. {@code whenComplete} cannot recover, and so does not count. Neither do stages that
- * the JDK creates without asking this future, as for {@code allOf}. A recovery on a
- * thread that the handler does not wait for may come too late.
+ * A future of a durable publish, or a stage derived from it. If the message could not be
+ * stored, the future records whether the caller has seen that failure. The caller sees it
+ * by waiting for the result, or through a stage that can recover, such as
+ * {@code exceptionally}.
+ * <p>
+ * {@code whenComplete} cannot recover, and so does not count. Neither do stages that the
+ * JDK creates without asking this future, as for {@code allOf}. A recovery on a thread
+ * that the handler does not wait for may be recorded too late.
  *
  * @param <T> the result
  */
@@ -144,9 +147,10 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 
 	/**
 	 * Marks the failure as seen as soon as this future fails, since an executor may delay
-	 * the recovery function. An asynchronous recovery calls this both before and after
-	 * adding its stage. Dependent stages run in no fixed order, and a mark that came
-	 * after the recovery might run late, on the executor's thread.
+	 * the recovery function. The asynchronous methods call this both before and after
+	 * they add their stage, because dependent stages run in no fixed order. With only one
+	 * call, the mark might come after the recovery, and so run late on the executor's
+	 * thread.
 	 */
 	private <F> F tracked(F recovery) {
 		super.whenComplete((result, failure) -> this.outcome.received(failure));

@@ -17,15 +17,16 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
  * Determines, under live traffic, whether Artemis has sent everything it had queued when
  * a connection began. Unsubscribing a filter earlier would delete its queued messages.
  * <p>
- * Artemis serves each filter's queue until it is empty or finds our Receive Maximum used
- * up. So the queues are empty if that <i>window</i> has never filled and the broker keeps
- * falling silent. Messages and acknowledgements in transit hide both, so they are
- * measured across round trips. These use UNSUBSCRIBE, which is processed in order with
+ * Artemis sends from each filter's queue until the queue is empty or the window (our
+ * Receive Maximum) is full. So the queues are empty if the window has never filled and
+ * the broker repeatedly sends nothing. Messages and acknowledgements in transit would
+ * distort both observations, so the probe measures across round trips to the broker. Each
+ * round trip is an UNSUBSCRIBE, which Artemis processes in order with the
  * acknowledgements.
  * <p>
- * A <i>run</i> is one series of round trips. The first run starts with the connection,
- * when every queue is served. Later runs prove this only for filters that deliver during
- * them, since any other queue may be stalled.
+ * The first run of round trips starts with the connection, when Artemis sends from every
+ * queue. A later run proves a queue empty only if its filter delivers a message during
+ * that run, since any other queue may be stalled.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class BacklogProbe {
@@ -48,10 +49,12 @@ final class BacklogProbe {
 
 	private int silent;
 
-	/** The filters whose queues were being served during this run. */
+	/** The filters from whose queues the broker is known to send during this run. */
 	private final Set<String> served = new HashSet<>();
 
-	/** For each filter that has caught up, how many packets had arrived by then. */
+	/**
+	 * For each filter whose queue was found empty, how many packets had arrived by then.
+	 */
 	private final Map<String, Long> caughtUp = new HashMap<>();
 
 	/**
@@ -77,7 +80,10 @@ final class BacklogProbe {
 		send(0);
 	}
 
-	/** Starts another run, unless a run is under way or the filter has caught up. */
+	/**
+	 * Starts another run, unless a run is under way or the filter's queue was found
+	 * empty.
+	 */
 	void repeat(String filter, InboundActivity activity) {
 		if (!this.running && !this.caughtUp.containsKey(filter)) {
 			this.running = true;
@@ -97,16 +103,17 @@ final class BacklogProbe {
 	}
 
 	/**
-	 * Whether the first run has ended and the filter has not caught up, so that draining
-	 * its queue may need another connection.
+	 * Whether the first run has ended without finding the filter's queue empty. Draining
+	 * that queue may then need another connection.
 	 */
 	boolean hasFailed(String filter) {
 		return !(this.first && this.running) && !this.caughtUp.containsKey(filter);
 	}
 
 	/**
-	 * Whether the filter has caught up, and as many packets are acknowledged as had
-	 * arrived by then. Artemis would delete unacknowledged messages with the queue, too.
+	 * Whether the filter's queue was found empty, and as many packets are acknowledged as
+	 * had arrived by then. Artemis would delete unacknowledged messages with the queue,
+	 * too.
 	 */
 	boolean isBacklogAcknowledged(String filter, InboundActivity activity) {
 		return released(activity) >= this.caughtUp.getOrDefault(filter, Long.MAX_VALUE);

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * connection that has been stable for a grace period. Only if that connection ends too is
  * the filter given up.
  * <p>
- * A filter with {@code $share/} is never forgotten. The session stays {@code DEGRADED},
- * and each start costs three connections.
+ * A filter with {@code $share/} is never given up. The session then stays
+ * {@code DEGRADED}, and each start loses three connections to that filter.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class SuspectFilters {

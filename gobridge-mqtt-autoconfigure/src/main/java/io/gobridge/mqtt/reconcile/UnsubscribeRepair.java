@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
  * Subscribes and unsubscribes a filter that still delivers after its removal. RabbitMQ
  * 3.10 confirms every UNSUBSCRIBE, but unbinds only filters of the current connection.
  * <p>
- * MQTT 3.1.1 does not reveal the broker, and its SUBSCRIBE fetches retained messages or,
- * if forbidden, may end the connection. So a filter is repaired only after it has
- * delivered a message, and only once.
+ * Over MQTT 3.1.1, we cannot tell which broker it is. A SUBSCRIBE also has side effects
+ * there: it fetches retained messages, and may end the connection if it is forbidden. So
+ * a filter is repaired only after it has delivered a message, and only once.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class UnsubscribeRepair {

@@ -1,6 +1,6 @@
 /**
- * The observation of handlers, and the order of acknowledgements. The sub-packages take a
- * delivery from its PUBLISH packet to its acknowledgement.
+ * The types for observing handler calls and for choosing the order of acknowledgements.
+ * The sub-packages take a delivery from its PUBLISH packet to its acknowledgement.
  */
 @NullMarked
 package io.gobridge.mqtt.router;

@@ -42,7 +42,7 @@ public final class AbandonableCall {
 	 */
 	private final Mutex interrupting = new Mutex();
 
-	/** Changed under the monitor, like the field below. */
+	/** This field and {@code abandoned} are changed only under the monitor. */
 	private volatile State state = State.ON_THREAD;
 
 	private volatile boolean abandoned;
@@ -54,8 +54,8 @@ public final class AbandonableCall {
 	/**
 	 * Begins a call on the calling thread.
 	 * @param admission waits until the handler may run, or throws
-	 * @param afterReturn runs once: when the handler has returned, or on the thread that
-	 * takes over from this one
+	 * @param afterReturn runs once: when the handler has returned, or on the replacement
+	 * thread if the call is abandoned before that
 	 * @param relief called if the call is abandoned while it occupies this thread. It
 	 * takes the thread out of service, and returns a function that starts the replacement
 	 */
@@ -75,8 +75,8 @@ public final class AbandonableCall {
 	}
 
 	/**
-	 * Waits until the current thread's handler may run, which it may not while a replica
-	 * cannot renew its lease. Throws if it must not run at all.
+	 * Waits until the current thread's handler may run. Handlers must wait while a
+	 * replica cannot renew its lease. Throws if the handler must not run at all.
 	 */
 	public static void admitCurrent() {
 		AbandonableCall call = CURRENT.get();
@@ -111,7 +111,10 @@ public final class AbandonableCall {
 		this.known = ending;
 	}
 
-	/** The handler has thrown. Only for the thread that began the call. */
+	/**
+	 * Records that the handler has thrown. Only the thread that began the call may call
+	 * this.
+	 */
 	public void threw(Throwable failure) {
 		endsAs(this.abandoned ? ending(failure) : Ending.FAILED);
 		returned(null);
@@ -138,7 +141,8 @@ public final class AbandonableCall {
 	}
 
 	/**
-	 * The handler has returned. Only for the thread that began the call.
+	 * Records that the handler has returned. Only the thread that began the call may call
+	 * this.
 	 * @param stage its unfinished work, if any
 	 * @return that stage, which also fails when the call is abandoned
 	 */
@@ -174,8 +178,7 @@ public final class AbandonableCall {
 
 	/**
 	 * Abandons the call, unless it has ended. Never blocks.
-	 * @param threads run the interrupt and the cancellations, which may block
-	 *
+	 * @param threads runs the interrupt and the cancellations, which may block
 	 */
 	public void abandon(Executor threads) {
 		Consumer<Runnable> successor = null;

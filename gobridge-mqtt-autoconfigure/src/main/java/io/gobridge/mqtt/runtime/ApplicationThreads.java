@@ -9,29 +9,39 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * The threads on which the sessions of one application run its code. They inherit the
- * thread-local values of the thread that starts the application, so a value that one
- * session's code selects is not passed on to new threads. Idle threads end, so nothing
- * needs closing.
+ * Provides the threads on which sessions run the application's code. These threads
+ * inherit their thread-local values from the thread that starts the application. So a
+ * value that one session's code sets, such as a tenant, is not passed on to new threads.
+ * Idle threads end, so nothing needs closing.
  * <p>
- * Each executor that a method returns has threads of its own. So a value that stays on a
- * thread reaches no other session, not even a later one of the same name.
+ * Each executor that a method returns has threads of its own. So a thread-local value
+ * that a task leaves behind reaches no other session, not even a later session of the
+ * same name.
  */
 public final class ApplicationThreads implements SmartInitializingSingleton {
 
-	/** Each use has its own source, so that they take turns in a shortage of threads. */
+	/**
+	 * Lanes, callbacks and other tasks each have their own source of threads, so that all
+	 * three get a share when the system is short of threads.
+	 */
 	private final InheritingThreads source = new InheritingThreads();
 
 	private final InheritingThreads laneSource = new InheritingThreads();
 
 	private final InheritingThreads callerSource = new InheritingThreads();
 
-	/** One pool, or each session would keep idle threads for its own busiest moment. */
+	/**
+	 * All sessions share one pool. With separate pools, each session would keep idle
+	 * threads for its own peak load.
+	 */
 	private final ElasticPool lanes = new ElasticPool(this.laneSource, Duration.ofSeconds(10));
 
 	private final ElasticPool callers = new ElasticPool(this.callerSource, Duration.ofSeconds(1));
 
-	/** Takes the values again, since the application's beans may have set some. */
+	/**
+	 * Captures the thread-local values again, since the application's beans may have set
+	 * some.
+	 */
 	@Override
 	public void afterSingletonsInstantiated() {
 		List.of(this.source, this.laneSource, this.callerSource).forEach(InheritingThreads::inherit);
@@ -59,7 +69,8 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 	/** Returns virtual threads for a session's lanes. Needs Java 21. */
 	public Executor virtualLanes(String session) {
 		Executor virtual = Threads.virtual(prefix(session, "lane"));
-		// A virtual thread inherits from the thread that starts it.
+		// A virtual thread inherits the thread-local values of the thread that starts it,
+		// so start it from one of the session's platform threads.
 		Executor parent = new SerialQueue("gobridge-mqtt-starting", lanes(session));
 		return (task) -> parent.execute(() -> virtual.execute(task));
 	}
@@ -69,12 +80,18 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 		return new CallerThreads(this.callers, session);
 	}
 
-	/** Like {@link CallerThreads#SINGLE_USE}, with the application's values. */
+	/**
+	 * Like {@link CallerThreads#SINGLE_USE}, but the threads inherit the application's
+	 * thread-local values.
+	 */
 	public Executor singleUseCallers(String threadName) {
 		return CallerThreads.singleUse((work) -> start(threadName, CallerThreads.class.getClassLoader(), work));
 	}
 
-	/** Returns a queue, such as for listeners. One that hangs delays no other queue. */
+	/**
+	 * Returns an executor that runs its tasks in order, such as event listeners. A task
+	 * that hangs delays no other executor.
+	 */
 	public Executor serial(String threadName) {
 		return new SerialQueue(threadName, this.callers.executor("gobridge-mqtt-callers-", null));
 	}

@@ -6,9 +6,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Computes the age of a timestamp, corrected for the forward jumps (<i>steps</i>) of the
- * system clock since this object was created. A step shows as a difference from the
- * monotonic clock. In doubt an age is too low, never too high. Safe for any thread.
+ * Computes the age of a timestamp, corrected for the forward steps (jumps) that the
+ * system clock has made since this object was created. Steps are detected by comparing
+ * the system clock with the monotonic clock. In doubt, the age is too low, never too
+ * high. Safe for any thread.
  */
 public final class ClockSteps {
 
@@ -26,7 +27,10 @@ public final class ClockSteps {
 
 	private final Deque<Step> steps = new ArrayDeque<>();
 
-	/** The time of day at which the monotonic clock read zero, as of the last step. */
+	/**
+	 * The system clock's time at which the monotonic clock read zero, as of the last
+	 * step.
+	 */
 	private Instant origin;
 
 	public ClockSteps(SessionClock clock) {

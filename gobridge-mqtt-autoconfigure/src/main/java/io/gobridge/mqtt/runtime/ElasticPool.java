@@ -12,21 +12,23 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each task an idle thread, or else a new one, so its users must bound their tasks.
+ * Runs each task on an idle thread, or else on a new thread. The pool has no size limit,
+ * so callers must limit how many tasks they submit.
  * <p>
  * A thread serves one {@link #executor} for life, since a task may leave thread-local
- * values behind. The executors share only the room for threads: an idle thread ends when
- * another executor needs its place.
+ * values behind. The executors share only the limit on idle threads: beyond it, a new
+ * thread of one executor ends an idle thread of another.
  * <p>
- * While no thread can be started, an executor's tasks wait in order for one of its
- * threads to become free, or for the place of another executor's thread.
+ * While the system refuses new threads, an executor's tasks wait in order. They run when
+ * one of its threads becomes free, or when another executor's thread ends and so makes
+ * room for a new thread.
  */
 public final class ElasticPool {
 
 	/**
-	 * With this many idle threads, each new thread replaces one of them. So the pool
-	 * exceeds its busiest moment by no more than this. Without any, two executors that
-	 * alternate would start a thread for each task.
+	 * Once this many threads are idle, each new thread ends an idle thread. So the pool
+	 * has at most this many threads more than its peak load needed. With no spare
+	 * threads, two executors that alternate would start a thread for each task.
 	 */
 	static final int SPARE_THREADS = 32;
 
@@ -36,7 +38,10 @@ public final class ElasticPool {
 
 	private final long idleNanos;
 
-	/** The latest is reused first, so that surplus threads stay idle and end. */
+	/**
+	 * The idle threads. The most recently used thread is reused first, so that surplus
+	 * threads stay idle and end.
+	 */
 	private final Deque<PooledThread> idle = new ArrayDeque<>();
 
 	private final AtomicLong numbers = new AtomicLong();
@@ -60,8 +65,8 @@ public final class ElasticPool {
 
 	/**
 	 * Returns an executor whose threads run no other executor's tasks.
-	 * @param prefix the name of a thread that runs its tasks, before the thread's number
-	 * @param loader the context class loader of that thread
+	 * @param prefix the start of each thread's name, to which a number is appended
+	 * @param loader the context class loader of those threads
 	 */
 	public Executor executor(String prefix, @Nullable ClassLoader loader) {
 		return new Owner(prefix, loader);
@@ -82,7 +87,11 @@ public final class ElasticPool {
 		}
 	}
 
-	/** Returns the thread to wake: the one that has the task, or one that is to end. */
+	/**
+	 * Gives the task to an idle thread of the executor, or else queues it. Returns the
+	 * thread to wake, if any: the thread that got the task, or another executor's idle
+	 * thread that has to end.
+	 */
 	private synchronized @Nullable PooledThread assign(Owner owner, Runnable task) {
 		PooledThread taker = findIdle(owner);
 		if (taker != null) {
@@ -132,8 +141,9 @@ public final class ElasticPool {
 	}
 
 	/**
-	 * Ends a new thread if its executor has an idle one already. After a shortage, late
-	 * threads would otherwise keep the process at its limit.
+	 * Registers a new thread, but ends it if its executor already has an idle thread.
+	 * After a shortage of threads, the delayed starts would otherwise keep the process at
+	 * its thread limit.
 	 */
 	private synchronized void begin(PooledThread started) {
 		started.owner.starting--;
@@ -223,7 +233,8 @@ public final class ElasticPool {
 		private @Nullable Runnable lastAction;
 
 		/**
-		 * Created in advance, since a full heap must not end a thread that is counted.
+		 * Allocated in advance. An {@link OutOfMemoryError} on the new thread would end
+		 * it while the pool still counts it as starting.
 		 */
 		private final Runnable mark = () -> CURRENT.set(this);
 
@@ -260,7 +271,7 @@ public final class ElasticPool {
 		private @Nullable Runnable awaitTask() {
 			long end = SessionClock.SYSTEM.nanoTime() + ElasticPool.this.idleNanos;
 			while (true) {
-				// An interrupt was meant for the previous task.
+				// Clear any interrupt, since it was meant for the previous task.
 				Thread.interrupted();
 				Runnable task = this.next;
 				if (task != null || this.retired) {

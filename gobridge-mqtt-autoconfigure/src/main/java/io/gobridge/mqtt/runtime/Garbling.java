@@ -10,14 +10,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The ways in which a properties or {@code .env} file garbles a topic or a login. The
- * first that matches counts. A value is never corrected, since it may be intended, and no
- * problem or remedy quotes it.
+ * first constant that matches a value is its diagnosis. A value is never corrected, since
+ * it may be intended, and no problem or remedy quotes it.
  */
 public enum Garbling {
 
 	/**
-	 * Matches the byte sequences of UTF-8. A single pair of a letter and a sign counts
-	 * only if it stands for Latin, Greek or Cyrillic, since "Maß²" is real text.
+	 * Matches UTF-8 byte sequences that were decoded as Latin-1. A single pair of a
+	 * letter and a symbol can be real text, as in "Maß²". So such a pair matches only if
+	 * it is the UTF-8 form of a Latin, Greek or Cyrillic character.
 	 */
 	LATIN_1("has UTF-8 that was read as Latin-1",
 			"Spring Boot reads properties files in that encoding. Use YAML, or write each character beyond ASCII "
@@ -32,8 +33,9 @@ public enum Garbling {
 	COMMENT("has what looks like a comment", "Put the comment on a line of its own.", "[ \\t](#(?!\\d)|;|//)"),
 
 	/**
-	 * In a topic, a placeholder may have filled only some levels, and the first element
-	 * of a quoted list has only the opening quote.
+	 * The pattern for topics also matches quotes around some of the levels, which a
+	 * placeholder may have filled in. It also matches an opening quote alone, as in the
+	 * first element of a quoted list.
 	 */
 	QUOTES("has quotes", "Remove them, since a properties or .env file can pass them on as part of the value.",
 			"(^|/)(\"[^\"]*\"|'[^']*')(/|$)|^\"[^\"]*$|^[“„‘].*[”“’]$", "^([\"']).*\\1$|^[“„‘].*[”“’]$"),
@@ -92,7 +94,7 @@ public enum Garbling {
 
 	/**
 	 * Warns if a topic name, filter or template looks garbled.
-	 * @param subject what has the topic, as the start of a sentence
+	 * @param subject names where the topic is set, and begins the warning's sentence
 	 */
 	public static void warnOfTopic(String subject, String topic) {
 		Garbling kind = ofTopic(topic);
@@ -108,7 +110,7 @@ public enum Garbling {
 		return (kind != null) ? remedy + " The topic " + kind.problem + ". " + kind.remedy : remedy;
 	}
 
-	/** What is wrong, to be read after the name of the value. */
+	/** Describes the fault, as a phrase that follows the name of the value. */
 	public String problem() {
 		return this.problem;
 	}

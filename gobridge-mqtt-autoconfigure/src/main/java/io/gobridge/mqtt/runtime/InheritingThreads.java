@@ -10,11 +10,15 @@ import java.util.concurrent.Executor;
  * the thread that created this executor, never those of the thread that submits the task.
  * <p>
  * Java copies these values when a thread is created. So threads are created in advance,
- * and each creates its replacement when it starts. An unstarted thread costs no process.
+ * and each creates its replacement when it starts. An unstarted thread uses no thread of
+ * the operating system.
  */
 public final class InheritingThreads implements Executor {
 
-	/** Several, so that a start need not wait until the previous thread runs. */
+	/**
+	 * How many threads are created in advance. With several, a task need not wait until
+	 * the previous thread has created its replacement.
+	 */
 	private static final int SPARES = 16;
 
 	private final Queue<Thread> spares = new ArrayDeque<>();
@@ -33,7 +37,7 @@ public final class InheritingThreads implements Executor {
 		replenish();
 	}
 
-	/** Gives later threads the caller's values instead. */
+	/** Makes later threads inherit the calling thread's thread-local values. */
 	synchronized void inherit() {
 		this.spares.clear();
 		replenish();
@@ -54,7 +58,7 @@ public final class InheritingThreads implements Executor {
 
 	private synchronized void startSpares() {
 		while (this.tasks.size() > this.starting && !this.spares.isEmpty()) {
-			// The spare leaves the queue last, since the system may refuse it.
+			// Remove the spare only after its start, which the system may refuse.
 			Threads.startNow(this.spares.element());
 			this.spares.remove();
 			this.starting++;
@@ -62,7 +66,8 @@ public final class InheritingThreads implements Executor {
 	}
 
 	private void work() {
-		// Before the task, which may change the values.
+		// Create the replacement before the task runs, since the task may change the
+		// thread-local values that the replacement inherits.
 		while (!ThreadStarter.SHARED.attempt(this.replenish)) {
 			ThreadStarter.awaitMemory();
 		}

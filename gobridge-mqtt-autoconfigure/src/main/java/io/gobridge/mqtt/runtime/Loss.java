@@ -95,7 +95,10 @@ public enum Loss implements TagValue {
 
 	private final String counted;
 
-	/** Takes the setting that would give the session an inbox. */
+	/**
+	 * Builds the remedy from the name of the setting that would give the session an
+	 * inbox.
+	 */
 	private final UnaryOperator<String> remedy;
 
 	Loss(String counted, String remedy, Runbook runbook) {

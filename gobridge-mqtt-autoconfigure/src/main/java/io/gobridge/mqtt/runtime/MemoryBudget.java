@@ -5,8 +5,9 @@ import java.util.function.IntSupplier;
 
 /**
  * A part of the heap that several sessions share for one purpose. Each session has a
- * guaranteed minimum, its <i>floor</i>. Beyond that it borrows from a common pool, at
- * most as much as it leaves to the other sessions. Thread-safe.
+ * guaranteed minimum, the {@code floor}. Beyond that, it borrows from a common pool. If
+ * there are several sessions, each may borrow at most half of the bytes that the others
+ * have not borrowed. Thread-safe.
  */
 public final class MemoryBudget {
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Starts the workers of a JDK pool through the {@link ThreadStarter}. If the pool itself
  * failed to start one, it would throw without saying whether it has queued the task, and
  * never try again. So this factory declines the pool's own requests, which makes the pool
- * queue every task, and {@link #replenish()} then starts what is missing.
+ * queue every task, and {@link #replenish()} then starts the missing workers.
  */
 final class PoolWorkers implements ThreadFactory {
 
@@ -28,7 +28,10 @@ final class PoolWorkers implements ThreadFactory {
 
 	private final ThreadStarter starter = ThreadStarter.SHARED;
 
-	/** Counted here because the pool takes a lock to tell its size. */
+	/**
+	 * The number of running workers. It is counted here because the pool takes a lock to
+	 * report its size.
+	 */
 	private final AtomicInteger running = new AtomicInteger();
 
 	private final Runnable start = this::startMissing;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * thread for each loop in use, up to {@value #USUAL_THREADS}. It keeps them while they
  * are idle, since the system may later refuse a new thread.
  * <p>
- * A loop can block after all, in a log appender. The pool then grows, up to
- * {@value #MAX_THREADS} threads, so that the sessions that log nothing continue.
+ * A loop must not block, but a log appender can still block it. The pool then grows, up
+ * to {@value #MAX_THREADS} threads, so that the sessions that log nothing continue.
  */
 final class PooledSessionLoop implements SessionLoop {
 
@@ -39,7 +39,10 @@ final class PooledSessionLoop implements SessionLoop {
 	/** The tasks that have neither begun nor been cancelled. */
 	private final Set<Task> pending = new HashSet<>();
 
-	/** Whoever removes a task runs it. */
+	/**
+	 * The tasks that must run at the latest when the loop closes. The thread that removes
+	 * a task from this queue runs it, so that it runs only once.
+	 */
 	private final Queue<Runnable> dueOnClose = new ConcurrentLinkedQueue<>();
 
 	private boolean inUse;
@@ -68,7 +71,10 @@ final class PooledSessionLoop implements SessionLoop {
 		return size;
 	}
 
-	/** Doubles at each check, since hundreds of loops may be about to block too. */
+	/**
+	 * Returns the pool's size for a number of stalled loops. Each adds two threads, so
+	 * the pool grows quickly when hundreds of loops are about to block too.
+	 */
 	static int sizeWith(int stalled) {
 		return Math.min(USUAL_THREADS + 2 * stalled, MAX_THREADS);
 	}
@@ -162,7 +168,8 @@ final class PooledSessionLoop implements SessionLoop {
 			Set.copyOf(this.pending).forEach(Task::cancel);
 			if (this.inUse) {
 				this.inUse = false;
-				// A running task still needs the loop's thread.
+				// Shrink the pool through the queue, since a running task still needs the
+				// loop's thread.
 				this.queue.execute(() -> countLoops(-1));
 			}
 		}

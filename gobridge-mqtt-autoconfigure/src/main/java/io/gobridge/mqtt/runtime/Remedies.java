@@ -2,9 +2,8 @@ package io.gobridge.mqtt.runtime;
 
 /**
  * Phrases for the advice in error messages, which depends on the kind of session. The
- * instances of an <i>exclusive</i> or <i>replicated</i> session elect a leader, and
- * cannot use a store that only one instance can reach. An exclusive session cannot have
- * an inbox either.
+ * instances of an exclusive or replicated session elect a leader, and cannot use a store
+ * that only one instance can reach. An exclusive session cannot have an inbox either.
  */
 public final class Remedies {
 

@@ -24,13 +24,14 @@ public final class SerialQueue implements Executor {
 	private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
 	/**
-	 * Linked, since an array deque loses its tasks if the heap is too full to grow it.
+	 * A linked list, since an {@code ArrayDeque} loses its tasks if the heap is too full
+	 * to grow it.
 	 */
 	private final Queue<Runnable> tasks = new LinkedList<>();
 
 	private final Runnable turn = this::takeTurn;
 
-	/** Whether the pool has been asked for a turn that has not ended yet. */
+	/** Whether {@link #turn} has been submitted to the pool, and has not ended yet. */
 	private boolean submitted;
 
 	private volatile @Nullable Thread worker;
@@ -92,7 +93,11 @@ public final class SerialQueue implements Executor {
 		}
 	}
 
-	/** Refuses a second thread. A pool that has thrown may still have queued the turn. */
+	/**
+	 * Makes a thread the queue's worker, unless the queue has a worker already. Two
+	 * threads can arrive because a pool whose {@code execute} has thrown may still have
+	 * queued the submission.
+	 */
 	private synchronized boolean beginTurn(Thread thread) {
 		if (this.worker != null) {
 			return false;

@@ -12,18 +12,18 @@ import java.util.concurrent.Executor;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Runs the {@link SerialQueue serial queues} that work on one store, or the session
- * loops, a limited number at a time. Its threads inherit no thread-local value, and end
+ * Limits how many of one store's {@link SerialQueue serial queues} run at a time. The
+ * session loops use such a pool too. Its threads inherit no thread-local value, and end
  * when they are idle.
  * <p>
- * A task may block for good, on a locked row or in an outage, while the task that ends
- * that wait is still queued. So a task is <i>stalled</i> once it has kept others waiting
- * from one check to the next, and the pool is larger until it ends. At worst, each queue
- * then has a thread.
+ * A task may block indefinitely, on a locked row or in an outage, while the task that
+ * would unblock it is still queued. So a task that runs from one periodic check to the
+ * next while others wait counts as stalled, and the pool grows until that task ends. At
+ * worst, each queue then has a thread.
  */
 public final class StorePool implements Executor {
 
-	/** Far more than cores, since a disk joins the syncs that wait at the same time. */
+	/** Far more than the number of cores, since a disk combines concurrent syncs. */
 	private static final int LIMIT = 64;
 
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
@@ -86,7 +86,8 @@ public final class StorePool implements Executor {
 		StorePool pool = (known != null) ? known.get() : null;
 		if (pool == null) {
 			pool = new StorePool(store, LIMIT, CHECKS);
-			// A put alone would keep the old key, which the new pool does not hold.
+			// Remove the entry first. A put would keep the old key object, which the new
+			// pool does not reference, so the weak entry could vanish.
 			POOLS.remove(store);
 			POOLS.put(store, new WeakReference<>(pool));
 		}
@@ -106,7 +107,7 @@ public final class StorePool implements Executor {
 	private void startWaiting() {
 		try {
 			while (hasWaiting() && this.running.size() < this.size) {
-				// The task leaves the queue last, so that a full heap cannot lose it.
+				// Dequeue the task last, so that an OutOfMemoryError cannot lose it.
 				this.running.add(this.waiting.element());
 				this.threads.execute(this.waiting.element());
 				this.waiting.remove();
@@ -148,7 +149,10 @@ public final class StorePool implements Executor {
 
 		private final Runnable work;
 
-		/** Created in advance, since a full heap must not keep the task counted. */
+		/**
+		 * Allocated in advance. An {@link OutOfMemoryError} at the end of the task would
+		 * leave it counted as running.
+		 */
 		private final Runnable end = () -> ended(this);
 
 		private boolean stalled;

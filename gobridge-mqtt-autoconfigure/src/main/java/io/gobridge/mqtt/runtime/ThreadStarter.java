@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs <i>starts</i>, which are actions that start threads, and repeats those that the
- * operating system refuses. While any start waits, new ones queue behind it, because the
- * JVM prints a warning for each refusal.
+ * Runs actions that start threads, and repeats an action if the operating system refuses
+ * its thread. While any action waits for its retry, new actions queue behind it, because
+ * the JVM prints a warning for each refusal.
  */
 final class ThreadStarter {
 
@@ -33,7 +33,10 @@ final class ThreadStarter {
 
 	private final SessionClock clock;
 
-	/** The waiting starts, each with the class loader that its threads inherit. */
+	/**
+	 * The actions that wait for a retry, each with the class loader that its threads
+	 * inherit.
+	 */
 	private final Map<Runnable, @Nullable ClassLoader> waiting = new LinkedHashMap<>();
 
 	private volatile boolean retrying;
@@ -64,7 +67,7 @@ final class ThreadStarter {
 	}
 
 	/**
-	 * Runs a start now if possible, and otherwise later.
+	 * Runs an action now if possible, and otherwise later.
 	 * @param start must be safe to repeat after an {@link OutOfMemoryError}. The same
 	 * instance is queued only once
 	 */
@@ -74,12 +77,12 @@ final class ThreadStarter {
 		}
 	}
 
-	/** Whether starts wait, because the system has refused a thread. */
+	/** Whether actions wait for a retry, because the system has refused a thread. */
 	boolean isRetrying() {
 		return this.retrying;
 	}
 
-	/** Runs a start once, and returns whether it has succeeded. */
+	/** Runs an action once, and returns whether it has succeeded. */
 	boolean attempt(Runnable start) {
 		try {
 			start.run();
@@ -117,7 +120,7 @@ final class ThreadStarter {
 		}
 	}
 
-	/** Takes the oldest start, and gives its class loader to the calling thread. */
+	/** Dequeues the oldest action, and gives its class loader to the calling thread. */
 	private synchronized @Nullable Runnable takeNext() {
 		if (this.waiting.isEmpty()) {
 			return null;
@@ -128,8 +131,8 @@ final class ThreadStarter {
 	}
 
 	/**
-	 * Schedules the next retry if one is needed. The refused start goes last, so that a
-	 * pool that wants many threads cannot starve the others.
+	 * Schedules the next retry if one is needed. The refused action is queued last, so
+	 * that a pool that wants many threads cannot starve the others.
 	 * @return {@code false} if the heap is too full for that
 	 */
 	private synchronized boolean endRetry(@Nullable Runnable refused) {
@@ -148,7 +151,7 @@ final class ThreadStarter {
 		}
 	}
 
-	/** Pauses a thread that cannot even queue a start, because the heap is full. */
+	/** Pauses a thread that cannot even queue an action, because the heap is full. */
 	static void awaitMemory() {
 		LockSupport.parkNanos(INTERVAL.toNanos());
 	}

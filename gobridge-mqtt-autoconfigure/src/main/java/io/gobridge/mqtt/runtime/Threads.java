@@ -16,7 +16,7 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
 /**
  * Creates and starts the engine's threads, and the common kinds of pool. Nothing here
  * throws or blocks for lack of a native thread: the work stays queued in order, and runs
- * once when the {@link ThreadStarter} gets a thread.
+ * exactly once, as soon as the {@link ThreadStarter} gets a thread.
  */
 public final class Threads {
 
@@ -97,8 +97,9 @@ public final class Threads {
 	}
 
 	/**
-	 * A virtual thread's start throws if a carrier thread cannot be started, and the
-	 * virtual thread may run nevertheless. So only the first thread runs the task.
+	 * Wraps an executor of virtual threads so that a failed start is repeated. A start
+	 * throws if no carrier thread can be started, yet the virtual thread may still run. A
+	 * repeat can thus create a second thread, so only the first to run executes the task.
 	 */
 	static Executor retrying(Executor virtual) {
 		return (task) -> {
@@ -108,7 +109,8 @@ public final class Threads {
 					task.run();
 				}
 			});
-			// Most virtual threads need no new carrier, so they do not queue first.
+			// Try at once, even while other starts wait for a retry, since most virtual
+			// threads need no new carrier thread.
 			if (!ThreadStarter.SHARED.attempt(start)) {
 				ThreadStarter.SHARED.postpone(start);
 			}

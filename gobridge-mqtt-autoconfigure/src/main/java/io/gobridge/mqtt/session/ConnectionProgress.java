@@ -2,7 +2,7 @@ package io.gobridge.mqtt.session;
 
 /**
  * Records whether new messages got through on one connection, in either direction. If so,
- * reconnecting soon after a cut is worthwhile. Thread-safe. Internal.
+ * reconnecting soon after it is lost is worthwhile. Thread-safe. Internal.
  */
 public final class ConnectionProgress {
 
@@ -34,9 +34,10 @@ public final class ConnectionProgress {
 	}
 
 	/**
-	 * Compares two connections. After a cut, a broker marks its whole window as
-	 * redelivered, including messages that never arrived. So redeliveries count as new
-	 * unless both connections began with the same one.
+	 * Returns whether this connection has made progress. After a lost connection, a
+	 * broker marks its whole window as redelivered, including messages that never
+	 * arrived. So redeliveries count as progress, unless the first acknowledged packet
+	 * identifier was the same on both connections.
 	 * @param previous the progress of the previous connection
 	 * @return whether new messages got through on this connection
 	 */

@@ -29,10 +29,16 @@ public final class CustomerView {
 	private static final List<String> WAYS_OUT = List.of("set another client-id if somebody else uses this one",
 			"ask the application's operator to decide");
 
-	/** More than a snapshot lists. An error that has been forgotten is withheld. */
+	/**
+	 * How many errors are remembered, which is more than a snapshot lists. The text of an
+	 * error that is not remembered is withheld.
+	 */
 	private static final int MAX_ERRORS = 32;
 
-	/** The customer's text for each allowed error, the oldest first. Replaced whole. */
+	/**
+	 * The customer's text for each allowed error, the oldest first. The map is copied for
+	 * each change.
+	 */
 	private volatile Map<String, String> errors = Map.of();
 
 	private volatile boolean enabled;
@@ -40,7 +46,10 @@ public final class CustomerView {
 	CustomerView() {
 	}
 
-	/** Marks the session as provided. Otherwise its snapshots stay whole. */
+	/**
+	 * Marks the session as provided. Without this call, nothing is withheld from its
+	 * snapshots.
+	 */
 	public void enable() {
 		this.enabled = true;
 	}
@@ -54,12 +63,18 @@ public final class CustomerView {
 		put(error, error);
 	}
 
-	/** Allows an error that quotes a disconnection, if that may be shown. */
+	/**
+	 * Declares an error whose text quotes a disconnection. The customer sees it only if
+	 * {@link #mayShow} accepts that disconnection.
+	 */
 	public void allow(String error, Disconnection quoted) {
 		put(error, mayShow(quoted) ? error : WITHHELD);
 	}
 
-	/** Gives a migration's reason, which may name the store, a general text. */
+	/**
+	 * Shows the customer a general text in place of a migration's reason, which may name
+	 * the store.
+	 */
 	public void summarize(MigrationRequired migration) {
 		put(migration.reason(), MIGRATION);
 	}

@@ -3,9 +3,9 @@ package io.gobridge.mqtt.session;
 import java.util.List;
 
 /**
- * How log lines and remedies name a session's keys. A provided session must not be
- * advised a key under {@code sessions.<name>}, which would create a configured session.
- * Internal.
+ * The prefixes with which log lines and remedies name a session's property keys. Advice
+ * for a provided session must not name a key under {@code sessions.<name>}, since setting
+ * that key would create a configured session. Internal.
  *
  * @param session the name of the session
  * @param own the prefix of the {@link #PROVIDED_KEYS}
@@ -34,7 +34,8 @@ public record KeyPrefix(String session, String own, String common) {
 	}
 
 	/**
-	 * Returns the prefixes of a session that has a map of keys, and inherits the rest.
+	 * Returns the prefixes of a provided session. Its own keys are in the provider's map
+	 * and have no prefix. It inherits all other keys from {@code gobridge.mqtt}.
 	 */
 	public static KeyPrefix ofProvided(String session) {
 		return new KeyPrefix(session, "", "gobridge.mqtt.");

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Selects the problems that an operator sees, so that one cause is one problem. A problem
- * that outlasts its cause is shown again.
+ * Selects the problems that an operator sees, hiding those that another current problem
+ * has caused. A hidden problem is shown again if it outlasts its cause.
  */
 final class OperatorView {
 
@@ -25,7 +25,10 @@ final class OperatorView {
 		return shown;
 	}
 
-	/** The outage of one route, for example, explains nothing about another route. */
+	/**
+	 * Whether one problem is a cause of another. If both have a subject, it must be the
+	 * same: the outage of one route explains nothing about another route.
+	 */
 	private static boolean explains(Problem cause, Problem problem) {
 		return problem.kind().causes.contains(cause.kind()) && (cause.subject().isEmpty() || problem.subject().isEmpty()
 				|| cause.subject().equals(problem.subject()));

@@ -11,8 +11,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * One occurrence of a {@link ProblemKind}. Its texts are separate fields, joined only for
- * display: "summary: detail. Remedy. Runbook". A check completes it before reporting it,
- * and must not change it afterwards. Internal.
+ * display: "summary: detail. Remedy. Runbook". The reporting code sets all fields first,
+ * and must not change them after the report. Internal.
  */
 public final class Problem {
 
@@ -41,8 +41,8 @@ public final class Problem {
 	/**
 	 * Creates a problem. Everybody who sees health may read its texts, so they must quote
 	 * no secret and no payload.
-	 * @param subject which of several, such as a route; empty if there is only one, or if
-	 * the problem stands for many
+	 * @param subject the affected item, such as a route; empty if only one item can have
+	 * this problem, or if the problem covers many items
 	 * @param summary what is wrong, without a full stop
 	 * @param remedy what to do about it, as sentences
 	 */
@@ -61,8 +61,9 @@ public final class Problem {
 	}
 
 	/**
-	 * Lets the customer read the subject, the summary and the remedy, together with this
-	 * detail, whatever the kind allows. {@code null} allows nothing more.
+	 * Sets the detail that the customer of a provided session sees. The customer then
+	 * also sees the subject, summary and remedy, even if the kind would withhold them.
+	 * With {@code null}, the kind decides.
 	 */
 	public Problem withCustomerDetail(@Nullable String detail) {
 		this.customerDetail = detail;
@@ -85,8 +86,8 @@ public final class Problem {
 	}
 
 	/**
-	 * Names what is broken, if that causes several problems. Operators see only the first
-	 * of those with an equal value.
+	 * Identifies the underlying fault, if that fault causes several problems. Of the
+	 * problems with an equal fault, operators see only the first.
 	 */
 	public Problem withFault(Object fault) {
 		this.fault = fault;
@@ -102,12 +103,11 @@ public final class Problem {
 		return this;
 	}
 
-	/** Returns its entry in the catalogue. */
 	public ProblemKind kind() {
 		return this.kind;
 	}
 
-	/** Returns which of several it concerns, such as a route, or an empty text. */
+	/** Returns the affected item, such as a route, or an empty text. */
 	public String subject() {
 		return this.subject;
 	}

@@ -173,7 +173,9 @@ public enum ProblemKind {
 		return this.reason;
 	}
 
-	/** What a problem degrades. The meter of degradations counts it in each case. */
+	/**
+	 * What a problem degrades. The meter of degradations counts problems of every effect.
+	 */
 	enum Effect {
 
 		/**

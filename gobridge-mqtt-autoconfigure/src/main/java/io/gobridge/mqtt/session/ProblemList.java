@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The current problems of a session, or of the application. Most checks report a
- * problem's beginning and end through a {@link Degradations}, which the list then logs. A
- * few problems are polled instead, whenever somebody looks.
+ * problem's beginning and end through a {@link Degradations}, and this list logs both. A
+ * few checks are polled instead, each time the problems are read.
  * <p>
  * There are three views: {@link #ofState()}, {@link #forOperator(SessionSnapshot)} and
  * {@link #forCustomer}. Internal, thread-safe.
@@ -75,7 +75,7 @@ public final class ProblemList {
 
 	private volatile Function<SessionSnapshot, List<Problem>> polledWhileDegraded = (snapshot) -> List.of();
 
-	/** In the order in which they began. */
+	/** The current reported problems, in the order in which they began. */
 	private volatile List<Problem> reported = List.of();
 
 	ProblemList(String session, SessionClock clock) {
@@ -128,8 +128,8 @@ public final class ProblemList {
 	}
 
 	/**
-	 * Returns the snapshot that the application gets. That of a provided session
-	 * withholds what its customer must not read.
+	 * Returns the snapshot that the application gets. For a provided session, the texts
+	 * that its customer must not read are withheld.
 	 * @param fullSnapshot makes the full snapshot from the problems of {@link #ofState()}
 	 */
 	public SessionSnapshot forCustomer(Function<List<Problem>, SessionSnapshot> fullSnapshot) {

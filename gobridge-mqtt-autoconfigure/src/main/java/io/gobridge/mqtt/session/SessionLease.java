@@ -3,8 +3,8 @@ package io.gobridge.mqtt.session;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The lease that decides which of several replicas of the application, the leader, may
- * use a session. Thread-safe. Internal.
+ * The lease that decides which replica of the application is the leader, and so may use a
+ * session. Thread-safe. Internal.
  */
 public interface SessionLease {
 
@@ -25,7 +25,10 @@ public interface SessionLease {
 	 */
 	CompletableFuture<Boolean> handOver();
 
-	/** How many sessions this replica has, all of which a successor may take at once. */
+	/**
+	 * How many sessions this replica has. A successor may have to take all of them over
+	 * at once, which takes longer.
+	 */
 	int sessions();
 
 }

@@ -71,8 +71,7 @@ final class Answer {
 		else if (value != null) {
 			String text = value.toString();
 			// The default toString() differs in each answer, and would restart the
-			// session each
-			// time.
+			// session each time.
 			if (text.startsWith(value.getClass().getName() + "@")) {
 				throw ValueFreeText.mark(new IllegalArgumentException(
 						"The value of " + key + " is a " + value.getClass().getTypeName() + ". Put a String"));
@@ -88,7 +87,10 @@ final class Answer {
 
 		final Map<String, Cause> invalid = new LinkedHashMap<>();
 
-		/** The invalid entries whose callback has thrown, as far as it had come. */
+		/**
+		 * The invalid entries whose callback has thrown, with the settings that it had
+		 * made until then.
+		 */
 		final Map<String, T> unfinished = new LinkedHashMap<>();
 
 		private final String kind;

@@ -74,8 +74,9 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 	}
 
 	/**
-	 * Includes the unfinished routes that have named their session. Otherwise every
-	 * provided session would wait for them.
+	 * Returns the valid routes, plus the routes whose callback threw after it had named a
+	 * session. If that session were unknown, every provided session would have to await
+	 * the route.
 	 */
 	private static Map<String, MqttRouteDefinitionBuilder> routesOf(Answer answer) {
 		Map<String, MqttRouteDefinitionBuilder> routes = new LinkedHashMap<>(answer.routes.valid);

@@ -10,23 +10,25 @@ import org.jspecify.annotations.Nullable;
  * Collects the routes and sessions that an {@link MqttTopologyProvider} declares in one
  * call. Any thread may use it until that call returns. Applications do not implement it.
  * <p>
- * An edit of a route waits for running calls, and up to {@code router.unmatched-grace}
- * for manual acknowledgements. The retries of a waiting message begin again, and a
- * changed {@code autoStartup} pauses or resumes the route. Keys under {@code routes.<id>}
- * apply to provided routes too, but the registry cannot replace or unregister them.
+ * When a provider changes a route, the change waits for running handler calls, and up to
+ * {@code router.unmatched-grace} for manual acknowledgements. The retries of a waiting
+ * message begin again, and a changed {@code autoStartup} pauses or resumes the route.
+ * Properties under {@code routes.<id>} apply to provided routes too. The route registry
+ * cannot replace or unregister a provided route.
  * <p>
- * The route still gets the queued messages of a filter that the edit drops, unless it
- * moves to another session or another route wants that filter. Without subscription
- * identifiers, it gets them only for {@code router.unmatched-grace} after the UNSUBACK.
- * Later ones become dead letters, or are dropped at QoS 0.
+ * If the change removes a filter, the route still gets that filter's queued messages,
+ * unless the route moves to another session or another route wants that filter. Without
+ * subscription identifiers, it gets them only for {@code router.unmatched-grace} after
+ * the UNSUBACK. Later messages become dead letters, or are dropped at QoS 0.
  * <p>
- * After a restart of its session, a refused route has no previous version, so its filters
- * are unknown. No filter that was subscribed at run time before the restart is removed
- * until the entry is corrected or deleted. The log shows the text of a callback's
- * exception unmasked.
+ * If a route is refused after its session has restarted, no previous version of it
+ * exists, so its filters are unknown. Until its entry is corrected or deleted, the
+ * session therefore keeps all filters that were subscribed at run time before the
+ * restart. The log shows the text of a callback's exception unmasked.
  * <p>
- * A session's history is unknown, and needs a baseline, if its very first connection ends
- * before the ledger has recorded it, or a failover loses that record.
+ * A session's earlier subscriptions are unknown, and it needs a baseline, in two cases:
+ * its very first connection ends before the ledger has recorded the session, or a
+ * failover loses that record.
  */
 public interface MqttTopology {
 

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * sessions by name. Safe for any thread. Applications do not implement it.
  * <p>
  * A reactive transaction does not delay {@link #refresh()}, so call it after the commit.
- * When a session's keys change, its leader waits 10 to 20 seconds for a successor that
- * cannot connect, which delays the future too.
+ * When a session's keys change, its leader waits for a successor to take the session
+ * over. If the successor cannot connect, that wait takes 10 to 20 seconds, and also
+ * delays the future of a refresh.
  */
 public interface MqttTopologyManager {
 
@@ -33,10 +34,10 @@ public interface MqttTopologyManager {
 	 * commit. Before the context has started, they are asked at its start. A
 	 * {@code join()} or {@code get()} that would block that commit or start throws an
 	 * {@link IllegalStateException}.
-	 * @return completes when this instance has applied an answer that began after this
-	 * call, or at once if there is no provider. Fails with what a provider throws. Fails
-	 * with an {@link IllegalStateException} after a rollback, if the context stops or has
-	 * stopped, or if the caller is a provider
+	 * @return completes when this instance has applied an answer that it asked for after
+	 * this call, or at once if there is no provider. Fails with what a provider throws.
+	 * Fails with an {@link IllegalStateException} after a rollback, if the context stops
+	 * or has stopped, or if the caller is a provider
 	 */
 	CompletableFuture<Void> refresh();
 
@@ -74,10 +75,11 @@ public interface MqttTopologyManager {
 	 * addresses together are cut to a minute. Up to 16 tests run at once, and calls with
 	 * equal keys share a test that has not ended.
 	 * <p>
-	 * A broker that takes the client identifier from the login gives the test that
-	 * login's session. Its client is disconnected, and has to reconnect. The session
-	 * keeps its subscriptions and its messages of QoS 1 and 2, and has the broker's
-	 * longest expiry until then. A session that the test has begun is ended, unless the
+	 * If the broker derives the client identifier from the login, the test takes over
+	 * that login's session. The client that was using the session is disconnected, and
+	 * has to reconnect. The session keeps its subscriptions and its messages of QoS 1 and
+	 * 2, and has the broker's longest expiry until that client reconnects. If the test
+	 * has created a new session at the broker, it ends that session, unless the
 	 * connection breaks first.
 	 * @param keys puts the keys, as for {@link MqttTopology#session}; called at once
 	 * @return completes when one address has accepted the connection; its callbacks may
@@ -98,16 +100,16 @@ public interface MqttTopologyManager {
 	 * expire.
 	 * <p>
 	 * It begins with a {@link #refresh()}, and so follows that method's rules for
-	 * transactions. It then waits until no instance runs the session: for
-	 * {@code topology.refresh-interval} but at most a minute, plus
+	 * transactions. It then waits until no instance runs the session. The limit of that
+	 * wait is the sum of {@code topology.refresh-interval} (at most a minute),
 	 * {@code shutdown.drain-timeout} and 24 seconds. Calling it again completes an
 	 * erasure that has failed or was killed.
 	 * @param name the exact name of the session
 	 * @return completes when nothing is left, also if there was nothing; its callbacks
 	 * may block. Fails like {@link #refresh()}, with what a store throws, with an
 	 * {@link IllegalArgumentException} for a configured session, and with an
-	 * {@link IllegalStateException} if a provider declares the session or the wait ends.
-	 * The messages are for operators, and are also logged
+	 * {@link IllegalStateException} if a provider declares the session or the wait times
+	 * out. The messages are for operators, and are also logged
 	 */
 	default CompletableFuture<Void> erase(String name) {
 		return CompletableFuture.failedFuture(new UnsupportedOperationException("This manager erases no sessions"));

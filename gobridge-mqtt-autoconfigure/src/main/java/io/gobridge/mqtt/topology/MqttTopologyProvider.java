@@ -17,7 +17,7 @@ public interface MqttTopologyProvider {
 	 * <p>
 	 * This method may block. After 10 seconds, the sessions are {@code DEGRADED} until it
 	 * returns. A stop does not wait for the call, ignores its answer, and interrupts it
-	 * once it has taken that long.
+	 * once it has run for 10 seconds.
 	 * @param topology takes the entries until this method returns
 	 * @throws Exception if there is no complete answer. The last complete answer then
 	 * stays in force, and the sessions are {@code DEGRADED}

@@ -88,7 +88,8 @@ public final class ProviderPoll implements AutoCloseable {
 	private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
 
 	/**
-	 * Completes with the next answer that begins; {@code null} if nobody waits for one.
+	 * The future of {@link #freshAnswer} whose round has not begun yet; {@code null} if
+	 * there is no such request.
 	 */
 	private @Nullable CompletableFuture<Void> fresh;
 
@@ -232,9 +233,10 @@ public final class ProviderPoll implements AutoCloseable {
 	}
 
 	/**
-	 * Triggers a round, and completes when an answer that begins after this call has been
-	 * applied. Unlike a refresh, this waits for no session or route, and outlasts failing
-	 * providers, which are asked again within seconds. Callbacks must not block.
+	 * Triggers a round, and completes when the answer of a round that begins after this
+	 * call has been applied. Unlike a refresh, the future does not wait for sessions or
+	 * routes, and does not fail when a provider fails. The providers are then asked again
+	 * within seconds. Callbacks must not block.
 	 */
 	public CompletableFuture<Void> freshAnswer() {
 		return this.lock.get(() -> {

@@ -125,7 +125,9 @@ public final class TopologyReport {
 	}
 
 	private static Problem problem(Refusal entry) {
-		// An entry that moves a route away belongs to another customer.
+		// If the entry would move a route to another session, it belongs to that
+		// session's customer. The customer of the route's current session must not see
+		// its cause.
 		boolean own = entry.runsIn() == null || entry.runsIn().equals(entry.named());
 		return new Problem(ProblemKind.ENTRY_REFUSED, subject(entry), "the provided " + subject(entry) + " is refused",
 				effect(entry) + " until you correct or remove the entry.")

@@ -12,11 +12,14 @@ import io.gobridge.mqtt.session.BrokerConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the threads of one session's connections, and limits their growth. A thread that
- * hangs in a name lookup or in the application's code outlives its connection, and each
- * further attempt would leave another. It may never return, so attempts must not end
- * altogether: only the 8th, the 16th, the 32nd and so on get a thread, until all threads
- * of some connection have ended. Thread-safe.
+ * Starts the threads of one session's connections, and limits how many hanging threads
+ * pile up. Thread-safe.
+ * <p>
+ * A thread that hangs in a name lookup or in the application's code outlives its
+ * connection, and each further attempt could add another. Such a thread may never return,
+ * so the attempts must not stop altogether. Instead, once {@link #MAX_HANGING} is
+ * reached, only attempts number 8, 16, 32 and so on get a thread. The count restarts when
+ * all threads of some connection have ended.
  */
 final class ConnectionThreads {
 
@@ -29,7 +32,7 @@ final class ConnectionThreads {
 
 	private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-	/** Has each connection once for each of its threads. */
+	/** The connections that have threads, with one entry for each thread. */
 	private final List<BrokerConnection> running = new ArrayList<>();
 
 	private final Map<BrokerConnection, Runnable> waiting = new LinkedHashMap<>();
@@ -42,7 +45,10 @@ final class ConnectionThreads {
 		this.readers = readers;
 	}
 
-	/** Starts an attempt's first thread once the limit allows it, unless it has ended. */
+	/**
+	 * Starts the reader of a connection attempt as soon as the limit allows it. If the
+	 * attempt ends before that, no thread is started.
+	 */
 	synchronized void startReader(BrokerConnection connection, Runnable task) {
 		this.attempts++;
 		this.waiting.put(connection, task);

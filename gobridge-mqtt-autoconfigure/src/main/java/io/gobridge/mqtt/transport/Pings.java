@@ -23,10 +23,10 @@ final class Pings {
 
 	private final Queue<Caller> callers = new ConcurrentLinkedQueue<>();
 
-	/** Written under the lock of the packet queue. */
+	/** The number of PINGREQ packets so far. Written under the packet queue's lock. */
 	private volatile long requests;
 
-	/** Reader only. */
+	/** The number of PINGRESP packets so far. Only the reader thread uses it. */
 	private long answers;
 
 	private volatile int secondsSinceRequest;
@@ -35,7 +35,10 @@ final class Pings {
 
 	private volatile long bytesAheadOfNewest;
 
-	/** The bytes ahead of the first PINGREQ since anything arrived. */
+	/**
+	 * How many bytes had been queued before the first PINGREQ that was sent after the
+	 * last incoming byte.
+	 */
 	private volatile long bytesAheadOfSilence;
 
 	Pings(PacketQueue queue) {
@@ -47,7 +50,10 @@ final class Pings {
 		this.queue.send(this::append);
 	}
 
-	/** Completes when the broker has read all that is queued, or the connection ends. */
+	/**
+	 * Completes when the broker has read all packets queued so far, or the connection
+	 * ends.
+	 */
 	CompletableFuture<Void> roundTrip() {
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		boolean sent = this.queue.send((out) -> {
@@ -94,7 +100,11 @@ final class Pings {
 		return this.silent;
 	}
 
-	/** Whether the writer has yet to reach a PINGREQ. In a silence, the first counts. */
+	/**
+	 * Whether the writer is still sending bytes that were queued before the newest
+	 * PINGREQ. If several were sent since the last incoming byte, the first of them is
+	 * used instead.
+	 */
 	boolean isWritingAhead() {
 		return this.queue.totalWritten() < (this.silent ? this.bytesAheadOfSilence : this.bytesAheadOfNewest);
 	}

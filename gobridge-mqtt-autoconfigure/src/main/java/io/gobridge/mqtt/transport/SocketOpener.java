@@ -32,13 +32,16 @@ import org.jspecify.annotations.Nullable;
  * Opens the socket to the broker for one connection attempt, directly or through a proxy,
  * and adds TLS and WebSocket. Runs on the connection's reader.
  * <p>
- * Paho's network modules are not used. That for TLS fails on an IPv6 literal, and
- * discards the parameters of the socket factory. That for WebSocket ends on a ping or a
- * fragmented message.
+ * Paho's network modules are not used. Its TLS module fails on an IPv6 literal, and
+ * discards the parameters of the socket factory. Its WebSocket module ends the connection
+ * on a ping or a fragmented message.
  */
 final class SocketOpener {
 
-	/** Lets the reader notice the end even if a custom socket hangs in its close. */
+	/**
+	 * A read timeout for custom sockets. It lets the reader notice that the connection
+	 * has ended, even if closing the socket hangs.
+	 */
 	private static final int CUSTOM_READ_TIMEOUT_MILLIS = 1000;
 
 	private static final Duration INTERRUPT_INTERVAL = Duration.ofSeconds(1);
@@ -73,7 +76,7 @@ final class SocketOpener {
 			Socket socket = openSocket();
 			this.connection.reached(socket.getInetAddress());
 			socket.setTcpNoDelay(true);
-			// The attempt as a whole is bounded from outside.
+			// No read timeout is needed, since the whole attempt has the connect timeout.
 			socket.setSoTimeout(0);
 			if (this.address.tls()) {
 				inHandshake = true;
@@ -101,8 +104,9 @@ final class SocketOpener {
 	}
 
 	/**
-	 * Frees the reader of an ended attempt from a wait that closing the socket does not
-	 * end, as in a socket factory or a trust manager. The interrupt itself may block.
+	 * Interrupts the reader of an ended attempt repeatedly, until {@link #open()}
+	 * returns. Closing the socket does not end a wait in a socket factory or a trust
+	 * manager. The interrupt itself may block, so it runs on a separate thread.
 	 */
 	private void interruptUntilReturned() {
 		ProcessTimer.after(INTERRUPT_INTERVAL, () -> {

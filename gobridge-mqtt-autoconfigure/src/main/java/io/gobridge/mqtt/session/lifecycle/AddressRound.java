@@ -10,10 +10,12 @@ import io.gobridge.mqtt.session.Disconnection;
 
 /**
  * Chooses the address to dial. A round tries each address once, in the configured order.
- * Silent addresses come last, since a frozen broker would hold up the round for the whole
- * connect timeout. That includes those that the session's other connection found silent.
- * An address counts as silent until it accepts either connection, or until the connection
- * that avoided it has ended.
+ * Addresses that have stopped answering ("silent") come last, since a frozen broker would
+ * delay the round by the whole connect timeout.
+ * <p>
+ * A session may have a second connection, and an address that either connection found
+ * silent comes last for both. The address counts as silent until it accepts either
+ * connection, or until the connection that avoided it has ended.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class AddressRound {
@@ -44,7 +46,8 @@ final class AddressRound {
 	void restart() {
 		this.order.clear();
 		this.order.addAll(this.configured);
-		// Copies, since the other connection may change the sets during the sort.
+		// Sort by copies of the sets, since the other connection may change them during
+		// the sort.
 		this.order.sort(Comparator.<String, Boolean>comparing(Set.copyOf(this.silent)::contains)
 			.thenComparing(Set.copyOf(this.handle.silentAddressesOfOther())::contains));
 		this.position = 0;
@@ -66,7 +69,7 @@ final class AddressRound {
 
 	/**
 	 * Moves on to the next address. An attempt that we gave up ourselves says nothing
-	 * about its address, which therefore keeps its turn.
+	 * about its address, so that address is tried again.
 	 * @return whether the round has moved on to an address that it has not tried yet
 	 */
 	boolean attemptFailed(Disconnection reason, boolean timedOut) {
