@@ -12,18 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the latest expiry time up to which de-duplication keys may be deleted. The
- * cutoff never passes the arrival of the oldest unhandled message, and ignores forward
- * jumps of the system clock.
+ * cutoff is never later than the arrival of the oldest unhandled message, and ignores
+ * forward jumps of the system clock.
  * <p>
- * A jump is detected by a later <em>origin</em>, which is the time of day minus the
- * monotonic time. The jump is subtracted for one or two retention periods, by when the
- * keys from before it have expired. Subtracting it forever would keep every key on a
- * machine that boots in 1970.
+ * The origin of the clock is the wall-clock time minus the monotonic time, so it grows
+ * when the clock jumps forward. The size of a jump is subtracted from the cutoff for one
+ * to two retention periods, until the keys from before the jump have expired. Subtracting
+ * it forever would keep every key on a machine that boots in 1970.
  * <p>
- * Among replicas, each leader records its oldest arrival once a minute. A replica deletes
- * no key while one of its sessions has a leader without a record. That is a leader of an
- * earlier release, one without any {@code deduplicateBy}, or a new one in its first two
- * minutes. With a topology provider, no key expires before its first answer.
+ * With replicas, each leader records the arrival time of its oldest unhandled message
+ * once a minute. A replica deletes no key while the leader of one of its sessions has not
+ * recorded that time. That happens if the leader runs an earlier release, has no route
+ * with {@code deduplicateBy}, or has led for less than two minutes. With a topology
+ * provider, no key is deleted until the provider has answered once.
  */
 final class ExpiryCutoff {
 
@@ -96,8 +97,8 @@ final class ExpiryCutoff {
 	 * @param expiredBy the latest expiry to delete
 	 * @param overdueBy keys up to this expiry are overdue: they expired at least one
 	 * retention period ago
-	 * @param cause why keys that expire after {@code expiredBy} are kept, and the remedy,
-	 * for the log
+	 * @param cause a text for the log that says why keys that expire after
+	 * {@code expiredBy} are kept, and what to do about it
 	 * @param nanoTime when the round began, in monotonic time
 	 */
 	record Round(long expiredBy, long overdueBy, String cause, long nanoTime) {

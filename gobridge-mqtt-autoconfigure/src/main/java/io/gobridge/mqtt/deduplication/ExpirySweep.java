@@ -15,8 +15,9 @@ import io.gobridge.mqtt.deduplication.KeyTable.ExpiredKey;
 final class ExpirySweep {
 
 	/**
-	 * The most keys that one query returns. The limit is high, since each further query
-	 * scans again the deleted keys at the expiry time where it starts.
+	 * The most keys that one query returns. The limit is high to keep the number of
+	 * queries low: each query scans again the already deleted keys that have the expiry
+	 * time at which it starts.
 	 */
 	private static final int KEYS_PER_QUERY = 20_000;
 

@@ -214,9 +214,9 @@ public final class HandlerTransaction implements RouteTransaction {
 	public <T> T execute(Callable<T> work) throws Exception {
 		TransactionStatus status = this.manager.getTransaction(this.definition);
 		return new OpenTransaction(this.manager, status, boundConnection(), this.idleTimeout).complete(() -> {
-			// Check again that the handler may run. During the wait for a connection, a
-			// database failover may have lost the work of earlier messages, which must
-			// then be handled again before this message.
+			// Check again that the handler may run. While this thread waited for a
+			// connection, a database failover may have lost the commits of earlier
+			// messages. Those messages must then be handled again before this message.
 			AbandonableCall.admitCurrent();
 			return work.call();
 		});

@@ -54,8 +54,7 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	private static final Duration TARGET_TIMEOUT = Duration.ofSeconds(5);
 
 	/**
-	 * The longest retention: longer than any deployment, and short enough not to
-	 * overflow.
+	 * The upper limit of the retention, so that computing an expiry time cannot overflow.
 	 */
 	private static final Duration FOREVER = ChronoUnit.MILLENNIA.getDuration();
 
@@ -93,9 +92,9 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	 * zero for none
 	 * @param creates whether a missing table may be created in a database
 	 * @param clock tells when keys expire
-	 * @param oldestWaiting the arrival time of the oldest message that waits for a
-	 * handler; {@code null} if no message waits, and {@code Instant.EPOCH} as the time if
-	 * it is unknown
+	 * @param oldestWaiting supplies the arrival time of the oldest message that waits for
+	 * a handler, or {@code null} if no message waits. The time is {@code Instant.EPOCH}
+	 * if it is unknown
 	 */
 	public JdbcDeduplication(ListableBeanFactory beans, String application, Function<String, Duration> retention,
 			Function<String, DeduplicationKeys> kind, Function<String, Duration> idleTimeout,

@@ -19,19 +19,21 @@ import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
- * Records de-duplication keys in the handler's transaction. Keys are inserted first, so
- * the primary key constraint decides which instance handles a message. Rows are read only
- * if the insert has skipped existing keys. A transaction that several handler calls share
- * instead reads its keys first and inserts them last.
+ * Records de-duplication keys in the handler's transaction. Keys are inserted before the
+ * handler is called, so the primary key constraint decides which instance handles a
+ * message. Rows are read only if the insert has skipped existing keys. A transaction that
+ * several handler calls share instead reads its keys before the calls, and inserts them
+ * afterwards.
  * <p>
- * A redriven dead letter whose key is stored with another payload gets a second row,
- * whose key is the digest of key and payload.
+ * If a dead letter is redriven and its key is already stored with another payload, a
+ * second row is inserted. The key of that row is the digest of the original key and the
+ * payload.
  * <p>
  * An alias is another key under which a message may already be stored. Aliases are looked
- * up first, and a stored alias then takes the place of the key. There are two
+ * up first, and an alias that is found is used instead of the key. There are two
  * {@linkplain DeduplicationKeys kinds of key}, digests and sorted keys, and this store
- * writes one kind. While the table may hold the other kind, each key has an alias of that
- * kind.
+ * writes one kind. While the table may contain the other kind, each key has an alias of
+ * that kind.
  */
 final class JdbcMessageKeys implements MessageKeys {
 
@@ -187,8 +189,9 @@ final class JdbcMessageKeys implements MessageKeys {
 	}
 
 	/**
-	 * Chooses the candidate that is stored with the same payload, or else an unambiguous
-	 * candidate that is stored at all, or else the first.
+	 * Chooses the key to use for a message. The best candidate is stored with the
+	 * message's payload. The next best is stored with another payload, and is not
+	 * {@code ambiguous}. Failing both, the first candidate is used.
 	 */
 	private static StoredKey resolve(List<StoredKey> candidates, Map<ByteBuffer, KeyTable.Row> rows) {
 		if (rows.isEmpty()) {

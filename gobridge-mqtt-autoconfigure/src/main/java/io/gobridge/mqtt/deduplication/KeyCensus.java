@@ -10,18 +10,18 @@ import io.gobridge.mqtt.route.DeduplicationKeys;
 import io.gobridge.mqtt.store.JdbcStatements;
 
 /**
- * Tracks which kinds of de-duplication key, sorted keys or digests, one database may hold
- * for the application. A route writes one kind, and need not look up the other kind if
- * the table has none.
+ * Tracks which kinds of de-duplication key, sorted keys or digests, one database may
+ * contain for the application. A route writes one kind, and need not look up the other
+ * kind if the table has none.
  * <p>
- * An empty range of digests is not enough, since an older instance may write a digest at
- * any moment. So digests are ruled out only once a sorted key has expired too: then only
- * sorted keys have been written for a whole retention period. This needs no clock and no
- * state that outlives a restart.
+ * Finding no digest does not rule digests out, since an older instance may write a digest
+ * at any moment. They are ruled out only if a sorted key has also expired, which shows
+ * that only sorted keys have been written for a whole retention period. This rule needs
+ * no clock and no state that outlives a restart.
  * <p>
- * The queries scan deleted index entries until the database has vacuumed, so they are not
- * run for each message. Once sorted keys expire, they also leave out a kind that no route
- * asks about.
+ * The queries for the two kinds scan deleted index entries until the database has
+ * vacuumed, so they are not run for each message. Once a sorted key has expired, a kind
+ * is queried only if a route has asked about it.
  */
 final class KeyCensus {
 
@@ -55,7 +55,8 @@ final class KeyCensus {
 		if (!this.asked.contains(kind)) {
 			this.asked.add(kind);
 		}
-		// The queries say nothing about the tables that have the stray keys.
+		// If handlers may use another table, such as a tenant's, assume that both kinds
+		// exist. The queries of this class do not reach that table.
 		return this.strays.mayExist() || ((kind == DeduplicationKeys.SORTED) ? this.sortedKeys : this.digests);
 	}
 

@@ -18,8 +18,8 @@ import io.gobridge.mqtt.transaction.ApplicationTransaction;
  * Another transaction with a copy of the message then waits until this transaction ends.
  * <p>
  * In databases where a stored procedure or DDL can commit the keys early, the claim is
- * {@linkplain KeyClaims pending} until the handler has succeeded. Otherwise the retry of
- * a call that fails or crashes after that commit would pass for a duplicate.
+ * {@linkplain KeyClaims pending} until the handler has succeeded. Otherwise, if the call
+ * failed or crashed after that early commit, its retry would be skipped as a duplicate.
  */
 final class KeyClaim {
 
@@ -32,8 +32,8 @@ final class KeyClaim {
 	private final boolean redriven;
 
 	/**
-	 * The keys that this transaction has inserted, until {@code confirm} has checked them
-	 * before the commit.
+	 * The keys that this transaction has inserted. {@code confirm} checks them before the
+	 * commit, and then clears the list.
 	 */
 	private final List<byte[]> written = new ArrayList<>();
 
@@ -75,7 +75,8 @@ final class KeyClaim {
 			this.table.census().strays().sample(transaction, this.written.get(0), this.expiresAt);
 		}
 		// Confirm the keys after the application's before-commit callbacks. Like the
-		// handler, these may catch an SQL error that has rolled back the transaction.
+		// handler, a callback may catch an SQL error that has rolled back the
+		// transaction.
 		transaction.<Runnable>check(this, () -> this::confirm);
 		this.made = true;
 		return verdicts;

@@ -4,12 +4,13 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The values of the column {@code CLAIM}: random numbers by which a transaction
- * recognizes the de-duplication keys that it has inserted. A claim whose upper half is a
- * fixed value is <i>pending</i>: the handler has not succeeded yet, so the key does not
- * make a message a duplicate.
+ * recognizes the de-duplication keys that it has inserted. A claim is pending if its
+ * upper 32 bits are {@code PENDING}. That means that the handler has not succeeded yet,
+ * so the key does not make a message a duplicate.
  * <p>
- * This is form 2 of a stored format. Form 1 had no pending claims, so one in four billion
- * of its claims looks pending by chance, and a copy of that message is handled again.
+ * This is form 2 of a stored format. In form 1, all 64 bits are random, so one in four
+ * billion of its claims looks pending by chance. A copy of such a message is handled
+ * again.
  */
 final class KeyClaims {
 

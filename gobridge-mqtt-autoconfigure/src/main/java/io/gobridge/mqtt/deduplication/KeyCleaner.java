@@ -128,7 +128,8 @@ final class KeyCleaner implements AutoCloseable {
 
 	@Override
 	public void close() {
-		// No interrupt, which would close the file of an embedded database.
+		// Do not interrupt the threads, since that would close the file of an embedded
+		// database.
 		this.timer.shutdown();
 		this.workers.shutdown();
 	}

@@ -24,7 +24,10 @@ import org.springframework.util.ClassUtils;
  */
 final class KeyDatabases {
 
-	/** The router of dynamic-datasource, which does not extend Spring's. */
+	/**
+	 * The routing data source of baomidou's dynamic-datasource library. It does not
+	 * extend Spring's class of the same name.
+	 */
 	private static final String BAOMIDOU_ROUTER = "com.baomidou.dynamic.datasource.ds.AbstractRoutingDataSource";
 
 	private final DataSource dataSource;
@@ -44,7 +47,10 @@ final class KeyDatabases {
 		this.sortedRange = new SortedKeyFormat(application).range();
 	}
 
-	/** Whether a data source is or wraps the router of Spring or of baomidou. */
+	/**
+	 * Whether a data source is or wraps a routing data source, either Spring's or that of
+	 * the dynamic-datasource library.
+	 */
 	static boolean choosesByThread(DataSource dataSource) {
 		ClassLoader loader = dataSource.getClass().getClassLoader();
 		return routerIn(dataSource) != null || (ClassUtils.isPresent(BAOMIDOU_ROUTER, loader)
@@ -69,8 +75,8 @@ final class KeyDatabases {
 
 	/**
 	 * Returns the current databases, since a routing data source may gain and lose
-	 * targets. A target that it does not list is included if the target was used since
-	 * the last call.
+	 * targets. A target that the data source does not list is included too, if it was
+	 * used since the last call of this method.
 	 */
 	List<Target> all() {
 		Map<DataSource, String> listed = new LinkedHashMap<>();

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 /**
  * The first and the last number in the text of a de-duplication key. One of them is
  * usually a counter or timestamp, and sorting by it keeps consecutive keys on few index
- * pages. A date with a time, a version 7 UUID and a ULID are one number each. Signs are
- * ignored, since descending numbers stay on few pages too.
+ * pages. A date with a time, a version 7 UUID and a ULID each count as one number. Minus
+ * signs are ignored: that reverses the order of negative numbers, but consecutive keys
+ * still share index pages.
  * <p>
  * This is part of the {@link SortedKeyFormat stored format}.
  *

@@ -104,8 +104,8 @@ final class KeySchema {
 		// Look up the product again by its platform name, so that it is recognized
 		// whatever letter case the driver reports.
 		this.database = Database.ofPlatform(Database.of(connection).platform());
-		// Use auto-commit, because PostgreSQL would abort a transaction if the probe
-		// fails.
+		// Use auto-commit, because PostgreSQL would abort a transaction if the test query
+		// fails for a missing table.
 		boolean autoCommit = connection.getAutoCommit();
 		connection.setAutoCommit(true);
 		try (Statement statement = connection.createStatement()) {

@@ -37,9 +37,8 @@ import org.springframework.transaction.TransactionException;
  * thread's transaction.
  * <p>
  * An insert skips the keys that exist, because a failed statement would abort a
- * PostgreSQL transaction. Each row carries a <i>claim</i>, a random number by which a
- * transaction recognizes the rows that it wrote. A key with a <i>pending</i> claim does
- * not count as handled yet.
+ * PostgreSQL transaction. The column {@code CLAIM} has a random number by which a
+ * transaction recognizes the rows that it wrote; see {@link KeyClaims}.
  */
 final class KeyTable {
 
@@ -57,9 +56,9 @@ final class KeyTable {
 	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
 	/**
-	 * Asks PostgreSQL whether the user may lock rows, and gives NULL without a
-	 * synchronous standby. Locking needs the UPDATE privilege, which de-duplication can
-	 * otherwise do without.
+	 * Asks PostgreSQL whether the database user may lock rows. The result is NULL if the
+	 * server has no synchronous standby. Locking needs the UPDATE privilege, which the
+	 * user may lack, since de-duplication otherwise works without it.
 	 */
 	private static final String MAY_LOCK = "SELECT CASE WHEN current_setting('synchronous_standby_names', true) <> '' "
 			+ "THEN has_any_column_privilege('gobridge_message_key', 'UPDATE') END";
@@ -91,9 +90,9 @@ final class KeyTable {
 	}
 
 	/**
-	 * Inserts the keys that are not known. Waits for transactions that have inserted one
-	 * of them and are still open. Also sets the transaction's idle timeout, since the
-	 * insert takes locks.
+	 * Inserts the keys that are not in the table yet. Blocks while another open
+	 * transaction has inserted one of the keys. Also sets the transaction's idle timeout,
+	 * since the insert takes locks.
 	 * @param keys distinct, and sorted so that two batches cannot deadlock
 	 * @return how many were inserted
 	 */
@@ -187,10 +186,13 @@ final class KeyTable {
 
 	/**
 	 * Makes a PostgreSQL transaction that has inserted no key wait for the synchronous
-	 * standby at its commit. An existing key may not be replicated yet, if its own commit
-	 * was cancelled. PostgreSQL waits only after a write, so this takes the weakest row
-	 * lock, which counts as a write and blocks no other copy of the message. A user who
-	 * may not lock inserts a random key instead.
+	 * standby at its commit. The existing key may not be replicated yet, if the commit
+	 * that stored it was cancelled while it waited for the standby.
+	 * <p>
+	 * PostgreSQL waits only if the transaction has written something. So this method
+	 * takes the weakest row lock, which counts as a write but blocks no other copy of the
+	 * message. If the database user may not lock rows, it inserts a random key and undoes
+	 * the insert instead.
 	 */
 	void awaitStandbyFor(StoredKey known) {
 		Boolean mayLock = (this.schema.database().tables().bulkWrite() == BulkWrite.ARRAYS)
@@ -250,9 +252,9 @@ final class KeyTable {
 
 	/**
 	 * Checks that a commit would still store the given keys, and makes a pending claim on
-	 * them final. The keys can be gone if the handler has caught an SQL error: PostgreSQL
-	 * then ignores the commit, and after a deadlock other databases have rolled back and
-	 * begun a new transaction.
+	 * them final. The keys can be gone if the handler has caught an SQL error. After any
+	 * error, PostgreSQL turns the commit into a rollback. After a deadlock, other
+	 * databases roll back and begin a new transaction.
 	 */
 	void confirm(List<byte[]> keys, long claim) {
 		try {
@@ -292,7 +294,10 @@ final class KeyTable {
 				cause);
 	}
 
-	/** Reads the keys that expire first in a period, in a transaction of its own. */
+	/**
+	 * Reads up to {@code limit} keys that expire between two times, earliest first. Runs
+	 * in a transaction of its own.
+	 */
 	List<ExpiredKey> findExpired(long from, long to, int limit) {
 		List<ExpiredKey> expired = this.store.callHere((template) -> {
 			String avoidSorting = this.schema.database().sql().avoidSorting();

@@ -17,15 +17,15 @@ import io.gobridge.mqtt.transaction.TransactionRefusals;
 
 /**
  * Watches a transaction that the engine has begun only so that several handler calls can
- * share it ({@code transactionSize}). Prevents the commit if the database has undone work
- * of the calls, which a savepoint reveals. If a failure may be due to that transaction,
- * reports a {@link SharingObstacle}, a reason not to share transactions.
+ * share it ({@code transactionSize}). Uses a savepoint to detect that the database has
+ * undone work of the calls, and then prevents the commit. If a call may have failed only
+ * because it ran in this transaction, reports a {@link SharingObstacle}.
  */
 final class ObstacleWatch {
 
 	private final @Nullable Connection connection;
 
-	/** Whether the handler would have a transaction anyway. */
+	/** Whether the handler's own {@code @Transactional} demands a transaction. */
 	private final boolean declared;
 
 	private final Consumer<SharingObstacle> listener;
@@ -140,7 +140,9 @@ final class ObstacleWatch {
 		if (DatabaseFailures.isLockConflict(failure)) {
 			return SharingObstacle.LOCK_CONFLICT;
 		}
-		// A driver that fails over by itself also loses the savepoint.
+		// A missing savepoint is not the handler's fault if the failure is a rollback by
+		// the database or an outage. For example, a driver that switches to another
+		// server also loses the savepoint.
 		if (this.ended && !DatabaseFailures.isRollback(failure) && !DatabaseFailures.isUnavailable(failure)) {
 			return SharingObstacle.ENDED_IN_CALL;
 		}

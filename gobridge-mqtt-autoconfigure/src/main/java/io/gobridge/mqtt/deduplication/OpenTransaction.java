@@ -57,7 +57,10 @@ final class OpenTransaction {
 	 */
 	private @Nullable RuntimeException veto;
 
-	/** Whether a commit that Spring reports as a success may still be lost. */
+	/**
+	 * Whether the outcome of the commit is unknown, so that it may be lost even if Spring
+	 * reports a success.
+	 */
 	private boolean unconfirmed;
 
 	OpenTransaction(PlatformTransactionManager manager, TransactionStatus status, @Nullable Connection connection,
@@ -99,8 +102,8 @@ final class OpenTransaction {
 			return result;
 		}
 		catch (Throwable failure) {
-			// Do not report the failure if another thread has aborted the transaction: it
-			// then says nothing about the handler.
+			// Do not report the failure if another thread has aborted the transaction,
+			// since the failure then says nothing about the handler.
 			if (!this.abort.close()) {
 				failed(failure);
 			}
@@ -140,12 +143,12 @@ final class OpenTransaction {
 		}
 	}
 
-	/** The last steps that can prevent the commit. */
+	/** Runs the last checks and writes before the commit, and throws to prevent it. */
 	private void prepare() throws Exception {
 		if (this.shield != null && this.status.isRollbackOnly()) {
-			// Throw to force a rollback. Spring has already checked for rollback-only, so
-			// it would commit but report a rollback, and all messages of the transaction
-			// would be handled again.
+			// Throw to force a rollback. Spring checks for rollback-only before it runs
+			// the callbacks, so it would commit and then report a rollback. All messages
+			// of the transaction would then be handled again.
 			throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
 		}
 		TransactionalHandler.awaitPublishes();
@@ -188,8 +191,9 @@ final class OpenTransaction {
 	}
 
 	/**
-	 * Rolls back after a failure. If the rollback fails too, and only its exception shows
-	 * an outage, that exception is thrown so that the route sees the outage.
+	 * Rolls back after a failure. If the rollback fails with an outage and the original
+	 * failure is not an outage, the rollback's exception is thrown, so that the route
+	 * sees the outage.
 	 */
 	private void rollBack(Throwable failure) {
 		try {

@@ -8,8 +8,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warns while a table has de-duplication keys that expired more than one retention period
- * ago but may not be deleted yet. It queries the table, so a restart hides nothing, and a
- * standby does not warn while another process deletes the keys. Not thread-safe.
+ * ago but may not be deleted yet. The check queries the table instead of keeping a count.
+ * It therefore also works after a restart, and a standby does not warn while another
+ * process deletes the keys. Not thread-safe.
  */
 final class OverdueKeys {
 
@@ -22,8 +23,8 @@ final class OverdueKeys {
 	private ExpiryCutoff.@Nullable Round warned;
 
 	void check(KeyTable table, String database, ExpiryCutoff.Round round) {
-		// Warn only if two rounds of deletions in a row are delayed, because the first
-		// round of a new leader always is.
+		// Warn only if two rounds of deletions in a row are delayed, because a new
+		// leader's first round is always delayed.
 		boolean before = this.delayed;
 		this.delayed = round.expiredBy() < round.overdueBy();
 		ExpiryCutoff.Round last = this.warned;

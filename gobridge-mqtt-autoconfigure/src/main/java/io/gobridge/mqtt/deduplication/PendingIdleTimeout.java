@@ -27,8 +27,8 @@ final class PendingIdleTimeout {
 	}
 
 	/**
-	 * Sends the timeout to PostgreSQL as a part of a statement, unless a SQL filter of
-	 * the pool refuses that, as Druid's does.
+	 * Runs a statement that also sets the timeout on PostgreSQL. If the pool's SQL filter
+	 * refuses the combined statement, as Druid's does, only the timeout is sent.
 	 * @return the statement's result, or {@code null} if it has not run. The timeout is
 	 * applied in both cases
 	 */

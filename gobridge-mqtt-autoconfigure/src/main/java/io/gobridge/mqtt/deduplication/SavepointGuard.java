@@ -20,8 +20,8 @@ import io.gobridge.mqtt.transaction.SqlError;
  * savepoint at its start. The savepoint cannot be released after a commit or rollback,
  * nor once PostgreSQL has aborted the transaction.
  * <p>
- * The savepoint is set directly on the connection. That is safe under JPA too, since no
- * work continues after a rollback to it.
+ * The savepoint is set directly on the connection. That is safe under JPA too, since a
+ * rollback to the savepoint is always followed by a rollback of the whole transaction.
  * <p>
  * Before 42.7.10, PostgreSQL's driver makes an intact transaction look ended if it has
  * both {@code autosave=always} and {@code cleanupSavepoints=true}.
@@ -33,7 +33,7 @@ final class SavepointGuard {
 
 	/**
 	 * Drivers that are known to send the release of a savepoint to the server. They are
-	 * not probed, because the probe puts an error into the logs.
+	 * not tested with {@link #probe}, because that test puts an error into the logs.
 	 */
 	private static final Set<String> KNOWN_DRIVERS = Set.of(POSTGRESQL_DRIVER, "MariaDB Connector/J");
 
@@ -73,8 +73,8 @@ final class SavepointGuard {
 
 	/**
 	 * Guards a transaction in which nothing has been done yet.
-	 * @param proven the names of the drivers that have passed the probe; this method adds
-	 * to the set
+	 * @param proven the names of the drivers that have passed {@link #probe}; this method
+	 * adds to the set
 	 * @param idleTimeout the timeout to apply, in such a way that a rollback to the
 	 * savepoint does not undo it
 	 * @throws SQLException if the database is unavailable, or the driver's savepoints are
@@ -105,9 +105,10 @@ final class SavepointGuard {
 	}
 
 	/**
-	 * Sets the savepoint and runs a setting's statement in one round trip. The savepoint
-	 * must come first: with {@code autosave}, pgjdbc wraps any other request in a
-	 * savepoint of its own, whose release would release ours too.
+	 * Sets the savepoint and the idle timeout in one round trip. The savepoint must come
+	 * first. With {@code autosave}, pgjdbc wraps a request that begins with any other
+	 * statement in a savepoint of its own, and releasing that savepoint would release
+	 * ours too.
 	 */
 	private static SavepointGuard setWith(Connection connection, String setting) throws SQLException {
 		update(connection, "SAVEPOINT " + NAME + "; " + setting);
@@ -117,8 +118,8 @@ final class SavepointGuard {
 	}
 
 	/**
-	 * Guards the transaction of a single message against a rollback only, since its
-	 * handler may commit, as a stored procedure does.
+	 * Guards the transaction of a single message against a rollback. A commit is allowed,
+	 * since the handler may call a stored procedure that commits.
 	 * <p>
 	 * A rollback is assumed if the savepoint is gone and the database session's count of
 	 * rollbacks has risen. Neither is enough alone: a commit also removes the savepoint,

@@ -50,8 +50,8 @@ final class SortedKeyFormat {
 	private static final int FIRST_OF_TWO_BITS = 42;
 
 	/**
-	 * The range above the sorted keys of all applications, which holds only plain
-	 * digests.
+	 * The range of keys that sort after the sorted keys of all applications. It contains
+	 * only plain digests.
 	 */
 	static final KeyRange DIGESTS = new KeyRange(padded(new byte[] { 0, 0, FORM + 1 }, 0), padded(new byte[0], -1));
 
@@ -86,7 +86,10 @@ final class SortedKeyFormat {
 		return key;
 	}
 
-	/** Makes a key from another digest that sorts next to the given sorted key. */
+	/**
+	 * Returns a key that sorts next to the given sorted key: it has the same sort fields,
+	 * followed by the rest of the given digest.
+	 */
 	static byte[] beside(byte[] key, byte[] digest) {
 		byte[] neighbor = digest.clone();
 		System.arraycopy(key, 0, neighbor, 0, DIGEST_START);

@@ -15,29 +15,39 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether handlers commit keys to a table that the {@link KeyCleaner} does not
- * reach, and then warns once. That works however the tenant is chosen.
+ * reach, such as a tenant's table, and then warns once. The detection does not depend on
+ * how the application selects the tenant.
  * <p>
- * Each round of deletions looks for the last committed key. If it is missing, it is in a
- * tenant's table or was lost, as in a failover. So the handlers search for it too, in
- * their query for aliases. Only a key that they see and the cleaner does not proves that
- * there is another table. Without that proof, the search ends once the cleaner finds new
- * keys again.
+ * In each round of deletions, the cleaner looks up the most recently committed key. If
+ * that key is missing, it is either in another table or was lost, as in a failover. To
+ * tell which, the handlers add the missing keys to their query for aliases. Another table
+ * is proven to exist if a handler finds a key that the cleaner does not find. Without
+ * that proof, the search ends once the cleaner finds newly committed keys again.
  * <p>
- * Thread-safe, except that only one thread at a time may {@link #check}.
+ * Thread-safe, except that only one thread at a time may call {@link #check}.
  */
 final class StrayKeys {
 
 	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
 
-	/** Bounds the size of the handlers' query, and the length of a search. */
+	/**
+	 * The most missing keys that are remembered. This limits the size of the handlers'
+	 * query, and the number of rounds that a search lasts.
+	 */
 	private static final int MOST_MISSING = 8;
 
 	private final AtomicReference<@Nullable Sample> last = new AtomicReference<>();
 
-	/** The oldest are kept until they expire, since a tenant may send rarely. */
+	/**
+	 * The committed keys that the cleaner has not found. The oldest keys stay in the list
+	 * until they expire, since their tenant may send messages only rarely.
+	 */
 	private volatile List<Sample> missing = List.of();
 
-	/** How many more rounds must find their key before the search ends. */
+	/**
+	 * In how many more rounds the cleaner must find the most recently committed key
+	 * before the search for another table ends.
+	 */
 	private volatile int searchRounds;
 
 	private volatile boolean proven;
@@ -77,10 +87,13 @@ final class StrayKeys {
 		if (samples.isEmpty()) {
 			return;
 		}
-		// Read before the query, since a lost key returns if its message comes again.
+		// Read the "seen" flags before the query. A lost key is inserted again if its
+		// message is redelivered. If a handler did that and saw the key after the query,
+		// the key would wrongly prove that there is another table.
 		List<Sample> seen = samples.stream().filter((sample) -> sample.seen().get()).toList();
 		Set<ByteBuffer> found = cleaned.find(samples.stream().map(Sample::key).toList()).keySet();
-		// The time is read last, since another instance may delete an expired key.
+		// Read the time after the query, so that a key which another instance has just
+		// deleted counts as expired and not as missing.
 		long now = clock.now().toEpochMilli();
 		List<Sample> absent = samples.stream()
 			.filter((sample) -> !sample.isIn(found) && now < sample.expiresAt())
@@ -88,8 +101,8 @@ final class StrayKeys {
 		this.missing = absent.stream().limit(MOST_MISSING).toList();
 		this.proven = seen.stream().anyMatch((sample) -> !sample.isIn(found));
 		if (newest != null) {
-			// Each missing key doubles the search, until it lasts long enough for a
-			// tenant that sends less often than the default one.
+			// Each missing key doubles the number of rounds, so that the search becomes
+			// long enough for a tenant that sends less often than the default tenant.
 			this.searchRounds = absent.contains(newest) ? 1 << (this.missing.size() - 1)
 					: Math.max(0, this.searchRounds - 1);
 		}
@@ -105,7 +118,8 @@ final class StrayKeys {
 	/**
 	 * A committed key.
 	 *
-	 * @param seen whether a handler has found it after the cleaner had missed it
+	 * @param seen whether a handler has found the key after the cleaner had failed to
+	 * find it
 	 */
 	private record Sample(byte[] key, long expiresAt, AtomicBoolean seen) {
 

@@ -7,10 +7,10 @@ package io.gobridge.mqtt.route;
 public enum BatchRollback {
 
 	/**
-	 * The earlier messages count as handled if the code location that began the
-	 * rolled-back transaction had committed once for each of them. This suits a handler
-	 * with a transaction per message, but mistakes any other loop of transactions for
-	 * that pattern.
+	 * The earlier messages count as handled if the same line of code that began the
+	 * rolled-back transaction has already committed one transaction for each of them.
+	 * This suits a handler that uses one transaction per message. Any other loop of
+	 * transactions is mistaken for that pattern.
 	 */
 	CALL_SITE,
 

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Internal. A payload format that is implemented with Jackson. Unlike other formats, the
- * JSON format also gets payloads that have a wrong content type, padding or another
- * charset, after they are converted to plain UTF-8.
+ * JSON format is also tried on payloads that have an imprecise content type, trailing NUL
+ * bytes or another charset. These payloads are first converted to plain UTF-8.
  */
 public interface BuiltInPayloadFormat extends PayloadFormat {
 

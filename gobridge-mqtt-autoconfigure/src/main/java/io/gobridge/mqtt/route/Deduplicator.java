@@ -25,7 +25,7 @@ final class Deduplicator {
 
 	/**
 	 * The store of keys for each handler method, since each method may name its own
-	 * transaction manager. A lambda has the key {@code null}.
+	 * transaction manager. The store of a lambda handler is mapped to {@code null}.
 	 */
 	private final Map<@Nullable HandlerMethod, MessageKeys> stores = new IdentityHashMap<>();
 
@@ -98,7 +98,10 @@ final class Deduplicator {
 		return messages.stream().map(TransactedMessage::key).toList();
 	}
 
-	/** The failure of a message whose key is known with another payload. */
+	/**
+	 * Returns the exception for a message whose key is already stored with another
+	 * payload.
+	 */
 	MqttDeduplicationException keyReused() {
 		return MqttDeduplicationException.reused(this.expression.text());
 	}

@@ -32,9 +32,9 @@ final class FormerIdCheck {
 	}
 
 	/**
-	 * Checks a route whose earlier id still belongs to another route. That is allowed so
-	 * that a route can be split, unless the filters overlap or the successor
-	 * de-duplicates.
+	 * Checks a route whose earlier id still belongs to another route. That is allowed, so
+	 * that a route can be split in two. It is refused if the filters of the two routes
+	 * overlap, or if the successor de-duplicates.
 	 */
 	private static void checkPair(RouteRegistration successor, RouteRegistration other) {
 		String problem = "names '" + other.id() + "', which is still a route";

@@ -33,8 +33,8 @@ public final class MqttDeduplicationException extends RuntimeException {
 
 	/**
 	 * Returns whether the message's key was reused, as opposed to missing.
-	 * @return {@code true} if the key is known with another payload, {@code false} if the
-	 * message has no key
+	 * @return {@code true} if the key is already stored with another payload,
+	 * {@code false} if the message has no key
 	 */
 	public boolean isKeyReused() {
 		return this.keyReused;

@@ -21,10 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the provided routes in the registry equal to an <em>answer</em>, which is the
- * complete list of routes from the application's topology providers. An <em>entry</em> is
- * one route of an answer. A session <em>leads</em> while it is active in this process,
- * and not on standby.
+ * Updates the provided routes in the registry to match an answer of the application's
+ * topology providers. An answer is the complete list of their routes, with one entry for
+ * each route.
  * <p>
  * Internal. The registry's lock guards the fields.
  */
@@ -42,10 +41,13 @@ public final class ProvidedRoutes {
 
 	private final Map<String, AwaitedRoutes> awaited = new HashMap<>();
 
-	/** By session, the value of {@link #leads} when it last began to lead. */
+	/**
+	 * For each session, the value of {@link #leads} when the session last became active
+	 * in this process.
+	 */
 	private final Map<String, Long> leadingSince = new HashMap<>();
 
-	/** How often any session has begun to lead. */
+	/** Counts how often a session, whichever it is, has become active in this process. */
 	private long leads;
 
 	private volatile @Nullable Runnable leadBegun;
@@ -59,16 +61,17 @@ public final class ProvidedRoutes {
 
 	/**
 	 * Announces that the application has providers. Call it before any session starts.
-	 * @param leadBegun called whenever a session begins to lead, to trigger a new request
-	 * to the providers. It must not block
+	 * @param leadBegun called whenever a session becomes active in this process, to
+	 * trigger a new request to the providers. It must not block
 	 */
 	public void expect(Runnable leadBegun) {
 		this.leadBegun = leadBegun;
 	}
 
 	/**
-	 * Records that a session begins to lead. The previous leader may have had a newer
-	 * answer, so any route may be missing until the providers have been asked again.
+	 * Records that a session becomes active in this process, as after a takeover. The
+	 * process that ran it before may have had a newer answer from the providers, so any
+	 * route may be missing until the providers have been asked again.
 	 * @param session the name of the session
 	 */
 	public void beginLead(String session) {
@@ -120,7 +123,7 @@ public final class ProvidedRoutes {
 
 	/**
 	 * Returns a counter to be read before the providers are asked. With it,
-	 * {@link #apply} detects sessions that have begun to lead since then.
+	 * {@link #apply} detects sessions that have become active since then.
 	 * @return the {@code mark} argument of {@link #apply}
 	 */
 	public long mark() {
@@ -128,14 +131,14 @@ public final class ProvidedRoutes {
 	}
 
 	/**
-	 * Applies a complete answer, with all changes of a session in one step. For one
-	 * thread at a time.
+	 * Applies a complete answer of the providers. All changes to one session's routes
+	 * take effect in one step. Only one thread at a time may call this method.
 	 * @param mark the result of {@link #mark()} before the providers were asked
 	 * @param entries the routes by id. Only those that have changed are built
 	 * @param invalid the ids of entries that the caller has refused
-	 * @param changing the sessions that are stopping or have yet to be created. Running
-	 * routes and entries of such a session stay unchanged, so that its subscriptions are
-	 * kept
+	 * @param changing the sessions that are stopping or have yet to be created. The
+	 * entries for such a session are ignored and its running routes stay unchanged, so
+	 * that its subscriptions are kept
 	 * @return the outcome, with the entries that were refused
 	 */
 	public Outcome apply(long mark, Map<String, MqttRouteDefinitionBuilder> entries, Set<String> invalid,
@@ -151,9 +154,10 @@ public final class ProvidedRoutes {
 	 * The result of applying an answer.
 	 *
 	 * @param refused why the registry has refused entries, by id
-	 * @param outdated whether a session began to lead after the providers were asked. Its
+	 * @param outdated whether a session became active after the providers were asked. Its
 	 * routes were neither edited nor removed, and the providers have to be asked again
-	 * @param routed completes when the running sessions route by this answer
+	 * @param routed completes when the running sessions pass new messages to the routes
+	 * of this answer
 	 */
 	public record Outcome(Map<String, RuntimeException> refused, boolean outdated, CompletableFuture<Void> routed) {
 	}
@@ -238,7 +242,10 @@ public final class ProvidedRoutes {
 			return Objects.requireNonNull(this.running.get(id));
 		}
 
-		/** Refuses the entry if the step fails, and returns whether it has succeeded. */
+		/**
+		 * Runs a step for one entry, and refuses the entry if the step throws. Returns
+		 * whether the step has succeeded.
+		 */
 		private boolean attempt(String id, Runnable step) {
 			try {
 				step.run();
@@ -277,8 +284,8 @@ public final class ProvidedRoutes {
 
 		/**
 		 * Returns the ids of the refused routes whose subscriptions and backlogs a
-		 * session has to keep. A session that comes from a provider leaves out the
-		 * entries of other sessions.
+		 * session has to keep. For a session that comes from a provider, routes whose
+		 * entry does not name that session are omitted.
 		 */
 		private Set<String> missingIn(String session, Set<String> absent) {
 			if (!ProvidedRoutes.this.factory.providedSessions().contains(session)) {

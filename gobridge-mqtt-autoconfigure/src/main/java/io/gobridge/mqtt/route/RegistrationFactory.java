@@ -19,9 +19,9 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 		Supplier<HandlerMethodSettings> settings, RouteConfiguration configuration) {
 
 	/**
-	 * How many topics from older versions an edited route can still read, besides the
-	 * topics of the version that it replaces. Without a limit, they would pile up over
-	 * months of edits. The limit does not apply to a route with a backlog.
+	 * An edited route can still read the topics of the version that it replaces, and up
+	 * to this many topics of even older versions. Without a limit, old topics would pile
+	 * up over months of edits. The limit does not apply to a route with a backlog.
 	 */
 	private static final int MAX_OLDER_TOPICS = 8;
 

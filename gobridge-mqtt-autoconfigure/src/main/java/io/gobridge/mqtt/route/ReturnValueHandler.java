@@ -89,8 +89,8 @@ final class ReturnValueHandler {
 	 * Handles the value of one call.
 	 * @param requests the deliveries of the call
 	 * @param returned the return value
-	 * @return the stage for the router to resolve, or {@code null} if nothing is left to
-	 * do
+	 * @return a stage whose completion the router waits for, or {@code null} if nothing
+	 * is left to do
 	 */
 	@Nullable CompletionStage<?> handle(List<MqttDelivery> requests, Object returned) {
 		if (this.suspending) {
@@ -125,8 +125,8 @@ final class ReturnValueHandler {
 	private CompletionStage<?> replyWhenResolved(List<MqttDelivery> requests, Object work, ReplyPublisher target) {
 		StreamedReplies stream = new StreamedReplies(new CompletableFuture<>(), new CompletableFuture<>());
 		// The outcome normally completes when the handler's asynchronous work ends. If a
-		// stream's replies must be sent before then, it completes early with the
-		// StreamedReplies.
+		// stream's replies must be sent before then, the outcome completes early, with
+		// the StreamedReplies as its value.
 		CompletableFuture<@Nullable Object> outcome = stream.rest().copy();
 		ReplySink sink = new ReplySink(requests, (element) -> sizeOf(requests.get(0), element, target),
 				(origin, elements) -> {
@@ -194,8 +194,9 @@ final class ReturnValueHandler {
 			return (value instanceof Collection<?> collection) ? new ArrayList<>(collection) : null;
 		}
 		catch (RuntimeException ex) {
-			// Treat a collection that cannot be iterated as a single value. Its
-			// conversion then fails the reply, and not the handler.
+			// Treat a collection that cannot be iterated as a single value. The error
+			// then occurs when the reply is converted, and counts as a failed reply
+			// instead of a failed handler.
 			return null;
 		}
 	}

@@ -56,7 +56,10 @@ final class RouteBook {
 		warnOfGarbledTopics(route);
 	}
 
-	/** Gives routes new versions, all or none. The routes keep their order. */
+	/**
+	 * Replaces routes with their new versions, either all of them or none. The routes
+	 * keep their order.
+	 */
 	void replace(List<RouteRegistration> versions) {
 		List<RouteRegistration> before = versions.stream().map((version) -> get(version.id())).toList();
 		before.forEach(this::withdraw);
@@ -72,7 +75,8 @@ final class RouteBook {
 	}
 
 	/**
-	 * Only for accepted routes, since a provider offers a refused one again and again.
+	 * Called only for accepted routes. A provider offers a refused route again in each
+	 * answer, which would repeat the warning.
 	 */
 	private static void warnOfGarbledTopics(RouteRegistration route) {
 		MqttRouteDefinition definition = route.definition();

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The differences between the routes that the topology providers now return (their
- * <em>answer</em>) and the provided routes that are running. Each list has route ids.
+ * The differences between the routes in the topology providers' latest answer and the
+ * provided routes that are running. Each list has route ids.
  *
  * @param edited the routes with another setting or payload type
  * @param unchanged the routes with the same settings. They still get the answer's

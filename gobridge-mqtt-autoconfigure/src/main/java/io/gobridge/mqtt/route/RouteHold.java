@@ -1,8 +1,9 @@
 package io.gobridge.mqtt.route;
 
 /**
- * Keeps routes of a session paused, whatever the application asks for. Internal. Called
- * under the lock of the registry, so it must not wait.
+ * Keeps routes of a session paused even if the application resumes them, as an operator's
+ * pause requires. Internal. The methods are called under the lock of the registry, so
+ * they must not block.
  */
 public interface RouteHold {
 

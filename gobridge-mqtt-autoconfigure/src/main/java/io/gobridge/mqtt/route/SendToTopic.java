@@ -60,7 +60,8 @@ final class SendToTopic {
 
 	/**
 	 * Creates one reply to all the given requests, with the topic variables filled in. If
-	 * that gives no single valid topic, the reply carries the problem.
+	 * the topic is invalid or differs between the requests, the reply's {@code problem}
+	 * says so.
 	 */
 	Reply reply(List<MqttDelivery> requests, Object value) {
 		MqttDelivery request = Collections.max(requests, Comparator.comparingInt(MqttDelivery::qos));
@@ -72,7 +73,8 @@ final class SendToTopic {
 						"The messages of the batch have different @SendTo topics. Return one element per message.");
 			}
 			if (!this.pattern.startsWith("$")) {
-				// A publisher must not reach the broker's own topics through a variable.
+				// A topic variable comes from the request's publisher, who must not be
+				// able to direct a reply to the broker's own $ topics.
 				TopicNames.validateForReplies(topic);
 			}
 			return new Reply(request, topic, value, null);

@@ -44,8 +44,8 @@ interface StagedHandler {
 		}
 
 		/**
-		 * Whether the handler has a payload parameter. For a lambda the payload shows
-		 * this, since a lambda never gets a {@code null} payload.
+		 * Whether the handler has a payload parameter. A lambda has one exactly if
+		 * {@code payload} is set, since a lambda never gets a {@code null} payload.
 		 */
 		boolean takesPayload() {
 			return (this.method != null) ? this.method.payloadType() != null : this.payload != null;

@@ -72,10 +72,10 @@ public final class TransactedMessage {
 	}
 
 	/**
-	 * Returns the handler's result, or throws if that result has failed or is still
-	 * unfinished, and so could not commit with the transaction. This check is needed at
-	 * run time, because a method that is declared to return {@code Object} may return a
-	 * future.
+	 * Returns the handler's result. Throws if the result has failed, or if it is
+	 * unfinished, since unfinished work cannot commit with the transaction. This check is
+	 * needed at run time, because a method that is declared to return {@code Object} may
+	 * return a future.
 	 */
 	static @Nullable CompletionStage<?> finished(@Nullable CompletionStage<?> stage, TransactionSetting setting)
 			throws Exception {
@@ -103,7 +103,8 @@ public final class TransactedMessage {
 
 		/**
 		 * {@code null} until the handler has used this acknowledgement or has returned.
-		 * Then the exception that rolls the transaction back, or empty if it may commit.
+		 * After that, it holds the exception that rolls the transaction back, or is empty
+		 * if the transaction may commit.
 		 */
 		private final AtomicReference<@Nullable Optional<Throwable>> outcome = new AtomicReference<>();
 

@@ -8,8 +8,8 @@ import io.gobridge.mqtt.route.result.ReturnValues;
 import org.springframework.core.ResolvableType;
 
 /**
- * An attribute of a route that makes the engine begin the handler's transaction. Refuses
- * handlers that would finish outside it.
+ * An attribute of a route that makes the engine begin the handler's transaction. It
+ * refuses handlers whose work would finish outside that transaction.
  */
 enum TransactionSetting {
 

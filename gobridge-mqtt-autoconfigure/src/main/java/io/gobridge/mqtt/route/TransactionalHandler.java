@@ -123,7 +123,10 @@ public final class TransactionalHandler {
 		}
 	}
 
-	/** The failure of a message whose key is known with another payload. */
+	/**
+	 * Returns the exception for a message whose key is already stored with another
+	 * payload.
+	 */
 	public MqttDeduplicationException keyReused() {
 		return Objects.requireNonNull(this.deduplicator).keyReused();
 	}
@@ -273,9 +276,9 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Waits until the calling handler's durable publishes outside its transaction are
-	 * stored. Called after the handler, and again after the before-commit callbacks,
-	 * which may publish too.
+	 * Waits until the outbox has stored the durable publishes that the calling handler
+	 * has made outside its transaction. Called after the handler, and again after the
+	 * before-commit callbacks, which may publish too.
 	 * @throws Exception if the transaction must not commit, because a publish was not
 	 * stored or the engine has abandoned the handler's call
 	 */
@@ -296,8 +299,8 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Handles messages in one shared transaction, until the caller admits no more. The
-	 * remaining messages are not handled, and their keys are not stored.
+	 * Handles messages in one shared transaction, until {@link Caller#admits} refuses a
+	 * message. The remaining messages are not handled, and their keys are not stored.
 	 * @param messages at least one message; all {@linkplain #canShare can share} a
 	 * transaction
 	 * @return for each message that has committed, whether it was new

@@ -22,9 +22,10 @@ final class CborTags {
 	}
 
 	/**
-	 * Walks the heads of all items (RFC 8949, section 3), and continues after a malformed
-	 * item.
-	 * @return whether an item refers to an earlier string
+	 * Checks the nesting of tags by reading the head of each data item (RFC 8949, section
+	 * 3). A malformed item does not end the check.
+	 * @return whether the payload has a string reference (tag 25), which repeats an
+	 * earlier string
 	 * @throws StreamConstraintsException if tags are nested too deeply
 	 */
 	static boolean check(byte[] payload, int maxDepth) {

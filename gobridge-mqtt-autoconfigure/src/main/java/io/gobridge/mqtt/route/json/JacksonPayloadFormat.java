@@ -11,7 +11,7 @@ import tools.jackson.databind.ObjectMapper;
 
 import org.springframework.util.function.SingletonSupplier;
 
-/** What reading JSON and CBOR with Jackson have in common. */
+/** Base class of the formats that read JSON and CBOR with Jackson. */
 abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 
 	final DeclaredProperties properties;
@@ -30,8 +30,9 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 
 	@Override
 	public Decoder decoder(Type type, RouteWarnings warnings) {
-		// Created for the first payload: that takes longer than everything else in a
-		// route, and a reader does not reject a type before it reads.
+		// Create the reader only for the first payload, since that is the slowest part of
+		// setting up a route. Creating it earlier would reveal no error, because Jackson
+		// rejects a type only when it reads a value.
 		SingletonSupplier<WatchedReader> reader = SingletonSupplier
 			.of(() -> new WatchedReader(this.watchable.obtain(), type, warnings));
 		return (payload) -> read(reader.obtain(), payload);

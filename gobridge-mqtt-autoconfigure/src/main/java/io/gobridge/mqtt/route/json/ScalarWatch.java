@@ -22,11 +22,14 @@ import tools.jackson.databind.deser.jdk.NumberDeserializers.LongDeserializer;
 import org.springframework.util.ClassUtils;
 
 /**
- * Wraps the deserializer of a number, boolean or string, and tells the
- * {@link WatchedContext} which property and parser are being read, for its warnings about
- * lossy coercions. The parser can differ from the context's own, because Jackson replays
- * the members that precede a polymorphic type id from a buffer. {@code @JacksonStdImpl}
- * keeps the fast paths that Jackson has for its own deserializers.
+ * Wraps the deserializer of a number, boolean or string. It tells the
+ * {@link WatchedContext} the current property and parser, which the context needs for its
+ * warnings about lossy coercions.
+ * <p>
+ * That parser can differ from the context's own parser: Jackson buffers the members that
+ * precede a polymorphic type id, and reads them again from the buffer. The annotation
+ * {@code @JacksonStdImpl} makes Jackson keep the fast paths that it has for its own
+ * deserializers.
  */
 @JacksonStdImpl
 class ScalarWatch extends ValueWatch {

@@ -34,8 +34,8 @@ final class TimeWatch extends ValueWatch {
 
 	/**
 	 * The check for text without an offset, or {@code null} unless the type is
-	 * {@code Date} or {@code Calendar}. The other types either refuse such text, or have
-	 * no offset.
+	 * {@code Date} or {@code Calendar}. The other types need no check: Jackson either
+	 * refuses such text for them, or they have no offset themselves.
 	 */
 	private final @Nullable Offsets offsets;
 
@@ -101,8 +101,8 @@ final class TimeWatch extends ValueWatch {
 		MISSING,
 
 		/**
-		 * Jackson's default format reads times with and without an offset, so it depends
-		 * on the text.
+		 * Jackson's default format reads times with and without an offset, so the zone is
+		 * known only if the text has an offset.
 		 */
 		OPTIONAL;
 

@@ -36,8 +36,9 @@ import org.springframework.util.ReflectionUtils;
  * target type, so that the handler gets only default values. In an array, the first
  * object is checked.
  * <p>
- * Jackson skips unknown members silently, so the payload is parsed again for their names,
- * but only if nothing has shown that a property was set. Thread-safe.
+ * Jackson skips unknown members silently, so the payload is parsed a second time to get
+ * their names. The second parse is skipped if the first has already shown that a property
+ * was set. Thread-safe.
  */
 final class UnmatchedMembers {
 
@@ -68,7 +69,8 @@ final class UnmatchedMembers {
 	/**
 	 * Checks, without parsing again, whether a value may have had no property set. Called
 	 * only if Jackson has read no number, boolean, string, enum or time from the payload.
-	 * @param root the parser's context of the payload, which has been read to its end
+	 * @param root the parser's context for the top-level object or array, after Jackson
+	 * has read it completely
 	 * @return a {@link Suspect} if the member names have to be parsed again, otherwise
 	 * the value
 	 */
@@ -203,7 +205,10 @@ final class UnmatchedMembers {
 		}
 	}
 
-	/** A value of which no property is known to be set. */
+	/**
+	 * A deserialized value in which possibly no property was set, so that the payload's
+	 * member names have to be checked.
+	 */
 	record Suspect(Object value, Bean bean) {
 	}
 
@@ -212,7 +217,8 @@ final class UnmatchedMembers {
 	 *
 	 * @param names the names of the JSON members that set a property
 	 * @param hidden the names of the type's fields, if Jackson sees no property
-	 * @param typeId the member that has chosen the type, or {@code null}
+	 * @param typeId the name of the member that holds the polymorphic type id, or
+	 * {@code null}
 	 */
 	record Bean(Place place, Set<String> names, List<String> hidden, @Nullable String typeId) {
 

@@ -28,7 +28,7 @@ import tools.jackson.databind.type.LogicalType;
  * whose shape differs from its target type, also in arrays. Values are read as usual,
  * except that NaN fails instead of becoming the integer 0.
  */
-@SuppressWarnings("unchecked") // Jackson's own readTree
+@SuppressWarnings("unchecked") // For readTree, which is inherited from Jackson
 final class WatchedContext extends DeserializationContextExt {
 
 	private @Nullable JsonParser scalar;
@@ -136,8 +136,9 @@ final class WatchedContext extends DeserializationContextExt {
 	}
 
 	/**
-	 * Returns the reader to warn with, or {@code null} if there is none or this warning
-	 * was already issued for the current property.
+	 * Returns the current reader if a warning about the guess is still due. Returns
+	 * {@code null} if there is no reader, or if this warning was already issued for the
+	 * current property.
 	 */
 	private @Nullable WatchedReader awaiting(Guess guess) {
 		WatchedReader reader = WatchedReader.of(this);

@@ -24,8 +24,8 @@ import tools.jackson.databind.type.ArrayType;
 /**
  * Reads payloads of one type with Jackson, and warns about values that Jackson has had to
  * guess, such as a time without a zone. It detects them by wrapping Jackson's
- * deserializers. Trying a strict read first instead could change the result of a
- * deserializer that catches exceptions. Thread-safe.
+ * deserializers. The alternative, a strict read before the lenient read, could change the
+ * result of a custom deserializer that catches exceptions. Thread-safe.
  */
 final class WatchedReader {
 

@@ -1,5 +1,5 @@
 /**
- * Reads JSON payloads with Jackson. Internal.
+ * Reads JSON and CBOR payloads, and writes JSON payloads, with Jackson. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.route.json;

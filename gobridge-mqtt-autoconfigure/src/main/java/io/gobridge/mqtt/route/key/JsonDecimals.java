@@ -27,7 +27,8 @@ import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
  * getting the same de-duplication key. Only loaded if Jackson is on the class path.
  *
  * @param rounded the document with every decimal as a {@code double}
- * @param exact the same, except that such decimals have all their digits
+ * @param exact the same document, except that the decimals that do not fit a
+ * {@code double} have all their digits
  */
 record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 

@@ -40,25 +40,29 @@ import io.gobridge.mqtt.runtime.ClassNames;
 
 /**
  * Computes the de-duplication key of a message with the {@code deduplicateBy} expression
- * of its route. The expression can read properties and call instance methods, and reaches
- * no types, constructors or beans. Thread-safe.
+ * of its route. The expression can read properties and call instance methods, but cannot
+ * use types, constructors or beans. Thread-safe.
  * <p>
- * The encoding of the expression's value is a stored format with two forms. Form 1 has
- * the value from the converted payload. Form 2 adds the digits that the conversion of a
- * JSON decimal has lost, and is used only if it has lost some. The {@code text} and
+ * The encoding of the expression's value is a stored format with two forms. Form 1
+ * encodes the value from the converted payload. Form 2 is used only if the conversion has
+ * rounded a JSON decimal, and also encodes the exact digits. The {@code text} and
  * {@code series} of a {@link MessageKeys.Key} belong to the format too, since sorted keys
  * are built from them.
  * <p>
- * A decimal in JSON counts by its value, so 1.5 and 1.50 are one key, except in a
- * {@code BigDecimal} property; 1 and 1.0 are two. Maps and sets count by
- * {@code toString()}, so their order matters, and with an array inside they never match.
+ * JSON decimals are compared by value, so 1.5 and 1.50 give the same key, unless the
+ * property is a {@code BigDecimal}. The integer 1 and the decimal 1.0 give different
+ * keys. Maps and sets are compared by {@code toString()}, so the order of their elements
+ * matters. If they contain an array, two copies of a message never get the same key.
  */
 public final class KeyExpression {
 
 	private static final boolean JACKSON_PRESENT = ClassUtils.isPresent("tools.jackson.databind.JsonNode",
 			KeyExpression.class.getClassLoader());
 
-	/** Digested with each value of form 2, so that it cannot equal a value of form 1. */
+	/**
+	 * A marker in the digest of each value of form 2, so that the digest cannot equal a
+	 * value of form 1.
+	 */
 	private static final byte[] FORM_2 = { 2 };
 
 	/**
@@ -68,8 +72,8 @@ public final class KeyExpression {
 	private static final int MAX_DEPTH = 8;
 
 	/**
-	 * How many bytes at each end of a binary value are read as a number, to sort its key
-	 * by.
+	 * This many bytes at the start and at the end of a binary value are each read as a
+	 * number. Sorted keys are ordered by these two numbers.
 	 */
 	private static final int NUMBER_BYTES = 5;
 
@@ -162,8 +166,9 @@ public final class KeyExpression {
 	}
 
 	/**
-	 * Makes a digest for each route id and form. The first digest is stored. The others
-	 * are aliases, under which the message may have been stored earlier.
+	 * Makes a digest for each combination of a route id, current or earlier, and a form
+	 * of the value. The first digest is the key that is stored. The others are aliases,
+	 * under which the message may have been stored earlier.
 	 * @param forms the encodings of the value, newest first
 	 */
 	private MessageKeys.Key keyOf(MqttDelivery delivery, List<byte[]> forms, String text) {
@@ -180,7 +185,10 @@ public final class KeyExpression {
 				digests.get(0).series(), text, digests.subList(1, digests.size()));
 	}
 
-	/** The value in form 2, or {@code null} if form 1 has all its digits. */
+	/**
+	 * Returns the expression's value in form 2, which has the exact digits of JSON
+	 * decimals, or {@code null} if form 1 has lost no digits.
+	 */
 	private byte @Nullable [] exactValue(MqttDelivery delivery, @Nullable Object payload, byte[] value)
 			throws ReflectiveOperationException {
 		JsonDecimals json = (JACKSON_PRESENT && this.readsPayload) ? JsonDecimals.of(delivery, payload, this.text)
@@ -212,8 +220,9 @@ public final class KeyExpression {
 			value = evaluate(this.evaluator, root);
 		}
 		catch (MissingKeyException ex) {
-			// Only now try Kotlin's value classes in their boxed form. The unboxed values
-			// that getters return come first, since stored keys were made from them.
+			// Fall back on reading Kotlin's value classes in their boxed form. The
+			// unboxed values that getters return must be tried first, since existing
+			// stored keys were made from them.
 			if (this.boxingEvaluator == null) {
 				throw ex;
 			}
@@ -250,7 +259,7 @@ public final class KeyExpression {
 
 	/**
 	 * Encodes a value so that every instance and every run gets the same bytes.
-	 * @param text receives each part, followed by a slash
+	 * @param text receives the text of each scalar in the value, followed by a slash
 	 */
 	private byte[] encode(@Nullable Object any, boolean unwrap, int depth, StringBuilder text)
 			throws ReflectiveOperationException {

@@ -70,8 +70,8 @@ final class KeyReferences {
 
 	/**
 	 * Checks a node and its children, and records the properties that they read.
-	 * @param ofRoot whether the node is evaluated against the root object, which the
-	 * later parts of a chain such as {@code payload.id} need not be
+	 * @param ofRoot whether the node is evaluated against the root object. In
+	 * {@code payload.id}, that is true for {@code payload} and false for {@code id}
 	 */
 	private void visit(SpelNode node, boolean ofRoot) {
 		if (FORBIDDEN.contains(node.getClass()) && (ofRoot || !node.toStringAST().equals("#this"))) {

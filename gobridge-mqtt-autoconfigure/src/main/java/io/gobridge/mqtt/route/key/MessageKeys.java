@@ -20,9 +20,11 @@ public interface MessageKeys {
 	/**
 	 * Records keys and runs work in one transaction. Returns only if it has committed.
 	 * @param <T> the type of the result
-	 * @param keys at least one, in the order of receipt; of equal keys the first counts
-	 * @param redriven whether the messages are resubmitted dead letters. A known key then
-	 * counts as new once for each new payload
+	 * @param keys at least one key, in the order of receipt. If keys are equal, only the
+	 * first can be new
+	 * @param redriven whether the messages are redriven dead letters. A message whose key
+	 * is already stored then counts as new, unless the key was stored with the same
+	 * payload
 	 * @param work called at most once; any exception rolls back
 	 * @return the result of the work
 	 * @throws Exception if the work or the database failed
@@ -35,7 +37,8 @@ public interface MessageKeys {
 	 * prematurely. The transaction fails if another transaction has recorded one of the
 	 * keys by then.
 	 * @param <T> the type of the result
-	 * @param keys at least one, in the order of receipt; of equal keys the first counts
+	 * @param keys at least one key, in the order of receipt. If keys are equal, only the
+	 * first can be new
 	 * @param work called at most once; any exception rolls back
 	 * @return the result of the work
 	 * @throws Exception if the work or the database failed
@@ -89,8 +92,8 @@ public interface MessageKeys {
 	 *
 	 * @param value the digest
 	 * @param series the hash code of that route id and the topic
-	 * @param ambiguous whether other keys have the same digest, so that it only counts
-	 * together with the same payload
+	 * @param ambiguous whether different keys can have this digest, so that a stored row
+	 * identifies the message only if the payload matches too
 	 */
 	record Alias(byte[] value, int series, boolean ambiguous) {
 	}
@@ -126,9 +129,9 @@ public interface MessageKeys {
 		T run(List<Verdict> verdicts) throws Exception;
 
 		/**
-		 * Returns how many messages the work of {@link MessageKeys#transactShared} has
-		 * taken, once it has run. The keys of the remaining messages must not be
-		 * recorded.
+		 * Returns how many of the messages have joined the shared transaction.
+		 * {@link MessageKeys#transactShared} calls this after the work has run. The keys
+		 * of the remaining messages must not be recorded.
 		 * @param offered the number of keys
 		 * @return the number of keys to record, counted from the first; by default all
 		 */

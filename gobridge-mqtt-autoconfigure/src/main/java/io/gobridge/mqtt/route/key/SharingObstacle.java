@@ -17,8 +17,9 @@ public enum SharingObstacle {
 					+ "cannot commit. Avoid the error, for example with ON CONFLICT, or confine it to a savepoint"),
 
 	/**
-	 * The transaction was committed or rolled back during a handler's call. Which of the
-	 * two is unknown, since the only evidence is a missing savepoint.
+	 * The transaction was committed or rolled back during a handler's call. The engine
+	 * cannot tell a commit from a rollback, since it only sees that its savepoint is
+	 * gone.
 	 */
 	ENDED_IN_CALL(false,
 			"a shared transaction ended during a call, through a stored procedure or statement that commits or rolls "

@@ -29,8 +29,8 @@ public final class TransactionSharing {
 	private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
 
 	/**
-	 * The longest temporary suspension. After the same time without an obstacle, the
-	 * length returns to {@link #FIRST_PAUSE}.
+	 * The longest temporary suspension. If no obstacle occurs for this long after a
+	 * suspension, the next suspension lasts {@link #FIRST_PAUSE} again.
 	 */
 	private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
 
@@ -68,7 +68,7 @@ public final class TransactionSharing {
 		return this.clock.nanoTime() - suspension.untilNanos();
 	}
 
-	/** Returns the route to one transaction per message. */
+	/** Suspends sharing, so that the route uses one transaction per message. */
 	public void suspend(SharingObstacle obstacle) {
 		this.lock.run(() -> {
 			Suspension current = suspension();

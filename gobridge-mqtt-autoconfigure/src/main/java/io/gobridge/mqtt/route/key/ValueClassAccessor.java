@@ -25,8 +25,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Reads Kotlin properties whose type is a value class, such as {@code UInt}, as instances
- * of that class. Their getters have names like {@code getId-pVg5ArA}, and return only the
- * content. Only loaded if {@code kotlin-reflect} is on the class path.
+ * of that class. Their getters have names like {@code getId-pVg5ArA}, and return the
+ * unboxed value. Only loaded if {@code kotlin-reflect} is on the class path.
  */
 final class ValueClassAccessor implements ReadOnlyAccessor {
 
@@ -60,7 +60,7 @@ final class ValueClassAccessor implements ReadOnlyAccessor {
 		return properties;
 	}
 
-	/** Takes the content out of a value class, as a getter would. */
+	/** Returns the unboxed value of a value class, as a getter would. */
 	static @Nullable Object unwrap(@Nullable Object value) throws ReflectiveOperationException {
 		if (value == null || !KotlinDetector.isInlineClass(value.getClass())) {
 			return value;

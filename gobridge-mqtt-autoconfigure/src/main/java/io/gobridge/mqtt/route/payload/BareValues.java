@@ -26,9 +26,10 @@ import org.springframework.util.ClassUtils;
  * Converts a payload that is a single unquoted value, such as {@code ON}, in the same way
  * as a topic variable. Thread-safe.
  * <p>
- * A converter may return {@code null} for a word such as {@code None}. If Jackson cannot
- * read the payload either, it counts as empty. A JSON object or array fails instead,
- * since it may be broken JSON.
+ * The application's converter may return {@code null} for a word such as {@code None}. If
+ * Jackson cannot read that payload either, the payload is treated as empty. For a payload
+ * that begins like a JSON object or array, {@code null} is a failure instead, since the
+ * payload may be broken JSON.
  */
 final class BareValues {
 
@@ -112,7 +113,8 @@ final class BareValues {
 	}
 
 	/**
-	 * Whether text that begins with a character is not a JSON object, array or string.
+	 * Whether text with the given first character is an unquoted value, as opposed to a
+	 * JSON object, array or string.
 	 */
 	static boolean isBare(int first) {
 		return first != '{' && first != '[' && first != '"';

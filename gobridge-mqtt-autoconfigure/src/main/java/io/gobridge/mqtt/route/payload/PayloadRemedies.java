@@ -3,8 +3,8 @@ package io.gobridge.mqtt.route.payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the sentences of an error message that say which setting would make a payload
- * readable.
+ * Builds the advice in an error message about an unreadable payload, which says what
+ * setting would make the payload readable.
  *
  * @param route the id of the route, or {@code null} for the reply to a request, which has
  * no settings

@@ -11,13 +11,15 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes payloads as text, without a byte order mark. Strict, unlike
- * {@code new String()}: a replacement character would hide a broken message. Thread-safe.
+ * Decodes payloads as text, and removes a byte order mark. Unlike {@code new String()},
+ * it fails on invalid bytes, since a replacement character would hide a broken message.
+ * Thread-safe.
  * <p>
- * A UTF-16 byte order mark or the content type selects another charset than UTF-8. Valid
- * UTF-8 is still read correctly if the declared charset is unknown or has one byte per
- * character. With any other charset, it needs a byte order mark or MQTT's payload format
- * indicator.
+ * The default charset is UTF-8. A UTF-16 byte order mark or the content type can select
+ * another charset. If the declared charset is unknown or has one byte per character,
+ * UTF-8 is still tried first. Any other declared charset is tried before UTF-8. To
+ * prevent misreading, {@link RouteContent} removes a route's default charset if a byte
+ * order mark or MQTT's payload format indicator marks the payload as UTF-8.
  */
 public final class PayloadText {
 

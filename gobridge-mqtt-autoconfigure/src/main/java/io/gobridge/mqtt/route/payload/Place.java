@@ -16,7 +16,7 @@ import org.springframework.core.ResolvableType;
  */
 public record Place(Source source, String property) {
 
-	/** Returns the place that stands for a whole payload of the given type. */
+	/** Returns the place for a whole payload of the given type. */
 	public static Place payload(Type type) {
 		return new Place(Source.PAYLOAD, name(ResolvableType.forType(type)));
 	}

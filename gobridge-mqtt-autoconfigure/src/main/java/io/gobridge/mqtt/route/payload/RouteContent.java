@@ -17,8 +17,8 @@ import org.springframework.util.unit.DataSize;
  * @param encoding how payloads are compressed
  * @param maxInflatedSize the most bytes that one payload may inflate to
  * @param remedies the hints in error messages that name these settings
- * @param assumed whether messages that get {@code contentType} by default reach this
- * handler, which must then be able to read that type
+ * @param assumed whether the handler gets messages that have no content type of their
+ * own, and so must be able to read {@code contentType}
  * @param warnings collects the warnings about values that conversion has had to guess
  */
 public record RouteContent(@Nullable String contentType, ContentEncoding encoding, int maxInflatedSize,

@@ -22,8 +22,8 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Converts with the application's conversion service, and falls back on the application's
  * {@code Converter} beans. The application's formatters are written for people and their
- * locale, so they are avoided for JDK types and enums. Only for dates and times does
- * {@code convert} try them first. Thread-safe.
+ * locale, so they are avoided for JDK types and enums. Dates and times are the exception:
+ * for these, {@code convert} tries the application's formatters first. Thread-safe.
  */
 public final class RouteConversionService implements ConversionService {
 
@@ -99,9 +99,9 @@ public final class RouteConversionService implements ConversionService {
 	}
 
 	/**
-	 * Returns the service for a payload of unquoted text for which the application has no
-	 * converter: the application's service, unless that would use a formatter for a JDK
-	 * type or enum.
+	 * Returns the service that converts a payload of unquoted text if the application has
+	 * no converter for the type. That is the application's service, or the default
+	 * service if the application's would use a formatter for a JDK type or enum.
 	 */
 	ConversionService standardFor(TypeDescriptor target) {
 		return (formattedType(STRING, target) != null) ? this.defaults : this.application;

@@ -11,13 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects a route's warnings about guessed values, which conversion has read although
- * the publisher may have meant something else. Logs each kind of {@link Guess} once for
- * each {@link Place}, and keeps the warning for the actuator endpoint. Thread-safe.
+ * Collects a route's warnings about guessed values. A value is guessed if it was
+ * converted leniently, so that the publisher may have meant something else. Logs each
+ * kind of {@link Guess} once for each {@link Place}, and keeps the warning for the
+ * actuator endpoint. Thread-safe.
  * <p>
- * A warning stays until the process ends or the route is registered again. A {@code
- * Duration} in the wrong unit causes none, and neither does a guess by a {@code
- * MessageConverter} or the application's own deserializer.
+ * A warning stays until the process ends or the route is registered again. There is no
+ * warning for a {@code Duration} in the wrong unit, or for a guess by a
+ * {@code MessageConverter} or the application's own deserializer.
  */
 public final class RouteWarnings {
 

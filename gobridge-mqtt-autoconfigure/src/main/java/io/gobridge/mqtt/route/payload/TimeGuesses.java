@@ -113,8 +113,9 @@ public final class TimeGuesses {
 	}
 
 	/**
-	 * Whether a time that was read without a pattern has neither an offset nor a zone
-	 * behind its time of day. A number counts from the epoch, and needs none.
+	 * Whether the text of a time, read without a date pattern, has neither an offset nor
+	 * a zone after its time of day. Returns {@code false} for a number, since an epoch
+	 * time needs no offset.
 	 */
 	public static boolean lacksOffset(String text) {
 		int timeOfDay = text.indexOf(':');

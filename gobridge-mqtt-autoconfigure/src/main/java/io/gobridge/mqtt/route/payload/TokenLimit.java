@@ -12,9 +12,10 @@ import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Limits how many objects are built from one payload, by counting its tokens first. If
- * the application has set Jackson's {@code maxTokenCount}, that limit applies instead. We
- * cannot set it ourselves, because it is fixed in a mapper's factory, while our limit
- * grows with the payload. Only loaded if Jackson is on the class path.
+ * the application has set Jackson's {@code maxTokenCount}, that limit applies instead.
+ * This class cannot use {@code maxTokenCount} for its own limit, because that setting is
+ * fixed for a mapper, whereas the limit grows with the payload. Only loaded if Jackson is
+ * on the class path.
  * <p>
  * A token is a value, a name, or the start or end of an object or array. With CBOR's
  * string references, every 32 bytes of a value count as a token too.

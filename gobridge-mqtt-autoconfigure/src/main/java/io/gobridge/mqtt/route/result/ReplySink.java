@@ -24,8 +24,8 @@ public record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Ob
 	}
 
 	/**
-	 * Whether a stream with this many elements so far may still end with exactly one
-	 * reply for each message of the batch.
+	 * Whether a stream that has produced this many elements may still end with exactly
+	 * one element for each message of the batch.
 	 */
 	boolean mayMatchBatch(int count) {
 		return this.requests.size() > 1 && count <= this.requests.size();
@@ -41,7 +41,10 @@ public record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Ob
 				: nested(UnaryOperator.identity());
 	}
 
-	/** Returns a sink whose elements belong to all requests, whatever their position. */
+	/**
+	 * Returns a sink for a nested result. It maps the elements and publishes them as
+	 * replies to all of this sink's requests, whatever their position.
+	 */
 	ReplySink nested(UnaryOperator<List<?>> mapper) {
 		return new ReplySink(this.requests, this.sizer, (origin, elements) -> publish(mapper.apply(elements)));
 	}

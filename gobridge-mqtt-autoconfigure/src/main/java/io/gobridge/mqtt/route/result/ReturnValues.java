@@ -39,13 +39,13 @@ import org.springframework.messaging.support.GenericMessage;
 import org.springframework.util.ClassUtils;
 
 /**
- * Waits for the <em>work</em> in the return value of a handler: futures, reactive streams
- * and other values that may be unfinished or have failed. Decides by the runtime type, so
- * wrappers can be nested. Internal.
+ * Waits for the asynchronous work that a handler returns: futures, reactive streams and
+ * other values that may be unfinished or have failed. Each value is recognized by its
+ * runtime type, so these types can be nested in each other. Internal.
  * <p>
- * A returned {@code Callable}, Kotlin function, or {@code Runnable} or {@code Supplier}
- * lambda is a failure, since nothing would call it. A {@code Thread} is awaited, but
- * cannot report a failure.
+ * Returning a function is a failure, since nothing would call it. That applies to a
+ * {@code Callable}, a Kotlin function, and a {@code Runnable} or {@code Supplier} lambda.
+ * A {@code Thread} is awaited, but cannot report a failure.
  */
 public final class ReturnValues {
 
@@ -93,7 +93,7 @@ public final class ReturnValues {
 	}
 
 	/**
-	 * Waits for all work that a value stands for.
+	 * Waits, without blocking, for all asynchronous work that a value is or contains.
 	 * @param returned the value
 	 * @return completes with what the work produced, or fails if any of it failed
 	 */
@@ -102,8 +102,9 @@ public final class ReturnValues {
 	}
 
 	/**
-	 * Waits for all work that a value stands for. Elements of a reactive stream may be
-	 * published early through the sink, and are then left out of the result.
+	 * Waits, without blocking, for all asynchronous work that a value is or contains.
+	 * Elements of a reactive stream may be published early through the sink, and are then
+	 * left out of the result.
 	 */
 	public static CompletableFuture<@Nullable Object> resolve(@Nullable Object returned, @Nullable ReplySink sink) {
 		try {
@@ -175,8 +176,8 @@ public final class ReturnValues {
 		}
 		catch (RuntimeException ex) {
 			// A collection that cannot be iterated, such as a detached lazy JPA
-			// collection, is treated as a plain value. It then fails the reply, and not
-			// the handler.
+			// collection, is treated as a plain value. The error then counts as a failed
+			// reply instead of a failed handler.
 		}
 		return false;
 	}
@@ -292,7 +293,9 @@ public final class ReturnValues {
 	private static CompletableFuture<@Nullable Object> poll(BooleanSupplier done,
 			CompletableFuture<@Nullable Object> result, int polls) {
 		if (done.getAsBoolean()) {
-			// The session's converters follow, and all sessions share the polling thread.
+			// After a delay, this runs on a thread that all sessions share. Complete the
+			// result on a new thread then, because its callbacks run the application's
+			// converters.
 			Executor thread = (polls == 0) ? Runnable::run : CallerThreads.SINGLE_USE;
 			thread.execute(() -> result.complete(null));
 		}

@@ -6,7 +6,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a handler whose replies have to be sent while it produces more. Internal.
+ * The result of a handler whose first replies have to be sent while it is still producing
+ * further replies. Internal.
  *
  * @param sender completed by the router with a function that sends a group of replies, as
  * returned by {@code ReplyPublisher.replyAll}
