@@ -4,8 +4,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The stored record of the client that a broker has accepted for each provided session.
- * No method blocks.
+ * Stores, for each provided session, the client identifier and the broker with which the
+ * session was last accepted. These records decide which of two sessions may keep a client
+ * identifier that both want. No method blocks.
  */
 public interface AcceptedClients {
 

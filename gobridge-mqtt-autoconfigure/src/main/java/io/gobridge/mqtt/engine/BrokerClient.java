@@ -7,8 +7,8 @@ import io.gobridge.mqtt.session.BrokerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client identifier at a broker. Two sessions that have the same one would end each
- * other's connections.
+ * A client identifier together with its broker. Two sessions with the same identifier at
+ * the same broker would end each other's connections.
  *
  * @param addresses the broker's addresses, each with only its scheme, host and port
  */
@@ -19,7 +19,10 @@ public record BrokerClient(String clientId, @Nullable String clusterId, List<Str
 				settings.session().addresses().stream().map((address) -> BrokerAddress.parse(address).uri()).toList());
 	}
 
-	/** Whether a broker would take both for one client, as far as the settings tell. */
+	/**
+	 * Whether a broker would treat this client and the other as the same client, judging
+	 * by the settings alone.
+	 */
 	public boolean isSameAs(BrokerClient other) {
 		return !this.clientId.isEmpty() && this.clientId.equals(other.clientId) && sharesBrokerWith(other);
 	}

@@ -29,14 +29,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
 
 /**
- * Checks keys as for a provided session, and runs a {@link ConnectionTrial} with them on
- * a bounded pool. Thread-safe.
+ * Runs connection tests ({@link ConnectionTrial}) on a bounded pool. The configuration
+ * keys of a test are first validated like those of a provided session. Thread-safe.
  */
 public final class ConnectionTrials implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ConnectionTrials.class);
 
-	/** The session name that the application's beans see during a trial. */
+	/** The session name that the application's beans see during a test. */
 	private static final String NAME = "connection-test";
 
 	private static final int MAX_RUNNING = 16;
@@ -56,17 +56,19 @@ public final class ConnectionTrials implements AutoCloseable {
 	private final Executor readers;
 
 	/**
-	 * The running and waiting trials, by their keys. A double click shares one trial: on
-	 * a broker that ignores client identifiers, a second trial would find the session of
-	 * the first, and neither could end it.
+	 * The running and queued tests, by their configuration keys. Identical requests, as
+	 * after a double click, share one test. Otherwise, on a broker that ignores client
+	 * identifiers, the second test would resume the broker session of the first, and
+	 * neither test could end that session.
 	 */
 	private final Map<Map<String, String>, CompletableFuture<Void>> pending = new HashMap<>();
 
 	private volatile boolean closed;
 
 	/**
-	 * Starts no thread before the first trial.
-	 * @param settings builds a provided session's settings from its name and keys
+	 * Starts no thread before the first test.
+	 * @param settings builds a provided session's settings from its name and
+	 * configuration keys
 	 * @param connector replaces the network connector, or {@code null}
 	 * @param readers starts the threads that call the application's beans
 	 */
@@ -83,11 +85,15 @@ public final class ConnectionTrials implements AutoCloseable {
 				(task) -> Threads.detached("gobridge-mqtt-" + NAME, loader, task));
 	}
 
-	/** Begins a trial, or throws if the keys are invalid or no trial can begin. */
+	/**
+	 * Begins a test. Throws if the configuration keys are invalid, too many tests are
+	 * pending, or the application is shutting down.
+	 */
 	public CompletableFuture<Void> begin(Map<String, String> keys) {
 		assertOpen();
 		CompletableFuture<Void> result = new CompletableFuture<>();
-		// A callback that blocks must not hold up other trials.
+		// Complete the result on a new thread, so that a callback that blocks does not
+		// delay other tests.
 		enqueue(keys, check(keys)).whenCompleteAsync((none, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(Futures.unwrap(failure));
@@ -136,7 +142,8 @@ public final class ConnectionTrials implements AutoCloseable {
 				.run();
 		}
 		catch (SessionConnectException ex) {
-			// The customer is sent to the operator, who has only the log.
+			// Log a reason that the customer may not see. The customer is told to ask the
+			// operator, who can find the reason only in the log.
 			if (!CustomerView.mayShow(ex.reason())) {
 				logger.warn("A connection test has failed: {}", LogText.escaped(ex.reason().message()));
 			}
@@ -153,7 +160,10 @@ public final class ConnectionTrials implements AutoCloseable {
 		Assert.state(!this.closed, "The connection was not tested, since the application is shutting down");
 	}
 
-	/** Begins no further trial. Running trials continue, to end their sessions. */
+	/**
+	 * Refuses further tests. Running tests continue, so that they can end their broker
+	 * sessions.
+	 */
 	@Override
 	public void close() {
 		this.closed = true;

@@ -13,9 +13,9 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
- * Derives the settings of an {@link EmptyingEngine} from those of a session in use. Such
- * an engine connects as a retired session, one with a former client identifier or
- * address, and turns the messages that the broker still queues for it into dead letters.
+ * Derives the settings of an {@link EmptyingEngine} from those of a session in use. An
+ * emptying engine connects with a former client identifier or broker address. It stores
+ * the messages that the broker still queues for that retired session as dead letters.
  */
 public final class EmptyingSettings {
 

@@ -12,8 +12,8 @@ enum EngineState {
 	STOPPED,
 
 	/**
-	 * The session accepts publishes, and waits for its {@link Turn}: the directory lock
-	 * or the lease that allows it to run.
+	 * The session accepts publishes, and waits for the directory lock or the lease that
+	 * allows it to run (see {@link Turn}).
 	 */
 	STANDING_BY,
 

@@ -9,10 +9,10 @@ import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 
 /**
- * Detects that an inbox, a durable store of received messages, has disappeared from disk
- * while it may have held messages, and reports that as damage to this session's inbox.
- * For this, each inbox is marked outside its directory (see {@link InboxMarks}) from its
- * start until it is known to be empty.
+ * Detects that an inbox has disappeared from disk while it may have held messages, and
+ * reports the loss as damage to this session's inbox. For this purpose, each inbox has a
+ * mark outside its own directory (see {@link InboxMarks}). The mark is set when the inbox
+ * opens, and removed when the inbox is known to be empty.
  */
 public final class InboxLossCheck {
 
@@ -47,8 +47,9 @@ public final class InboxLossCheck {
 	}
 
 	/**
-	 * Reports this session's inbox if it is marked and gone.
-	 * @return whether it is marked
+	 * Reports the loss of this session's inbox, if the inbox has a mark but is missing on
+	 * disk.
+	 * @return whether the inbox has a mark
 	 */
 	public boolean checkOwn() {
 		boolean marked = markedSessions().contains(this.inboxName);
@@ -102,8 +103,8 @@ public final class InboxLossCheck {
 	}
 
 	/**
-	 * Polls a disabled inbox, to remove its mark once it has drained. An operator may
-	 * delete it from then on, which must not be reported as a loss.
+	 * Polls an inbox that is disabled but still open, and removes its mark once it is
+	 * empty. An operator may then delete the inbox, which must not be reported as a loss.
 	 */
 	private void checkDrainedLater(int run) {
 		this.assembly.loop.schedule(() -> this.assembly.inboxWork.execute(() -> checkDrained(run)),

@@ -18,10 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers outside an inbox that it may hold messages, so that its loss is noticed. A
- * mark is a key without a value in the embedded store. A session that does not open that
- * store uses an empty file in its directory. Failures are logged, since a full disk must
- * not keep an inbox from draining.
+ * Stores a mark for each inbox that may hold messages. The marks are kept outside the
+ * inboxes, so that the loss of an inbox is noticed.
+ * <p>
+ * A mark is a key without a value in the embedded store. For a session that does not open
+ * the embedded store, it is an empty file in the store directory. Failures are only
+ * logged, since a full disk must not keep an inbox from draining.
  */
 public final class InboxMarks {
 

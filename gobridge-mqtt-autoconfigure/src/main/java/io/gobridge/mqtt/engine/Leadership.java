@@ -146,9 +146,10 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/**
-	 * Yields whether the lease is won or no longer wanted. A free lease is taken on a
-	 * thread of its own: a stopping leader waits only briefly for that, so it must not
-	 * queue behind the statements of other sessions.
+	 * Polls the lease once, and completes with {@code true} if the lease is won or no
+	 * longer wanted. A free lease is taken on a separate thread, so that the statement
+	 * does not queue behind those of other sessions: a stopping leader waits only briefly
+	 * for a successor.
 	 */
 	private CompletableFuture<Boolean> poll() {
 		if (!this.wanted) {
@@ -391,8 +392,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/**
-	 * Withdraws from the lease polling that sessions share, after the session has stopped
-	 * for good.
+	 * Removes this session from the lease polling that all sessions share. Called after
+	 * the session's final stop.
 	 */
 	void close() {
 		this.candidate.leaveGroup();
@@ -421,9 +422,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/**
-	 * Whether this started replica has yet to show that it could lead: it has never been
-	 * able to use its tables, cannot fulfil the {@link Precondition}, or has the lease
-	 * but cannot open the inbox.
+	 * Whether this replica is started, but has not shown that it could lead. That is so
+	 * if it has never been able to use its tables, cannot fulfil the
+	 * {@link Precondition}, or has the lease but cannot open the inbox.
 	 */
 	boolean isUnproven() {
 		return this.wanted && (this.seen == null || this.precondition.isOutOfReach()

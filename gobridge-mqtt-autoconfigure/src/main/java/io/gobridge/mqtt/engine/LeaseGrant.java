@@ -41,8 +41,8 @@ final class LeaseGrant implements Grant {
 	private volatile Lease lease;
 
 	/**
-	 * Completes when the current tenure has ended, and {@link #isOver} tells whether the
-	 * grant has ended with it.
+	 * Completes when the current tenure has ended. By then, {@link #isOver} tells whether
+	 * the grant has ended too.
 	 */
 	private volatile CompletableFuture<Void> interrupted;
 
@@ -50,8 +50,8 @@ final class LeaseGrant implements Grant {
 	private volatile CompletableFuture<Void> recovery = new CompletableFuture<>();
 
 	/**
-	 * The tenure in which the last recovery ended, or the first tenure if there was no
-	 * recovery.
+	 * The lease that was current when the last recovery ended, or the first lease if
+	 * there has been no recovery.
 	 */
 	private volatile Lease recoveredWith;
 

@@ -27,10 +27,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the arrival time of the oldest message that may still reach a handler, in any
- * session and on any replica, so that the de-duplication keys that it needs are not
- * deleted. For the sessions that this replica leads, it records that time in the database
- * for the other replicas. In doubt, it reports an earlier time. A <i>provided</i> session
- * comes from a topology provider at run time.
+ * session and on any replica. The de-duplication keys that this message may need must not
+ * be deleted, so in doubt an earlier time is reported.
+ * <p>
+ * For the sessions that this replica leads, the time is also recorded in the database,
+ * where the other replicas read it.
  */
 public final class OldestArrival {
 
@@ -39,8 +40,9 @@ public final class OldestArrival {
 	private final SessionClock clock;
 
 	/**
-	 * The readings of the previous call, by session. They count too, since a single
-	 * reading can miss records that an inbox is moving to another segment file.
+	 * The readings of the previous call of {@link #find}, by session. They are combined
+	 * with the new readings, since a single reading can miss records that an inbox is
+	 * moving to another segment file.
 	 */
 	private Map<String, Reading> previous = Map.of();
 
@@ -120,9 +122,10 @@ public final class OldestArrival {
 			Reading last = Objects.requireNonNull(readings.get(name));
 			Reading before = this.previous.get(name);
 			if (identity.isProvided()) {
-				// Also accept a reading from an earlier lease, since leases are short
-				// while a provided session's broker is down. That is safe: such a session
-				// imports nothing, so it cannot have gained older messages in between.
+				// For a provided session, the earlier of the two readings may come from a
+				// previous lease, since leases are short while its broker is down. That
+				// is safe: a provided session imports nothing, so it cannot have gained
+				// older messages in between.
 				Reading earlier = (last.tenure() != 0) ? this.lastLed.put(name, last) : null;
 				if (earlier != null) {
 					records.write(identity, last.confirming(earlier));

@@ -15,16 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locks the store directory, or waits for its lock, on behalf of the provided sessions
- * (those that topology providers declare), even while there are none. It is also their
- * {@link Turn}: once the process has the directory, each session takes over separately,
- * so that one damaged inbox stops no other session. Thread-safe.
+ * Locks the store directory, or waits for its lock, on behalf of the provided sessions,
+ * even while there are none. This object is also the {@link Turn} of those sessions. Once
+ * the process has the lock, each session opens separately, so that a damaged inbox stops
+ * only its own session. Thread-safe.
  */
 public final class ProvidedDirectory implements Turn {
 
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
-	/** How often a session looks for a request for the directory, while there is none. */
+	/**
+	 * How often a waiting session checks again while the directory's lock has not been
+	 * requested.
+	 */
 	private static final long POLL_MILLIS = 1000;
 
 	private final EmbeddedStores.Use directory;
@@ -42,7 +45,7 @@ public final class ProvidedDirectory implements Turn {
 	private volatile @Nullable Takeover takeover;
 
 	/**
-	 * Completes when this process has the directory. Until the directory is requested,
+	 * Completes when this process has the directory's lock. Until the lock is requested,
 	 * this is a cancelled future.
 	 */
 	private volatile CompletableFuture<Grant> held = Takeover.noReservation();
@@ -170,7 +173,7 @@ public final class ProvidedDirectory implements Turn {
 		if (reservation.isCancelled()) {
 			return withdrawn.copy().completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS);
 		}
-		// take() reports a failure.
+		// Ignore a failure here, since take() reports it.
 		return CompletableFuture.anyOf(reservation, withdrawn).exceptionally((failure) -> null);
 	}
 

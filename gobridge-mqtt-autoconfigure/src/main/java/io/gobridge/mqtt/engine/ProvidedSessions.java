@@ -71,8 +71,8 @@ public final class ProvidedSessions implements SessionTarget {
 	private final Map<String, CompletableFuture<Void>> unstarted = new HashMap<>();
 
 	/**
-	 * The leadership of each changed session's stopped version, until the next version is
-	 * created and takes over its knowledge of the lease.
+	 * For each session that restarts with changed settings, the {@link Leadership} of its
+	 * stopped engine. The new engine inherits the record of lease renewals from it.
 	 */
 	private final Map<String, Leadership> predecessors = new HashMap<>();
 
@@ -87,9 +87,9 @@ public final class ProvidedSessions implements SessionTarget {
 	private final Set<String> erasing = new HashSet<>();
 
 	/**
-	 * The names in {@link #entered} and of the sessions that are still stopping,
-	 * published once the sessions have their routes; {@code null} before the first
-	 * answer.
+	 * The names of the sessions that are in {@link #entered} or are still stopping.
+	 * Updated once the sessions of an answer have their routes, and {@code null} before
+	 * the first answer.
 	 */
 	private volatile @Nullable Set<String> declared;
 
@@ -111,7 +111,10 @@ public final class ProvidedSessions implements SessionTarget {
 		this.freshAnswer = freshAnswer;
 	}
 
-	/** Sets the records that decide between rivals. Called before the first answer. */
+	/**
+	 * Sets the stored records that decide which of two sessions may keep a client
+	 * identifier or name that both want. Called before the providers' first answer.
+	 */
 	public void decideBy(AcceptedClients accepted) {
 		this.accepted = accepted;
 	}
@@ -162,7 +165,8 @@ public final class ProvidedSessions implements SessionTarget {
 				catch (RuntimeException ex) {
 					release(version.settings());
 					viable.remove(name);
-					// For operators only, since the failure may name a store.
+					// Only operators may see this cause, since the failure may name a
+					// store.
 					refused.put(name, SessionAdmission.cause(name, ex));
 				}
 			}
@@ -338,10 +342,10 @@ public final class ProvidedSessions implements SessionTarget {
 	}
 
 	/**
-	 * Whether this replica is unready because no replicated session has shown yet that it
-	 * could lead, for example by using the database tables. Only the sessions of the
-	 * first answer count, and one working session suffices, so that a single faulty
-	 * session among them does not make the replica unready.
+	 * Whether this replica is not ready because none of its replicated sessions has shown
+	 * yet that it could lead (see {@link Leadership#isUnproven}). Only the sessions of
+	 * the providers' first answer count. One working session suffices, so that a single
+	 * faulty session does not make the replica unready.
 	 */
 	boolean isUnproven() {
 		List<Slot> first = this.slots.values()

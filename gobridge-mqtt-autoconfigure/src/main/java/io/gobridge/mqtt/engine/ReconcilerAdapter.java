@@ -19,13 +19,14 @@ import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
  * Connects the reconciler, which keeps the broker's subscriptions in line with the
- * routes, to the rest of a session. Passes on the reconciler's notices, and tells it
- * about displaced messages: those that have arrived for removed topic filters.
+ * routes, to the rest of a session. Forwards the reconciler's callbacks, and tells the
+ * reconciler about the messages that have arrived for removed topic filters
+ * ({@link DisplacedMessages}).
  *
- * @param session receives the notices for the session
- * @param router holds the messages, and is told when the broker serves a subscription
+ * @param session receives the callbacks that concern the session
+ * @param router holds those messages, and is told when the broker serves a subscription
  * @param replies is told about the subscription for replies
- * @param areKept whether there is a dead-letter store for the messages
+ * @param areKept whether there is a dead-letter store for those messages
  */
 record ReconcilerAdapter(SessionHandle session, Router router, RequestReplies replies,
 		boolean areKept) implements ReconcileListener, DisplacedMessages {

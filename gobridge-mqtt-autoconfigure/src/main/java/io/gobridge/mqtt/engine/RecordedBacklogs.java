@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
 record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
 
 	/**
-	 * A session that does not run here counts as removed once no leader has recorded its
-	 * backlog for this long. Its lease stays in the table, and would otherwise keep all
-	 * keys forever.
+	 * A session that does not run on this replica counts as removed once no leader has
+	 * recorded its backlog for this long. Its lease stays in the table, and would
+	 * otherwise block the expiry of all de-duplication keys forever.
 	 */
 	static final Duration LONGEST_ABSENCE = Duration.ofDays(1);
 
 	/**
-	 * Returns the limit on key expiry for a session that this replica has but does not
-	 * lead.
+	 * Returns the limit on the expiry of de-duplication keys for a session that is
+	 * configured on this replica, but that this replica does not lead.
 	 */
 	Optional<ExpiryHold> of(String session, String clientId, boolean stopped) {
 		String subject = "session '" + session + "'";

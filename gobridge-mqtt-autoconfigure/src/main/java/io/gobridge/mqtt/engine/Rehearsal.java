@@ -35,7 +35,8 @@ final class Rehearsal {
 	static void run(EngineSettings used, Path parent) throws IOException {
 		Path directory = Files.createTempDirectory(parent, "gobridge-mqtt-" + NAME);
 		try {
-			// The first run leaves the files that the second takes over.
+			// Run twice, so that the second run opens existing files, as a real takeover
+			// does.
 			takeOver(settings(used, directory));
 			takeOver(settings(used, directory));
 		}

@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the {@link AcceptedClients} of rivals: provided sessions that cannot run beside
- * each other. Reads them in the background, so that an unreadable store delays no other
- * session. Thread-safe.
+ * Caches the {@link AcceptedClients} records of rivals, which are provided sessions that
+ * want the same client identifier or name. The records are read in the background, so
+ * that an unreadable store delays no other session. Thread-safe.
  */
 final class Rivals {
 
-	/** How long a refresh waits for the records of new rivals. */
+	/** How long a refresh of the topology waits for the records of new rivals. */
 	private static final long PATIENCE_SECONDS = 3;
 
 	private final Map<String, Optional<BrokerClient>> records = new HashMap<>();
@@ -33,8 +33,9 @@ final class Rivals {
 	}
 
 	/**
-	 * Reads the records of an answer's rivals. Known rivals are read again, since a
-	 * broker may have accepted one on another replica.
+	 * Begins to read the records of the rivals in the providers' answer. Cached records
+	 * are read again, since the broker may meanwhile have accepted one of the rivals on
+	 * another replica.
 	 * @param changed called if the answer has to be applied again
 	 */
 	synchronized void lookUp(SessionAdmission.Result admitted, AcceptedClients store, Runnable changed) {
@@ -66,7 +67,10 @@ final class Rivals {
 		return !this.records.equals(before) || !asked.containsAll(this.names);
 	}
 
-	/** Completes when the records have been applied, or have taken too long to read. */
+	/**
+	 * Completes when the providers' answer has been applied with the records of all its
+	 * rivals, or when reading those records has timed out.
+	 */
 	synchronized CompletableFuture<Void> decided() {
 		return this.decided;
 	}

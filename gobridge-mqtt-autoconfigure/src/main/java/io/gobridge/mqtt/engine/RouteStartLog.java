@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Logs the routes with which a session starts, in a bounded number of bounded lines.
+ * Logs the routes with which a session starts. Both the number of lines and their length
+ * are limited.
  */
 final class RouteStartLog {
 

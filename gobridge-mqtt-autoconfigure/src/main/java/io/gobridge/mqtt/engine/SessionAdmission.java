@@ -20,10 +20,13 @@ import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of the sessions that the topology providers declare are to run. A session
- * whose new entry is refused keeps its previous version, and a configured session always
- * wins. Of two rivals for one client, the one that the broker has accepted wins, or else
- * the one that already runs. For one thread at a time.
+ * Decides which of the sessions that the topology providers declare are to run. If a
+ * session's new entry is refused, the session keeps its previous settings. For one thread
+ * at a time.
+ * <p>
+ * Two sessions clash if they want the same client identifier or name. A configured
+ * session always wins a clash. Between two provided sessions, the winner is the session
+ * that the broker has accepted before, or else the session that already runs.
  */
 public final class SessionAdmission {
 
@@ -42,8 +45,10 @@ public final class SessionAdmission {
 	private final int maxSessions;
 
 	/**
-	 * The valid entries that have lost a clash, so that each poll need not bind them
-	 * again. Invalid entries are not kept, since a missing SSL bundle may appear.
+	 * The valid entries that were refused because they clash with another session. They
+	 * are cached so that their settings need not be bound again for each answer. Invalid
+	 * entries are not cached, since they can become valid, as when a missing SSL bundle
+	 * appears.
 	 */
 	private Map<String, Version> outranked = Map.of();
 
@@ -65,14 +70,15 @@ public final class SessionAdmission {
 	/**
 	 * Computes the sessions that are to run. An unchanged entry keeps its {@link Version}
 	 * object.
-	 * @param accepted see {@link Rivals#records}
+	 * @param accepted the stored records that decide clashes; see {@link Rivals#records}
 	 */
 	Result admit(Map<String, Version> previous, Map<String, Map<String, String>> entries, Set<String> invalid,
 			Map<String, Optional<BrokerClient>> accepted) {
 		Round round = new Round(previous, accepted);
 		round.wanted.keySet().removeIf((name) -> !entries.containsKey(name) && !invalid.contains(name));
 		Map<String, Map<String, String>> left = new LinkedHashMap<>(entries);
-		// A refused rival leaves its place to an entry beyond the limit.
+		// Repeat, since a session that loses a clash makes room for an entry that
+		// exceeded max-sessions.
 		do {
 			left.entrySet().removeIf((entry) -> round.enter(entry.getKey(), entry.getValue()));
 			round.settleClashes();
@@ -119,7 +125,10 @@ public final class SessionAdmission {
 		return null;
 	}
 
-	/** Only operators learn the rival's name. */
+	/**
+	 * Builds a cause whose text names the other session for operators, but not for the
+	 * customer.
+	 */
 	private static Cause naming(String rival, UnaryOperator<String> text) {
 		return new Cause(text.apply("the session '" + rival + "'"), null, text.apply("another session"));
 	}
@@ -131,8 +140,8 @@ public final class SessionAdmission {
 	}
 
 	/**
-	 * Turns a failure into the cause of a refusal. Keys are named without their prefix,
-	 * as in the provider's map.
+	 * Turns a failure into the cause of a refusal. The text names configuration keys
+	 * without their prefix, as the provider writes them.
 	 */
 	static Cause cause(String session, RuntimeException failure) {
 		if (failure instanceof MqttConfigurationException invalid) {
@@ -142,7 +151,7 @@ public final class SessionAdmission {
 		return Cause.of("its creation threw", failure);
 	}
 
-	/** The admission of one answer. */
+	/** The working state of one call of {@link #admit}. */
 	private final class Round {
 
 		private final Map<String, Version> previous;
@@ -164,7 +173,8 @@ public final class SessionAdmission {
 		}
 
 		/**
-		 * Accepts or refuses an entry. Returns {@code false} if there is no room for it.
+		 * Accepts or refuses an entry. Returns {@code false}, and does neither, if the
+		 * entry is new and {@code max-sessions} is reached.
 		 */
 		boolean enter(String name, Map<String, String> keys) {
 			Version known = this.previous.get(name);
@@ -180,7 +190,8 @@ public final class SessionAdmission {
 					this.wanted.put(name, this.bound.computeIfAbsent(name, (absent) -> bind(name, keys)));
 				}
 				catch (MqttConfigurationException ex) {
-					// The entry is at fault: inherited keys were checked at the start.
+					// The customer may see this error, which must lie in the entry: the
+					// inherited settings were validated at startup.
 					this.refused.put(name, Cause.own(cause(name, ex).summary()));
 				}
 				catch (RuntimeException ex) {
@@ -255,7 +266,8 @@ public final class SessionAdmission {
 		}
 
 		/**
-		 * Whether a broker has accepted a session with the name or client that both want.
+		 * Whether the stored record shows that a broker has accepted {@code one} with the
+		 * name or client identifier that both sessions want.
 		 */
 		private boolean wasAccepted(Version one, Version other) {
 			return this.accepted.getOrDefault(one.name(), Optional.empty())
@@ -265,7 +277,10 @@ public final class SessionAdmission {
 				.isPresent();
 		}
 
-		/** Whether a session already runs with the name or client that both want. */
+		/**
+		 * Whether {@code one} already runs with the name or client identifier that
+		 * {@code other} wants.
+		 */
 		private boolean had(Version one, Version other) {
 			Version before = this.previous.get(one.name());
 			return before != null && clash(before.settings, other.settings) != null;

@@ -347,8 +347,9 @@ final class SessionAssembly {
 	}
 
 	/**
-	 * Refuses routes that the stores or the protocol cannot serve, and tells the session
-	 * what keeps it from choosing MQTT 3.1.1.
+	 * Makes the registry refuse routes that the session's stores or protocol version
+	 * cannot serve. Also tells the session which setting or route requires MQTT 5, so
+	 * that it does not fall back to MQTT 3.1.1.
 	 */
 	private void limitRoutes(String name) {
 		KeyPrefix keys = this.settings.origin().keys();

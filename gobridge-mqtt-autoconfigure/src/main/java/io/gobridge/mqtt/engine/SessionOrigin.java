@@ -7,17 +7,18 @@ import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 
 /**
- * The values in which a session from the properties and one from a topology provider
- * differ.
+ * The values that depend on whether a session is configured in the properties or comes
+ * from a topology provider.
  *
- * @param inbox the name of its inbox in a store directory
- * @param storageKey what its lease, its inbox in a database and its pauses are stored
- * under
- * @param lockKey the default key of its leader's lock, if it is exclusive
- * @param clusterScope precedes its cluster id in the ledger, since two users may give
- * their own clusters the same id
- * @param keys how advice names its keys
- * @param provided whether it comes from a provider, so its broker may be a third party's
+ * @param inbox the name of the session's inbox in a store directory
+ * @param storageKey the key under which its lease, its inbox in a database and its pauses
+ * are stored
+ * @param lockKey the default key of the leader's lock, if the session is exclusive
+ * @param clusterScope the prefix of its cluster id in the ledger, since two customers may
+ * give their clusters the same id
+ * @param keys the prefix with which messages name its configuration keys
+ * @param provided whether it comes from a provider, so that its broker may belong to a
+ * third party
  */
 public record SessionOrigin(String inbox, String storageKey, String lockKey, String clusterScope, KeyPrefix keys,
 		boolean provided) {
@@ -32,12 +33,18 @@ public record SessionOrigin(String inbox, String storageKey, String lockKey, Str
 				KeyPrefix.ofProvided(session), true);
 	}
 
-	/** Returns the origin of a session that works for this one. */
+	/**
+	 * Returns the origin of an internal session that is derived from this session, such
+	 * as the session behind the second connection.
+	 */
 	SessionOrigin derive(SessionSettings session) {
 		return this.provided ? ofProvided(session.name(), this.storageKey, this.lockKey) : ofConfigured(session);
 	}
 
-	/** Returns the customizers that may reach the session's broker. */
+	/**
+	 * Returns the customizers that apply to this session. For a provided session, a
+	 * customizer has to opt in, since the broker may belong to a third party.
+	 */
 	public List<MqttConnectionOptionsCustomizer> trusted(List<MqttConnectionOptionsCustomizer> customizers) {
 		return customizers.stream()
 			.filter((bean) -> !this.provided || bean.appliesToProvidedSession(this.keys.session()))

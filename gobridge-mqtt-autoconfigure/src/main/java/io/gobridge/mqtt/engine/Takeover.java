@@ -26,9 +26,10 @@ import io.gobridge.mqtt.store.StoreOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the sessions that share a {@link Turn}, such as the lock of a store directory or
- * a replica's lease. If this process has the turn, a session starts at once. Otherwise
- * the sessions stand by, and start together as soon as the process gets it. Thread-safe.
+ * Starts the sessions that wait for the same {@link Turn}, such as the lock of a store
+ * directory or a replica's lease. If this process has that lock or lease, a session
+ * starts at once. Otherwise the sessions stand by, and start together as soon as the
+ * process gets it. Thread-safe.
  */
 public final class Takeover {
 
@@ -47,7 +48,8 @@ public final class Takeover {
 	private final Mutex lock;
 
 	/**
-	 * Completing this ends the wait for the turn; {@code null} while there is no wait.
+	 * Completed to cancel the current wait for the lock or lease; {@code null} while
+	 * there is no wait.
 	 */
 	private @Nullable CompletableFuture<Void> watch;
 
@@ -168,8 +170,8 @@ public final class Takeover {
 		if (!this.reservation.isCompletedExceptionally()) {
 			return this.reservation.join();
 		}
-		// Reuse the grant of a running session. Without such a session, take the turn
-		// again, since another application context may have opened the stores meanwhile.
+		// Reuse the grant of a running session. If no session runs, ask for a new grant,
+		// since another application context may have opened the stores meanwhile.
 		return this.sessions.stream()
 			.map(SessionEngine::grant)
 			.filter(Objects::nonNull)
@@ -202,8 +204,9 @@ public final class Takeover {
 	}
 
 	/**
-	 * Takes the turn for sessions that come later, or begins to wait for it.
-	 * @return completes after the sessions that stand by have taken over
+	 * Obtains a grant in advance for sessions that are added later, or begins to wait for
+	 * the grant.
+	 * @return completes with the grant, after any sessions that stand by have taken over
 	 */
 	CompletableFuture<Grant> reserve() {
 		return this.lock.get(() -> {
@@ -233,7 +236,8 @@ public final class Takeover {
 	}
 
 	/**
-	 * Cancels a reservation that still waits for the turn. A fulfilled reservation stays.
+	 * Cancels a reservation that still waits for its grant. A reservation that has its
+	 * grant is kept.
 	 */
 	void cancelReservation() {
 		withdraw(() -> this.reservation.cancel(false));
@@ -250,7 +254,8 @@ public final class Takeover {
 
 	/**
 	 * Runs an action that removes a session or a reservation, after any start or takeover
-	 * in progress. Stops competing for the turn if nothing waits for it any more.
+	 * in progress. Stops competing for the lock or lease if no session or reservation
+	 * waits for it any more.
 	 */
 	void withdraw(Runnable leave) {
 		this.lock.run(() -> {

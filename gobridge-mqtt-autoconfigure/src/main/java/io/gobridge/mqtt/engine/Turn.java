@@ -9,16 +9,17 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when it is this process's turn to run a session: always, while it has the lock
- * of the store directory, or while it has the replicas' lease. A turn never calls the
+ * Decides when this process may run a session: always, while it has the lock of the store
+ * directory, or while it has the replicas' lease. An implementation never calls the
  * engine. Unless a method says otherwise, the {@link Takeover} calls it while holding the
  * takeover's lock.
  */
 interface Turn {
 
 	/**
-	 * The threads on which turns are taken. There is no limit, since a takeover may hang
-	 * on its store. Idle threads end soon, to make room for those of the new connections.
+	 * The threads that run takeovers. Their number is not limited, since a takeover may
+	 * hang on its store. Idle threads end soon, to make room for the threads of the new
+	 * connections.
 	 */
 	Executor THREADS = new ElasticPool(Duration.ofMillis(100)).executor("gobridge-mqtt-takeover-",
 			Turn.class.getClassLoader());
@@ -26,8 +27,8 @@ interface Turn {
 	Turn ALWAYS = () -> Grant.PERMANENT;
 
 	/**
-	 * Returns the right to run, or {@code null} while it is not this process's turn. Does
-	 * not wait.
+	 * Returns the right to run, or {@code null} while this process lacks the lock or
+	 * lease. Does not wait.
 	 */
 	@Nullable Grant take();
 
@@ -36,17 +37,17 @@ interface Turn {
 	}
 
 	/**
-	 * Completes when the next {@link #take} may succeed. Does not block, and is not
-	 * called again before that.
-	 * @param withdrawn completes when nothing waits for the turn any more
+	 * Returns a future that completes when the next {@link #take} may succeed. Does not
+	 * block, and is not called again until that future has completed.
+	 * @param withdrawn completes when the caller no longer waits for a grant
 	 */
 	default CompletableFuture<?> nextChance(CompletableFuture<?> withdrawn) {
 		return withdrawn;
 	}
 
 	/**
-	 * Whether another process has the turn. May block to find out, and is called without
-	 * the takeover's lock.
+	 * Whether another process has the lock or lease. May block to find out, and is called
+	 * without the takeover's lock.
 	 */
 	default boolean isTakenByAnother() {
 		return true;
@@ -60,8 +61,8 @@ interface Turn {
 	}
 
 	/**
-	 * Called after a takeover has failed and was undone. Leaves the turn to another
-	 * process.
+	 * Called after a takeover has failed and was undone. Leaves the lock or lease to
+	 * another process.
 	 */
 	default void giveUp(Throwable failure) {
 	}

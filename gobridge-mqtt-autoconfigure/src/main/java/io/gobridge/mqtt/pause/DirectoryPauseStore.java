@@ -14,7 +14,9 @@ import io.gobridge.mqtt.store.RecordFiles;
  */
 record DirectoryPauseStore(RecordFiles files, Executor threads) implements PauseStore {
 
-	/** Reads on the calling thread, which is the one that opens the directory. */
+	/**
+	 * Reads synchronously, since the caller is the thread that opens the store directory.
+	 */
 	@Override
 	public CompletableFuture<List<Pause>> read() {
 		String location = this.files.directory().toString();

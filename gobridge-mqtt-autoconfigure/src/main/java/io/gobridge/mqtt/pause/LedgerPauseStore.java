@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * ledger can keep them without a new table or method, and earlier versions never read
  * that history.
  * <p>
- * A leading replica reads the pauses only once. So each read and write first takes the
- * history over, which fences off earlier writers: a former leader's write then either
- * precedes the new leader's read, or fails.
+ * A leading replica reads the pauses only once, so a former leader must not write any
+ * afterwards. Each read and write therefore first calls
+ * {@link SubscriptionLedger#takeOver}, which fences off earlier writers. A former
+ * leader's write then either precedes the new leader's read, or fails.
  *
  * @param leads whether this replica certainly holds the lease; {@code null} without
  * replicas
@@ -30,7 +31,10 @@ record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity,
 
 	private static final String PREFIX = "$gobridge/paused/";
 
-	/** Leaves the broker out of the identity, so that a pause outlasts a new address. */
+	/**
+	 * Creates the store of a client identifier. The broker is not part of the history's
+	 * identity, so that pauses survive a change of the broker's address.
+	 */
 	static LedgerPauseStore of(SubscriptionLedger ledger, String clientId) {
 		return new LedgerPauseStore(ledger, identityOf(clientId), null);
 	}

@@ -26,18 +26,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out the route pauses that operators ask for in one session, restores persistent
- * pauses, and reports pauses that end without an operator.
+ * pauses, and reports pauses that end without an operator. Thread-safe: decisions are
+ * made under the lock of the registry.
  * <p>
- * A session with an inbox stores its pauses in its directory, since its backlog must not
- * wait for a database. So does a session with no ledger (the stored list of its
- * subscriptions) outside that directory. Other sessions store them in the ledger. Both
- * places are read, and a pause in the wrong place is moved.
- * <p>
- * Thread-safe: decisions are made under the lock of the registry.
+ * A session with an inbox stores its pauses in its store directory, since its backlog
+ * must not wait for a database. A session without an inbox stores them in its ledger if
+ * that is outside the directory, and otherwise in the directory too. Both places are
+ * read, and a pause in the wrong place is moved.
  * <p>
  * A pause must be in force before the route's first call. So a damaged file fails the
  * start, and an unreadable ledger keeps the session from connecting. A pause in a ledger
- * stays behind when the client identifier changes, or the session stops using that
+ * no longer applies once the client identifier changes, or the session stops using that
  * ledger.
  */
 public final class OperatorPauses implements RouteHold {
@@ -61,7 +60,10 @@ public final class OperatorPauses implements RouteHold {
 	/** The pauses that end with this process, by route id. */
 	private final Map<String, Temporary> temporary = new ConcurrentHashMap<>();
 
-	/** The ids of missing routes whose pause was reported. */
+	/**
+	 * The ids of the paused routes that no longer exist and have been reported, so that
+	 * each is reported only once.
+	 */
 	private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
 	/**
@@ -116,7 +118,10 @@ public final class OperatorPauses implements RouteHold {
 		}
 	}
 
-	/** Restores the pauses of the ledger, unless that is done. Precedes each CONNECT. */
+	/**
+	 * Restores the pauses from the ledger, unless they have been read since the last
+	 * {@link #renew}. Called before each CONNECT.
+	 */
 	public CompletableFuture<Void> load() {
 		PauseStore ledger = this.stores.ledger;
 		int term = this.terms.get();
@@ -159,8 +164,8 @@ public final class OperatorPauses implements RouteHold {
 				}
 			}
 			if (read == store()) {
-				// Store the temporary pauses made before this instance had the store, so
-				// that the next process can report their end.
+				// Store the temporary pauses that were made before this instance could
+				// write to the store, so that the next process can report their end.
 				this.temporary.values()
 					.stream()
 					.filter((own) -> this.book.get(own.route.id()) == null)
@@ -320,9 +325,9 @@ public final class OperatorPauses implements RouteHold {
 	}
 
 	/**
-	 * Ends any pause of a route, which need not exist.
-	 * @return completes when no store has a persistent pause of it; if it fails, the
-	 * write is repeated
+	 * Ends any pause of a route. The route itself need not exist.
+	 * @return completes when no store has a persistent pause of the route; if the write
+	 * fails, it is repeated
 	 */
 	public CompletableFuture<Void> resume(String id) {
 		this.registry.atomically(() -> {

@@ -50,8 +50,8 @@ final class PauseBook {
 	private final Set<Entry> toRemove = new LinkedHashSet<>();
 
 	/**
-	 * For each store's running read, the records with newer changes in memory. The read
-	 * must not override them.
+	 * For each store that is being read, the entries whose change in memory is newer than
+	 * the read. The result of the read must not override these entries.
 	 */
 	private final Map<PauseStore, Set<Entry>> reads = new HashMap<>();
 
@@ -87,7 +87,10 @@ final class PauseBook {
 		return this.lock.get(() -> this.toAdd.stream().noneMatch((entry) -> entry.pause.equals(pause)));
 	}
 
-	/** The routes whose store still has a persistent pause that has ended. */
+	/**
+	 * Returns the routes that have been resumed, but whose persistent pause is not yet
+	 * removed from its store.
+	 */
 	List<String> unstoredResumes() {
 		return this.lock.get(() -> this.toRemove.stream()
 			.map(Entry::pause)
@@ -164,7 +167,8 @@ final class PauseBook {
 
 	/**
 	 * Writes the changes made so far.
-	 * @return fails if the first attempt does; further ones follow
+	 * @return fails if the first attempt to write fails; the write is then retried in the
+	 * background
 	 */
 	CompletableFuture<Void> flush() {
 		CompletableFuture<Void> written = new CompletableFuture<>();
@@ -182,8 +186,8 @@ final class PauseBook {
 	}
 
 	/**
-	 * Called when the session starts. Forgets the scheduled retry, whose timer has ended
-	 * with the last stop.
+	 * Called when the session starts. Forgets any scheduled retry, since the session's
+	 * last stop has cancelled its timer.
 	 */
 	void restarted() {
 		this.lock.run(() -> this.retryScheduled = false);

@@ -24,7 +24,10 @@ final class BrokerRowWriter {
 
 	private final AtomicBoolean writing = new AtomicBoolean();
 
-	/** The number of the lease, and the row that was stored with it. */
+	/**
+	 * The lease number and the broker row of the last successful write. Empty before the
+	 * first write, and after a failed write.
+	 */
 	private volatile List<Object> stored = List.of();
 
 	BrokerRowWriter(BrokerTable table, Executor writer) {

@@ -23,9 +23,10 @@ import io.gobridge.mqtt.session.SessionSettings;
  * broker does not, the Clean Start of the second connection (for publishing) would
  * discard the durable session.
  * <p>
- * The probe uses an identifier that was never used, so Session Present shows that the
- * broker ignores identifiers. It sends the durable session's Clean Start flag and expiry,
- * and so neither discards nor shortens that session. For one thread.
+ * The probe connects with a new, random identifier. If the CONNACK nevertheless has
+ * Session Present, the broker ignores identifiers. The probe sends the same Clean Start
+ * flag and expiry as the durable session, so that it neither discards nor shortens that
+ * session. For one thread.
  */
 public final class ClientIdProbe {
 
@@ -66,14 +67,18 @@ public final class ClientIdProbe {
 	}
 
 	/**
-	 * The client identifier of a probe or of the second connection. Both have the same
-	 * form, so that one rule of the broker allows them.
+	 * Returns the client identifier of a probe or of the second connection. Both
+	 * identifiers have the same form, so that one access rule at the broker can allow
+	 * both.
 	 */
 	public static String identifier(SessionSettings session, String suffix) {
 		return session.clientId().isEmpty() ? "" : session.clientId() + "-" + suffix;
 	}
 
-	/** Copies a request, without its will. */
+	/**
+	 * Copies a request with another client identifier, Clean Start flag, session expiry
+	 * and connect timeout, and without its will.
+	 */
 	static ConnectRequest variant(ConnectRequest of, String identifier, boolean clean, long expiry, Duration timeout) {
 		return new ConnectRequest(of.uri(), of.protocol(), identifier, clean, expiry, of.keepAlive(), timeout,
 				of.receiveMaximum(), of.maxPayloadSize(), of.credentials(), of.authenticator(),
@@ -121,8 +126,8 @@ public final class ClientIdProbe {
 
 					@Override
 					public boolean mayConnect() {
-						// Waiting here would keep the reader from seeing the peer hang
-						// up.
+						// Use a timer: blocking here would keep the reader thread from
+						// seeing the peer hang up.
 						ProcessTimer.after(SILENCE, () -> keptOpen.complete(true));
 						return false;
 					}
@@ -148,15 +153,19 @@ public final class ClientIdProbe {
 		}
 	}
 
-	/** Disconnects, and ends the session only if the probe has begun it. */
+	/**
+	 * Disconnects the probe. Also ends its broker session, but only if the probe has
+	 * created that session and not resumed it.
+	 */
 	void disconnect() {
 		if (hasFoundSession() || this.request.cleanStart() || !this.tracked.isUp()) {
 			this.tracked.disconnect(0);
 			return;
 		}
 		if (this.request.protocol() == ProtocolVersion.MQTT_3_1_1) {
-			// In MQTT 3.1.1, only a clean session ends the probe's session. While the
-			// probe is connected, no other client can have that session.
+			// MQTT 3.1.1 can end a session only by connecting again with Clean Session.
+			// Do that while the probe is still connected, which proves that the session
+			// belongs to no other client.
 			TrackedConnection clean = TrackedConnection.dial(this.connector,
 					variant(this.request, this.request.clientId(), true, 0, this.request.connectTimeout()),
 					new PacketIdentifiers(), ForwardingListener.DEAF, this.tracked::isUp);

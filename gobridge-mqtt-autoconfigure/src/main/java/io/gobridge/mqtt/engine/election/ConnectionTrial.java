@@ -28,14 +28,15 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionTrial {
 
 	/**
-	 * The trial's Session Expiry Interval. A CONNECT replaces the expiry of the session
-	 * that it finds, so only "never" is certain not to shorten it.
+	 * The Session Expiry Interval of the test. If the CONNECT resumes an existing
+	 * session, it replaces that session's expiry, so only "never" is certain not to
+	 * shorten it.
 	 */
 	private static final long NEVER = 0xFFFF_FFFFL;
 
 	/**
-	 * Caps the sum of the addresses' connect timeouts, so that no user's keys can keep a
-	 * thread from the other users for long.
+	 * Limits the sum of the connect timeouts of all addresses, so that one customer's
+	 * settings cannot occupy a shared thread for long.
 	 */
 	private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
@@ -50,7 +51,7 @@ public final class ConnectionTrial {
 	private final String identifier;
 
 	/**
-	 * Prepares a trial.
+	 * Prepares a test.
 	 * @param needOfMqtt5 the setting that rules out MQTT 3.1.1, or {@code null}
 	 */
 	public ConnectionTrial(BrokerConnector connector, SessionSettings session,
@@ -65,8 +66,9 @@ public final class ConnectionTrial {
 	}
 
 	/**
-	 * Returns when an address has accepted the trial, and the connection has ended.
-	 * @throws SessionConnectException if no address accepts it
+	 * Runs the test. Returns when an address has accepted the connection, and that
+	 * connection is closed again.
+	 * @throws SessionConnectException if no address accepts the connection
 	 */
 	public void run() {
 		ProtocolVersion first = Objects.requireNonNullElse(this.session.protocol().version(), ProtocolVersion.MQTT_5);
@@ -76,7 +78,8 @@ public final class ConnectionTrial {
 			if (failure == null) {
 				return;
 			}
-			// One node's refusal says more than another node's absence.
+			// Prefer to report a refusal, which is more informative than an unreachable
+			// address.
 			if (reported == null || reported.reason().kind() == Disconnection.Kind.UNREACHABLE) {
 				reported = failure;
 			}

@@ -48,8 +48,8 @@ public final class DialSequencer {
 	}
 
 	/**
-	 * Withdraws a running attempt of the second connection. The result completes when the
-	 * session may connect.
+	 * Cancels any running attempt to open the second connection. The result completes
+	 * when the session may connect.
 	 */
 	public CompletableFuture<Void> makeWayForSession() {
 		// Report first, so that an attempt that begins after the check below sees that it

@@ -156,7 +156,10 @@ public final class ElectionCoordinator {
 		return this.facts;
 	}
 
-	/** Whether nothing but the time has changed since these facts. Does not wait. */
+	/**
+	 * Whether the given facts are still the latest, and the session's state has not
+	 * changed since they were computed. Does not wait.
+	 */
 	boolean isCurrent(ElectionFacts known) {
 		return known == this.facts && observe(known.observed().now()).equals(known.observed());
 	}
@@ -169,8 +172,8 @@ public final class ElectionCoordinator {
 		if (this.second != null) {
 			this.second.factsChanged(before, after);
 		}
-		// Beginning or ending a problem also publishes an application event, which has
-		// readiness checked again.
+		// Beginning or ending a problem also publishes an application event, which
+		// triggers a new readiness check.
 		Set<ConnectionProblem> shown = ElectionDecision.of(after).problems();
 		Set<ConnectionProblem> over = ElectionDecision.of(before).problems();
 		over.removeAll(shown);

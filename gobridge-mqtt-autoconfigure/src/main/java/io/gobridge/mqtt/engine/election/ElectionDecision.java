@@ -25,9 +25,9 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
  * the {@link ElectionFacts} of one instance. Decision record 23 in {@code docs/adr} shows
  * these rules as tables.
  * <p>
- * The second connection is only for publishing. A {@link ClientIdProbe} precedes it, and
- * the <i>verdict</i> says whether the broker allows both connections. The leader records
- * its broker and its verdict in a {@link BrokerRow}.
+ * Before the second connection opens, a {@link ClientIdProbe} tests whether the broker
+ * allows it beside the session's connection. The result is a {@link Verdict}, which the
+ * leader records with its broker in a {@link BrokerRow}.
  *
  * @param dialMode whether and how the second connection may connect now
  * @param mayLead whether a standby may take the lease now
@@ -39,8 +39,9 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 		Set<ConnectionProblem> problems) {
 
 	/**
-	 * How long a replica waits for a new leader to write its broker row, or for a
-	 * {@linkplain #isProven proven} standby to take a free lease first.
+	 * How long a replica waits for a new leader to write its broker row. Also how long it
+	 * leaves a free lease to the standbys whose settings are
+	 * {@linkplain #isProven known to work}.
 	 */
 	static final Duration HEAD_START = Lease.DURATION.dividedBy(3);
 
@@ -52,23 +53,24 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 
 	/** Applies the rules. Has no side effects. */
 	static ElectionDecision of(ElectionFacts facts) {
-		// An instance that the broker has once accepted stays ready: a later refusal may
-		// hit all instances at once, and none would take HTTP traffic.
+		// An instance stays ready once the broker has accepted it. A later refusal may
+		// hit all instances at once, and then no instance would take HTTP traffic.
 		boolean ready = !(facts.isRefused() && !facts.has(ACCEPTED)) && !isUnreached(facts);
 		return new ElectionDecision(dialMode(facts), mayLead(facts), mustYield(facts), ready, problems(facts));
 	}
 
 	private static DialMode dialMode(ElectionFacts facts) {
 		TransportState transport = facts.observed().transport();
-		// Probe again after a negative verdict only where that is harmless: a refused
-		// probe disturbs no session, and a new session has no messages to lose.
+		// If the broker was found not to allow the second connection, probe again only
+		// where that is harmless: a probe that the broker refuses disturbs no session,
+		// and a new session has no messages to lose.
 		boolean recheck = facts.has(RECHECK_DUE)
 				&& (facts.verdict() == Verdict.REFUSED || transport == TransportState.NEW);
 		if (!facts.has(SECOND_ENABLED) || (facts.verdict().closes() && !recheck)) {
 			return DialMode.CLOSED;
 		}
-		// A probe may take over the durable session's connection, which only a leader
-		// would restore.
+		// A probe may make the broker close the durable session's connection. That is
+		// acceptable only on the leader, which reconnects the session.
 		boolean leads = facts.observed().role() == ReplicaRole.LEADER;
 		boolean mayProbe = leads || facts.verdict() == Verdict.COEXISTS;
 		if (transport != TransportState.DOWN) {
@@ -154,10 +156,10 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 	private static boolean isWorthTrying(ElectionFacts facts) {
 		LeaseSnapshot lease = facts.lease();
 		BrokerRow row = lease.brokerRow();
-		// A probe that is refused only for its client identifier says nothing against the
-		// session. But if an earlier leader had both connections, or left no row, wrong
-		// credentials are the likelier reason. After a long time without a leader, try
-		// anyway: the broker's rules may have changed.
+		// If the broker refuses a probe only for its client identifier, it may still
+		// accept the session. But if an earlier leader had both connections, or wrote no
+		// broker row, the refusal more likely means wrong credentials. After a long time
+		// without a leader, try anyway: the broker's rules may have changed.
 		boolean mayBeIdentifier = !lease.sawLeader() || (row != null && row.verdict() != Verdict.COEXISTS)
 				|| lease.hasLasted(LONG_VACANCY);
 		return (facts.has(PROBE_TURNED_AWAY) && mayBeIdentifier) || (lease.addressHasWorked() && !facts.isRefused());

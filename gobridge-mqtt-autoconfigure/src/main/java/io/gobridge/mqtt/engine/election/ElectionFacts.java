@@ -31,17 +31,15 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
 /**
  * Everything that an instance knows when it makes an {@link ElectionDecision}. Immutable:
  * each event is a method that returns the facts after that event.
- * <p>
- * The <i>second connection</i> is only for publishing, and a {@link ClientIdProbe}
- * precedes it. Replicas compete for a lease, whose holder leads and informs the standbys
- * through a {@link BrokerRow}.
  *
  * @param observed the current state of the session and its connections
- * @param verdict how the broker treats the second connection
+ * @param verdict how the broker treats the second connection, as a {@link ClientIdProbe}
+ * has found
  * @param flags the conditions that events have set
  * @param failure why the second connection is down, or {@code null} if that is no problem
  * @param lease the result of the last successful read of the lease
- * @param adoptedRow the leader's row whose verdict this replica has last copied
+ * @param adoptedRow the leader's {@link BrokerRow} whose verdict this replica has last
+ * copied
  * @param deadlines the time limits for taking and keeping the lease
  */
 public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<ElectionFlag> flags,
@@ -120,8 +118,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	/**
-	 * The second connection is up, or the probe has succeeded where only a probe was
-	 * allowed.
+	 * Records that the second connection is up or, in {@link DialMode#PROBE_ONLY}, that
+	 * the broker has accepted the probe.
 	 */
 	public ElectionFacts secondConnected() {
 		return accepted().problemResolved();
@@ -142,9 +140,10 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	/**
-	 * The broker has ended one of our connections when it accepted the next. Without a
-	 * stated takeover, this must happen twice to prove that the broker treats both as one
-	 * client, since a restart of a broker or proxy also ends connections.
+	 * Records that the broker has closed one of our connections when it accepted another.
+	 * That suggests that it treats both as one client. Unless the broker gave the reason
+	 * "session taken over", this must happen twice to count, since a restart of a broker
+	 * or proxy also closes connections.
 	 * @param takeover whether the broker gave the reason "session taken over"
 	 */
 	ElectionFacts evicted(boolean takeover) {
@@ -225,8 +224,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	/**
-	 * The replica has taken the lease.
-	 * @param trial how long its session has for the first connection
+	 * Records that the replica has taken the lease.
+	 * @param trial the time within which its session must connect for the first time
 	 */
 	ElectionFacts tookLease(Duration trial) {
 		Deadlines due = new Deadlines(this.deadlines.yieldUntil(), this.observed.now() + trial.toNanos(),
@@ -246,8 +245,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	/**
-	 * Builds the row with which this leader informs its standbys. Earlier results come
-	 * from the row that it read before its takeover.
+	 * Builds the row with which this leader informs its standbys. What earlier leaders
+	 * have found is taken from the row that this replica read before its takeover.
 	 */
 	BrokerRow ownRow() {
 		BrokerRow earlier = this.lease.rowOfSameBroker();

@@ -1,10 +1,6 @@
 package io.gobridge.mqtt.engine.election;
 
-/**
- * A condition in the {@link ElectionFacts} that events set and clear. The <i>second
- * connection</i> is the connection for publishing, which a {@link ClientIdProbe}
- * precedes.
- */
+/** A condition in the {@link ElectionFacts} that events set and clear. */
 enum ElectionFlag {
 
 	/** The session has a second connection: {@code publish.own-connection} is on. */
@@ -26,9 +22,9 @@ enum ElectionFlag {
 	TLS_FAILED,
 
 	/**
-	 * The broker may have refused the last failed probe only for its client identifier.
-	 * Only a connection with the session's own identifier can then show whether the
-	 * credentials work. Cleared when the replica's role changes.
+	 * The last failed {@link ClientIdProbe} may have been refused only because of its
+	 * client identifier. Only a connection with the session's own identifier can then
+	 * show whether the credentials work. Cleared when the replica's role changes.
 	 */
 	PROBE_TURNED_AWAY,
 

@@ -50,7 +50,9 @@ public final class LeaderTracker {
 	private final Backoff whileUnlikely = new Backoff(LeaseCandidate.LOOK_INTERVAL, Duration.ofMinutes(1));
 
 	/**
-	 * How long this replica gets to connect to the broker when it next takes the lease.
+	 * The time limit for connecting to the broker after this replica has taken the lease.
+	 * It grows with each takeover, and is reset when another leader is seen to be
+	 * connected.
 	 */
 	private final Backoff trials = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
@@ -81,9 +83,10 @@ public final class LeaderTracker {
 	 * Reports a read of the lease to the coordinator.
 	 * @param leader the holder of the lease, or {@code null} if the lease is free or has
 	 * run out
-	 * @param eligible whether nothing but the broker keeps this replica from leading
-	 * @param guard is told whether this replica is about to write a row, and says whether
-	 * it may
+	 * @param eligible whether this replica meets all conditions for leading that do not
+	 * concern the broker
+	 * @param guard takes whether this replica wants to write the lease or the broker row,
+	 * and returns whether it may
 	 * @return whether this replica may take the lease
 	 */
 	public boolean leaseRead(@Nullable String leader, boolean eligible, Predicate<Boolean> guard) throws SQLException {
@@ -130,7 +133,8 @@ public final class LeaderTracker {
 			this.whileUnlikely.reset();
 		}
 		this.leaderSince = (changed || this.outdated) ? now : this.leaderSince;
-		// StandbyError has to notice when a provided session's leader fails or recovers.
+		// For a provided session, keep reading the row, since StandbyError has to notice
+		// when the leader loses or regains its connection.
 		boolean followed = this.coordinator.isProvided()
 				&& !(this.coordinator.isSecondConnected() && facts.lease().leaderIs(Connection.CONNECTED));
 		if (!this.outdated && (leader == null || !(awaiting || followed) || now - this.nextRead < 0)) {

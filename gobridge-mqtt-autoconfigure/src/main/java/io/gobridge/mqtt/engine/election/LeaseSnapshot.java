@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param sawLeader whether the lease has had a leader in the life of this process
  * @param brokerRow the latest broker row, which a former leader may have written
  * @param tableMissing whether the table of broker rows is missing or forbidden
- * @param eligible whether nothing but the broker keeps this replica from leading
+ * @param eligible whether this replica meets all conditions for leading that do not
+ * concern the broker
  */
 record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String leader, Duration leaderAge,
 		boolean sawLeader, @Nullable BrokerRow brokerRow, boolean tableMissing, boolean eligible) {
@@ -53,7 +54,7 @@ record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String lea
 	}
 
 	/**
-	 * Whether a standby must not probe the broker, since, by the leader's row, a
+	 * Whether a standby must not probe the broker, because the leader's row shows that a
 	 * {@link ClientIdProbe} might take over the leader's connection.
 	 */
 	boolean leaderForbidsProbes() {

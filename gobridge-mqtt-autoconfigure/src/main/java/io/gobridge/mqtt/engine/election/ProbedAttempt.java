@@ -141,9 +141,10 @@ final class ProbedAttempt implements BrokerConnection {
 	}
 
 	/**
-	 * Opens the second connection while the probe stays connected. The durable session
-	 * may not exist yet, so finding no session has proved nothing. But while the probe is
-	 * connected, a broker that ignores identifiers can discard only the probe's session.
+	 * Opens the second connection while the probe stays connected. The probe has found no
+	 * session, but that proves nothing, since the durable session may not exist yet.
+	 * Keeping the probe connected makes the Clean Start safe: a broker that ignores
+	 * client identifiers can then discard only the probe's session.
 	 */
 	private CompletableFuture<Disconnection> dialBeside(ClientIdProbe probe, PacketIdentifiers identifiers,
 			ConnectionListener listener, BooleanSupplier wanted) {
@@ -175,9 +176,8 @@ final class ProbedAttempt implements BrokerConnection {
 
 					@Override
 					public void closed(Disconnection reason) {
-						// begin() tells the listener later, after the verdict that
-						// explains the
-						// close.
+						// Do not forward the close yet. begin() does so after the verdict
+						// that explains it has been reported.
 					}
 
 				}, wanted);

@@ -49,8 +49,8 @@ public final class SecondConnection {
 	private boolean warned;
 
 	/**
-	 * The permission to connect that an attempt waits for. It is checked after each
-	 * event.
+	 * The future on which a connection attempt waits for permission to connect. After
+	 * each event, it is completed if the election allows the attempt.
 	 */
 	private volatile @Nullable CompletableFuture<Void> pending;
 
@@ -127,7 +127,8 @@ public final class SecondConnection {
 	 */
 	private void dialSoonAfter(UnaryOperator<ElectionFacts> event) {
 		CompletableFuture<Void> awaited = this.permission;
-		// Check the permission before reporting the event, which may complete it.
+		// Note whether the permission was already given before reporting the event, since
+		// the event may give it.
 		boolean given = awaited.isDone();
 		this.coordinator.report(event);
 		if (given) {

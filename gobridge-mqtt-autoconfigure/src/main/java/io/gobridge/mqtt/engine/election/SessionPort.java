@@ -29,7 +29,10 @@ public interface SessionPort {
 	/** The problems of the durable session. */
 	Degradations degradations();
 
-	/** See {@code ManagedSession.explainStandby}. */
+	/**
+	 * Sets the last error that the session shows while it stands by. See
+	 * {@code ManagedSession.explainStandby}.
+	 */
 	default void explainStandby(@Nullable String cause, boolean superseded) {
 	}
 

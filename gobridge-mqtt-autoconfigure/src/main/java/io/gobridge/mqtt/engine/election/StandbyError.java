@@ -12,16 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the last error for a session that stands by, and so makes no attempt of its own.
- * That is the failure of its second connection. If that connection cannot tell why the
- * leader of a provided session is disconnected, the leader is asked, since the session's
- * user may reach any replica. Thread-safe.
+ * Finds the last error to show for a session that stands by, and so does not try to
+ * connect. Normally that is the failure of its second connection.
+ * <p>
+ * For a provided session, the leader may be disconnected for a reason that the second
+ * connection does not reveal. The leader is then asked for its error, since the
+ * customer's request for the status may reach any replica. Thread-safe.
  */
 final class StandbyError {
 
 	private static final Logger logger = LoggerFactory.getLogger(StandbyError.class);
 
-	/** Shared, since an outage may hit all sessions. Each queues one question at most. */
+	/**
+	 * The threads that ask leaders for their errors. All sessions share them, since an
+	 * outage may hit all sessions at once. Each session queues at most one request.
+	 */
 	private static final Executor QUESTIONS = Threads.pool(4, Duration.ofSeconds(1),
 			(task) -> Threads.detached("gobridge-mqtt-leader-error", StandbyError.class.getClassLoader(), task));
 

@@ -22,15 +22,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the broker sessions that this application has abandoned, for example by changing
  * its client identifier. It reads the ledger in the database, which records each
- * session's subscriptions and when the session was last connected.
+ * session's subscriptions and when the session was last connected. Used by one thread.
  * <p>
- * At the start, a former client id looks like that of another instance. It counts as
- * abandoned once it has missed two renewals of its {@link LastSeen} while this instance's
- * was renewed, which rules out restarts, outages and clock skew. Used by one thread.
+ * At startup, a former client identifier cannot be told from that of another running
+ * instance. So a session counts as abandoned only once it has missed two renewals of its
+ * {@link LastSeen} while this instance has renewed its own. That rules out restarts,
+ * outages and clock skew.
  * <p>
- * An instance that is offline for that long is reported too. A client id is missed if it
- * was last used before schema version 4, or changed together with the name of the
- * application.
+ * An instance that is merely offline for that long is reported too. An abandoned session
+ * is not found if it was last used before schema version 4, or if the application's name
+ * changed together with the client identifier.
  */
 public final class AbandonedSessionDetector {
 

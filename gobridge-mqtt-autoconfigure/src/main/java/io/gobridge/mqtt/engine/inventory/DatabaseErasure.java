@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Deletes the rows of one removed session, under the leases of the session and its
- * outbox. Deletes in small transactions, so that a large backlog meets no timeout.
- * Methods block. For one thread at a time, which must select no tenant.
+ * Deletes the database rows of one removed session, while holding the leases of the
+ * session and of its outbox. Deletes in small transactions, so that a large backlog
+ * causes no timeout. Methods block. For one thread at a time, which must not have
+ * selected a tenant.
  */
 final class DatabaseErasure {
 
@@ -36,7 +37,7 @@ final class DatabaseErasure {
 
 	private final ReplicaIdentity identity;
 
-	/** The owner of the session's retries, and the name of its outbox. */
+	/** The name under which the session's retries and its outbox are stored. */
 	private final String name;
 
 	private final @Nullable ErasureLease lease;
@@ -117,7 +118,10 @@ final class DatabaseErasure {
 		}
 	}
 
-	/** Includes the session of a purge, whose name continues after a slash. */
+	/**
+	 * Deletes the session's dead letters, including those that a purge has stored under
+	 * {@code <session>/<client identifier>}.
+	 */
 	private void deleteDeadLetters(String session) {
 		boolean owned = this.database.hasApplicationColumn();
 		String rows = "GOBRIDGE_DEAD_LETTER WHERE (SESSION_NAME = ? OR POSITION(? IN SESSION_NAME) = 1) AND "
@@ -152,7 +156,10 @@ final class DatabaseErasure {
 		}
 	}
 
-	/** Deletes a history, with its fence and the lease of a purge. */
+	/**
+	 * Deletes a subscription history, its row in the ledger's fence table, and the lease
+	 * that a purge of its broker session may have left.
+	 */
 	void deleteHistory(LedgerIdentity history) {
 		fenced(this.database, (transaction) -> {
 			transaction.update("DELETE FROM GOBRIDGE_LEDGER_FENCE WHERE SESSION_KEY = ?", history.key());
@@ -162,7 +169,10 @@ final class DatabaseErasure {
 				JdbcSubscriptionLedger.retirementLease(history));
 	}
 
-	/** Deletes the leases, and the rows that go with them. Ends the erasure. */
+	/**
+	 * Deletes the leases, and the operator requests, broker rows and recorded arrival
+	 * time that belong to them. This is the last step of the erasure.
+	 */
 	void deleteLeases() {
 		if (this.lease != null) {
 			deleteOptional(this.database, "GOBRIDGE_OPERATOR_REQUEST", "INBOX_ID", this.identity.inbox());

@@ -26,14 +26,17 @@ import io.gobridge.mqtt.store.StoreTransaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records in an embedded store. Its dead letters belong to the application that opens
- * it.
+ * A {@link RecordStore} over an embedded store. All dead letters in it count as those of
+ * the application that opens it.
  */
 final class EmbeddedRecordStore implements RecordStore {
 
 	private static final int PAGE = 10_000;
 
-	/** Begins the name of each table of owners. */
+	/**
+	 * The name prefix of the tables that {@link #recordOwner} writes. The application's
+	 * name follows it.
+	 */
 	private static final String OWNERS = "ledger-owner:";
 
 	private final EmbeddedStores.Use use;

@@ -22,10 +22,10 @@ import io.gobridge.mqtt.store.EmbeddedStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that delete what one removed session has left in the stores of the provided
- * sessions. Each step can be repeated, and the records by which the others are found go
- * last, so another erasure completes one that was killed. Methods block. For one thread
- * at a time.
+ * Deletes the data that one removed provided session has left in the stores. An erasure
+ * that was interrupted can be run again: each step can be repeated, and the records that
+ * are needed to find other records are deleted last. Methods block. For one thread at a
+ * time.
  */
 final class Erasure {
 
@@ -37,7 +37,10 @@ final class Erasure {
 
 	private final String session;
 
-	/** The part in a database; {@code null} if the sessions keep nothing there. */
+	/**
+	 * Deletes the session's rows in a database; {@code null} if the provided sessions
+	 * store nothing in a database.
+	 */
 	private final @Nullable DatabaseErasure database;
 
 	Erasure(StoreInventory inventory, String session, SessionClock clock) {
@@ -52,8 +55,8 @@ final class Erasure {
 	}
 
 	/**
-	 * Takes or renews the leases. Returns {@code false} if another instance has one of
-	 * them, or the store directory.
+	 * Takes or renews the leases of the session and its outbox. Returns {@code false} if
+	 * another instance has one of these leases, or the lock of the store directory.
 	 */
 	boolean hold() {
 		return (this.stores.settings().isReplicated() || !this.inventory.providedDirectory().isAwaited())
@@ -94,7 +97,8 @@ final class Erasure {
 		StoreSettings settings = this.stores.settings().stores();
 		EmbeddedStore store = this.stores.directory().store();
 		boolean ownsOutbox = !this.inventory.isConfiguredOutbox(name);
-		// The inbox's mark goes before its files, or the next start would report a loss.
+		// Remove the inbox's mark before its files, or the next start would report the
+		// inbox as lost.
 		directories.delete(settings.inbox(inbox), () -> new InboxMarks(settings, store).erase(inbox));
 		Futures.join(store.updateIfPresent((transaction) -> {
 			EmbeddedDeadLetterStore.erase(transaction, this::isOwn);
@@ -119,7 +123,10 @@ final class Erasure {
 		}
 	}
 
-	/** Includes the session of a purge, whose name continues after a slash. */
+	/**
+	 * Whether a dead letter's session name belongs to the erased session. That includes
+	 * {@code <session>/<client identifier>}, under which a purge stores dead letters.
+	 */
 	private boolean isOwn(String name) {
 		return SessionSettings.configured(name).equals(this.session);
 	}

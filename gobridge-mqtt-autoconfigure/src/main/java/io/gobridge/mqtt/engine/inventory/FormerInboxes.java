@@ -23,9 +23,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Imports the messages of old inboxes that replicas have left in a database. An inbox is
- * abandoned once no replica renews its lease. A session's {@code store.import-from}
- * selects such an inbox by its client identifier, or by the session's own name if the
- * session has the same identifier. For one thread at a time.
+ * abandoned once no replica renews its lease. For one thread at a time.
+ * <p>
+ * A session's {@code store.import-from} selects such an inbox by the inbox's client
+ * identifier. The session's own name also selects the inbox that has the session's client
+ * identifier.
  */
 final class FormerInboxes implements AutoCloseable {
 

@@ -19,7 +19,7 @@ record ImportNames(List<String> values) {
 	 */
 	static final String ONLY_DATABASE = "jdbc:";
 
-	/** The name of a session's own records. */
+	/** Returns the name under which a session's own records are stored. */
 	static String of(String application, String session) {
 		return application.isEmpty() ? session : application + "/" + session;
 	}

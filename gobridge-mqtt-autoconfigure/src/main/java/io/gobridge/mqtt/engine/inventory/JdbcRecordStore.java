@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * A {@link RecordStore} over a database. A table of the starter that the database lacks
- * counts as empty. Owners are read and written on the calling thread, which must select
- * no tenant.
+ * A {@link RecordStore} over a database. If the database lacks one of the starter's
+ * tables, that table counts as empty. The owners of subscription histories are read and
+ * written on the calling thread, which must not have selected a tenant.
  */
 public final class JdbcRecordStore implements RecordStore {
 
@@ -327,9 +327,9 @@ public final class JdbcRecordStore implements RecordStore {
 			List<String> ids = template.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?",
 					(row, number) -> row.getString(1), JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", name));
 			if (!ids.isEmpty()) {
-				// An import takes these messages for copied, and deletes their originals.
-				// Update a row, so that the commit waits until the database's synchronous
-				// standby has the copies.
+				// An import assumes that these messages are already copied, and deletes
+				// their originals. So update a row, which makes the commit wait until the
+				// database's synchronous standby has the copies.
 				JdbcStatements.rewrite(template, "GOBRIDGE_OUTBOX", "STORED_AT", "MESSAGE", ids.get(ids.size() - 1));
 			}
 			return new HashSet<>(ids);

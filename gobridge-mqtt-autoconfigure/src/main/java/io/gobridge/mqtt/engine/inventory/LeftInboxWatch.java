@@ -28,12 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports inboxes with messages that no session reads: those in a database whose lease no
- * replica renews, those in the directory of the provided sessions, and the old inbox on
- * disk of a session that is now replicated. A configured session reports an inbox that it
- * could import. Any other inbox is a problem of the application, since the remaining
- * sessions may belong to other end users. It only reads. The checks are for one thread at
- * a time.
+ * Reports inboxes that hold messages which no session reads. It looks for inboxes in a
+ * database whose lease no replica renews, inboxes in the directory of the provided
+ * sessions, and the old inbox on disk of a session that has become replicated. It changes
+ * no store. The checks are for one thread at a time.
+ * <p>
+ * If a configured session could import the inbox, the report is a problem of that
+ * session. Otherwise it is a problem of the whole application, since the remaining
+ * sessions may belong to other customers.
  */
 public final class LeftInboxWatch {
 
@@ -51,7 +53,10 @@ public final class LeftInboxWatch {
 
 	private final Map<JdbcRecordStore, UnreadLeases> leases = new LinkedHashMap<>();
 
-	/** Who reports each inbox, by its store and location. */
+	/**
+	 * The problem list in which each inbox is currently reported, by the inbox's store
+	 * and location.
+	 */
 	private final Map<RecordStore, Map<String, Degradations>> reported = new HashMap<>();
 
 	private final Set<SessionEngine> countedOnDisk = new HashSet<>();
@@ -71,7 +76,10 @@ public final class LeftInboxWatch {
 		}
 	}
 
-	/** Requires a provider. */
+	/**
+	 * Returns the finder of inboxes in the provided sessions' directory. Fails if the
+	 * application has no topology provider.
+	 */
 	UnreadDirectories directories() {
 		return Objects.requireNonNull(this.directories);
 	}
@@ -142,7 +150,10 @@ public final class LeftInboxWatch {
 		}
 	}
 
-	/** Ends the reports of a store's inboxes that are read again, or were deleted. */
+	/**
+	 * Ends the reports of those inboxes of a store that are not in {@code current},
+	 * because a session reads them again or they were deleted.
+	 */
 	private void endOthers(RecordStore store, Map<String, Degradations> current) {
 		this.reported.getOrDefault(store, Map.of()).forEach((location, reporter) -> {
 			if (!current.containsKey(location)) {

@@ -16,19 +16,21 @@ import io.gobridge.mqtt.replica.ReplicaIdentity;
 
 /**
  * The records of one application's provided sessions in one store: which session owns a
- * subscription history, and which client a broker has accepted for each session. Methods
- * block.
+ * subscription history, and which client identifier a broker has accepted for each
+ * session. Methods block.
  * <p>
- * Both kinds are stored under reserved application names, so that
- * {@link AbandonedSessionDetector} does not take them for former identities of a
- * configured session. Each name ends with the version of its format.
+ * Both kinds of record are stored with {@link RecordStore#recordOwner}, under reserved
+ * application names. So {@link AbandonedSessionDetector} does not mistake them for former
+ * identities of a configured session. Each reserved name ends with the version of its
+ * format.
  */
 record OwnerRecords(RecordStore store, String application) {
 
 	private static final String HISTORIES = "$gobridge/session/1";
 
 	/**
-	 * A value has the session's name, the client identifier, the cluster id and the
+	 * The reserved application name for the records of accepted clients. A record's value
+	 * consists of the session's name, the client identifier, the cluster id and the
 	 * addresses, each percent-encoded, with spaces between them.
 	 */
 	private static final String ACCEPTED = "$gobridge/accepted/1";

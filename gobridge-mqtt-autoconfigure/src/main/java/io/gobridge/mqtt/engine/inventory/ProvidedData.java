@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the stored data of provided sessions, which topology providers declare:
- * sets up the recording of its owners and its erasure, and finds the age of their
- * backlogs. Does nothing without a provider.
+ * Manages the stored data of provided sessions. It sets up {@link ProvidedOwners} and
+ * {@link SessionEraser}, and finds the age of the sessions' backlogs. Does nothing if the
+ * application has no topology provider.
  */
 public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 

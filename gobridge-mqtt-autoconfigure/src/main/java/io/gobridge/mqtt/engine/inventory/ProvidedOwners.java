@@ -30,16 +30,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link OwnerRecords} up to date while provided sessions connect and leave.
- * Writes in the background, and repeats what fails, so that no session depends on its
- * record. Only the instance that runs a session records it, since a standby's record
- * could arrive after an erasure. Thread-safe.
+ * Keeps the {@link OwnerRecords} up to date as provided sessions connect and are removed.
+ * Writes in the background and retries failed writes, so that no session depends on its
+ * record being written. Only the instance that runs a session writes its records, since a
+ * standby's write could arrive after the session was erased. Thread-safe.
  */
 final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ProvidedOwners.class);
 
-	/** How long a session with a new history waits until its owner is recorded. */
+	/**
+	 * The longest time that a session waits for its owner record before it creates a new
+	 * subscription history.
+	 */
 	private static final long HEAD_START_SECONDS = 3;
 
 	private final StoreInventory inventory;
@@ -51,7 +54,7 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	private final Executor thread = Threads.pool(1, Duration.ofSeconds(1),
 			(task) -> Threads.detached("gobridge-mqtt-owners", null, task));
 
-	/** The changes that are not stored yet, in order and each once. */
+	/** The changes that are not stored yet, in order and without duplicates. */
 	private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
 
 	private final Queue<CompletableFuture<Map<String, BrokerClient>>> reads = new ConcurrentLinkedQueue<>();
@@ -76,8 +79,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 	private void follow(SessionEngine engine, StoreAssignment stores) {
 		boolean hasLedger = !stores.identities().isEmpty() && !stores.hasLedgerBean();
-		// A record alone must not create a store file, which would lock other instances
-		// out.
+		// Record nothing if the session does not use the store anyway. A record would
+		// create the embedded store's file, whose lock would keep other instances out.
 		if (hasLedger || isInUse(stores) || isInUse(this.inventory.provided())) {
 			List<LedgerIdentity> histories = hasLedger ? stores.identities() : List.of();
 			List<LedgerIdentity> withPauses = Stream
@@ -87,7 +90,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			LeaseCandidate lease = stores.store().lease();
 			engine.onUse(() -> {
 				add(new Change(Kind.OPENED, stores.session(), client, histories, lease));
-				// A read follows the changes that are queued before it.
+				// Use a read to wait for the change: a read completes only after an
+				// attempt to store all earlier changes.
 				return read().completeOnTimeout(Map.of(), HEAD_START_SECONDS, TimeUnit.SECONDS);
 			}, () -> add(new Change(Kind.ACCEPTED, stores.session(), client, withPauses, lease)));
 		}
@@ -141,8 +145,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 		}
 		this.reads.removeIf(CompletableFuture::isDone);
 		boolean done = this.changes.isEmpty() && this.reads.isEmpty();
-		// A back-off while another process has the directory would delay rivals after the
-		// takeover.
+		// Do not let the retry delay grow while another process has the directory. After
+		// the takeover, a long delay would hold up sessions that wait for their records.
 		if (done || awaited) {
 			this.retries.reset();
 		}
@@ -156,7 +160,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 		List<CompletableFuture<Map<String, BrokerClient>>> asked = List.copyOf(this.reads);
 		List<Change> queued = List.copyOf(this.changes);
 		Stored stored = new Stored(queued.isEmpty() ? Map.of() : this.records.histories());
-		// A session's later changes wait behind one that has failed.
+		// Once a change of a session has failed, skip its later changes in this pass, to
+		// keep them in order.
 		Set<String> failed = new HashSet<>();
 		for (Change change : queued) {
 			try {
@@ -216,7 +221,10 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			@Nullable LeaseCandidate lease) {
 	}
 
-	/** The records as one pass has read and changed them. */
+	/**
+	 * A copy of the stored records, which is read at the start of one pass over the
+	 * queued changes and is updated with each write.
+	 */
 	private final class Stored {
 
 		private final OwnerRecords records = ProvidedOwners.this.records;
@@ -231,12 +239,16 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			this.owners = new HashMap<>(owners);
 		}
 
-		/** Stores a change and takes it from the queue, unless it has to wait. */
+		/**
+		 * Stores a change and removes it from the queue. A change that cannot be stored
+		 * yet stays in the queue.
+		 */
 		void apply(Change change) {
 			BrokerClient recorded = this.accepted.get(change.session);
 			if (change.lease != null && !change.lease.isConfirmed()) {
-				// Another replica may have erased the session. Its next leader records it
-				// anew.
+				// Without a confirmed lease, write nothing, since another replica may
+				// have erased the session. Keep the change if the lease has only lapsed.
+				// Otherwise drop it: the next leader records the session again.
 				if (current(change).map(SessionEngine::leadership).filter(Leadership::isHeld).isPresent()) {
 					return;
 				}
@@ -250,14 +262,14 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			else if (change.kind == Kind.RELEASED && recorded != null && recorded.isSameAs(change.client)) {
 				release(change.session);
 			}
-			// An equal change that was added meanwhile stays, since it may follow a
-			// release.
+			// Remove by identity. An equal change that was queued meanwhile must stay,
+			// since it may come after a release.
 			ProvidedOwners.this.changes.removeIf((queued) -> queued == change);
 		}
 
 		/**
-		 * The session of a change, unless it has since been removed or got another
-		 * client.
+		 * Returns the engine of the change's session, unless the session has since been
+		 * removed, or has got another broker or client identifier.
 		 */
 		private Optional<SessionEngine> current(Change change) {
 			return Optional.ofNullable(this.engines.set().find(change.session))
@@ -265,9 +277,10 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 		}
 
 		/**
-		 * Whether a session's histories may hold another's subscriptions, since anybody
-		 * can enter another's address and client identifier. They count together, because
-		 * a {@code cluster-id} moves subscriptions between them.
+		 * Whether the histories of a change may hold the subscriptions of another
+		 * session. That can happen because any customer can enter the address and client
+		 * identifier of another customer. The histories are judged together, since a
+		 * {@code cluster-id} moves subscriptions between them.
 		 */
 		private boolean touchesAnother(Change change) {
 			List<String> known = change.histories.stream()
@@ -288,10 +301,11 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 		}
 
 		/**
-		 * Gives a session its client and histories. Their earlier sessions may have been
-		 * removed or changed while no instance ran.
-		 * @return {@code false} if an earlier session keeps them, whose entry is only
-		 * refused
+		 * Records a session as the owner of its client identifier and its histories.
+		 * Releases the records of earlier sessions with the same client, which may have
+		 * been removed or changed while no instance ran.
+		 * @return {@code false} if nothing was recorded, because such an earlier session
+		 * is still declared and only its entry is refused
 		 */
 		private boolean accept(Change change) {
 			List<String> earlier = this.accepted.entrySet()

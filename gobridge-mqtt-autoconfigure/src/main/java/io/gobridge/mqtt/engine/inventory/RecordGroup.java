@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record RecordGroup(Type type, String key, @Nullable String application, long count) {
 
-	/** The name in warnings and in {@code store.import-from}. */
+	/**
+	 * Returns the name by which warnings and {@code store.import-from} refer to this
+	 * group.
+	 */
 	String name() {
 		if (this.type != Type.DEAD_LETTERS) {
 			return this.key;

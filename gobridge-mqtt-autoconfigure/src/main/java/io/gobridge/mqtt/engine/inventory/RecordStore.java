@@ -70,8 +70,8 @@ public interface RecordStore {
 	Set<String> outboxIds(String name);
 
 	/**
-	 * Gives a group a new key in place.
-	 * @return {@code false} if its messages have to be moved one by one instead
+	 * Assigns a group's messages to another key within this store, without copying them.
+	 * @return {@code false} if the messages have to be moved one by one instead
 	 */
 	default boolean rename(RecordGroup group, String key, String application) {
 		return false;

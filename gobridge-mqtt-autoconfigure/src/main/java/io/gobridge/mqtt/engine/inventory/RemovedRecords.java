@@ -31,7 +31,10 @@ final class RemovedRecords {
 	/** Whether a removed session still runs elsewhere, or is being erased. */
 	private final Predicate<String> busy;
 
-	/** Sessions that have stopped or are refused, and may have records. */
+	/**
+	 * The sessions that have stopped or whose entry is refused. Their leftover records
+	 * are reported once the providers no longer declare them.
+	 */
 	private final Set<String> absent = ConcurrentHashMap.newKeySet();
 
 	private boolean counted;

@@ -36,9 +36,10 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	private static final Logger logger = LoggerFactory.getLogger(ReplicaImport.class);
 
 	/**
-	 * The most dead letters and retries that are imported before connecting, since no
-	 * replica is connected to the broker meanwhile and each record takes a commit. Their
-	 * order does not matter, so the rest are moved in the background.
+	 * The largest number of dead letters and retries that are imported before the session
+	 * connects. It is small because each record needs a commit, and no replica is
+	 * connected to the broker meanwhile. The order of these records does not matter, so
+	 * the rest are moved in the background.
 	 */
 	private static final int LETTERS_BEFORE_CONNECT = 100;
 
@@ -87,7 +88,7 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	}
 
 	/**
-	 * Whether the import is unfinished, so that records without an owner may still be
+	 * Whether the import is unfinished, so that records which look unclaimed may still be
 	 * imported. May be called from any thread.
 	 */
 	boolean isRunning() {

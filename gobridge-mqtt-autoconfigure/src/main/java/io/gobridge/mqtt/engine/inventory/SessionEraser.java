@@ -36,8 +36,9 @@ final class SessionEraser implements AutoCloseable {
 	private static final Duration PAUSE = Lease.RENEWAL_INTERVAL;
 
 	/**
-	 * For how many pauses an erasure holds a replica's lease before it deletes. Standbys
-	 * notice it in that time, and stop publishing to the outbox.
+	 * How many times an erasure of a replicated session waits for {@link #PAUSE}, while
+	 * holding the session's lease, before it deletes anything. In that time the standbys
+	 * notice the erasure, and stop publishing to the outbox.
 	 */
 	private static final int NOTICE_PAUSES = 4;
 
@@ -52,7 +53,10 @@ final class SessionEraser implements AutoCloseable {
 
 	private final SessionClock clock;
 
-	/** How long an erasure waits: for a leader to stop, and for its leases to run out. */
+	/**
+	 * How long an erasure waits for the session's leader to stop and for its leases to
+	 * run out, before the erasure fails.
+	 */
 	private final Duration patience;
 
 	private final Executor thread = Threads.pool(1, Duration.ofSeconds(1),
@@ -101,7 +105,9 @@ final class SessionEraser implements AutoCloseable {
 
 		private int pauses;
 
-		/** The number of attempts in a row that have held the leases. */
+		/**
+		 * The number of consecutive attempts in which this erasure has held the leases.
+		 */
 		private int held;
 
 		Request(String session) {
@@ -153,7 +159,9 @@ final class SessionEraser implements AutoCloseable {
 		}
 
 		/**
-		 * Counts pauses and not time, so that other erasures do not use up the patience.
+		 * Schedules the next attempt, or fails the erasure if it has waited too long. The
+		 * wait is measured in pauses and not by the clock, so that the time that the
+		 * shared thread spends on other erasures does not count.
 		 */
 		private void pause() {
 			if (PAUSE.multipliedBy(++this.pauses).compareTo(SessionEraser.this.patience) > 0 && this.held == 0) {

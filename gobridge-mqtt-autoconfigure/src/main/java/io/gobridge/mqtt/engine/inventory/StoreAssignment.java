@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which stores one session uses.
  *
- * @param settings its settings
+ * @param settings the session's settings
  * @param store the stores that it uses
  * @param deadLetterBean the application's own dead-letter store, or {@code null}
- * @param hasLedgerBean whether its ledger is the application's own
- * @param directory its embedded store, used or not
+ * @param hasLedgerBean whether its ledger is a bean of the application
+ * @param directory the embedded store in its store directory, even if the session does
+ * not use that store
  */
 public record StoreAssignment(EngineSettings settings, SessionStore store, @Nullable DeadLetterStore deadLetterBean,
 		boolean hasLedgerBean, EmbeddedStores.Use directory) {

@@ -230,8 +230,8 @@ public final class StoreImporter {
 		LedgerIdentity identity = history.identity();
 		LedgerHistory content = history.content();
 		LedgerHistory existing = target.read(identity).join().orElse(null);
-		// A target history with the same entries and no recorded connection comes from an
-		// interrupted import, so complete it.
+		// If the target's history has the same entries but no recorded connection, an
+		// earlier import was interrupted. Complete that import.
 		if (existing == null || existing.lastSeen() == null && existing.entries().equals(content.entries())) {
 			logger.info("Session '{}': importing {} subscription(s) from the {}", this.session,
 					content.entries().size(), source);

@@ -24,11 +24,9 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what the stores hold with what the sessions are configured to read. The
- * difference is <em>unclaimed</em>, whichever rename or change of settings caused it. A
- * session is either <em>configured</em> in the properties, or <em>provided</em> at run
- * time by a topology provider. A <em>retired</em> session is a former broker session that
- * is being ended. The <em>ledger</em> stores each session's subscription history.
+ * Compares the records in the stores with the records that the sessions are configured to
+ * read. The difference is the unclaimed records, whichever rename or change of settings
+ * has caused it.
  */
 public final class StoreInventory {
 
@@ -130,7 +128,7 @@ public final class StoreInventory {
 				choose(provided(), provided().settings().stores().ledger() == LedgerStorage.JDBC), providedDirectory());
 	}
 
-	/** Whether a configured session sends the outbox with this name. */
+	/** Whether the outbox with this name belongs to a configured session. */
 	boolean isConfiguredOutbox(String name) {
 		return bySession().values().stream().anyMatch((own) -> own.settings().outbox().name().equals(name));
 	}
@@ -272,8 +270,9 @@ public final class StoreInventory {
 
 	@Nullable RecordStore storeOf(StoreAssignment assignment, RecordGroup.Type type) {
 		EngineSettings settings = assignment.settings();
-		// Unless dead-letter.store is jdbc, the embedded store counts as the session's.
-		// Even with topic or none, the dead letters in it are still listed.
+		// Unless dead-letter.store is jdbc, the session's dead letters count as being in
+		// the embedded store. That also holds for the values topic and none, since dead
+		// letters in the embedded store are then still listed.
 		RecordStore deadLetters = choose(assignment, settings.stores().deadLetters() == DeadLetterStorage.JDBC);
 		return switch (type) {
 			case DEAD_LETTERS -> (assignment.deadLetterBean() == null) ? deadLetters : null;
@@ -349,7 +348,9 @@ public final class StoreInventory {
 		return ledgers;
 	}
 
-	/** Whether a session in use or a retired one has this identity. */
+	/**
+	 * Whether a current session, or a session that is being retired, has this identity.
+	 */
 	boolean isConfigured(LedgerIdentity identity) {
 		return userOf(identity) != null;
 	}

@@ -64,7 +64,10 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	private final SessionEngines engines;
 
-	/** The checks of the watcher. Each returns whether it is finished. */
+	/**
+	 * The checks that the {@link #watcher} thread repeats. A check returns {@code true}
+	 * when it need not run again.
+	 */
 	private final List<BooleanSupplier> watches = new ArrayList<>();
 
 	/**
@@ -85,7 +88,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			this.watches.add(() -> !inboxes.check(database, this.started.get(), provided::isBusy));
 		}
 		if (inventory.hasProvider()) {
-			// After the leases, which tell whether a removed session is busy.
+			// Add these checks after those of the databases, whose leases tell whether a
+			// removed session still runs elsewhere or is being erased.
 			for (RecordStore store : inventory.stores()) {
 				watchProvided(inboxes, new RemovedRecords(inventory, store, engines, provided::isBusy)::check);
 			}
@@ -118,7 +122,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	}
 
 	/**
-	 * Starts the watcher, which leaves out the configured sessions until {@link #start}.
+	 * Starts the {@link #watcher} thread. Until {@link #start} is called, it reports no
+	 * inbox to a configured session, which may still import that inbox.
 	 */
 	public void watch() {
 		if (this.watching.compareAndSet(false, true)) {

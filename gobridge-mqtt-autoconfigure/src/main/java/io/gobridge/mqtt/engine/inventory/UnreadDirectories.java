@@ -66,8 +66,8 @@ final class UnreadDirectories {
 	}
 
 	/**
-	 * Deletes an inbox. Counts as a read meanwhile, since a read would create the
-	 * directory again.
+	 * Deletes an inbox. The deletion is registered in {@link #reads}, which keeps out a
+	 * concurrent read that would create the inbox's directory again.
 	 * @param first runs under the inbox's lock, before any file is deleted
 	 */
 	void delete(Path inbox, Runnable first) {

@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the inboxes in one database that belong to this application, to no configured
- * session, and have no leading replica. An inbox changes only while a leader renews its
- * lease, so it is read once each time that the lease stops changing.
+ * Finds this application's inboxes in one database that belong to no configured session
+ * and have no leader. An inbox changes only while a leader renews its lease, so the inbox
+ * is read once each time that its lease stops changing.
  * <p>
- * The age of their messages decides which de-duplication keys must be kept. A provided
- * session never imports messages, so its inbox never gains a message that is older than
- * the oldest one that a leader or an earlier read has found.
+ * The age of the messages in these inboxes decides which de-duplication keys must be
+ * kept. A provided session never imports messages. So the oldest arrival time that a
+ * leader has recorded, or that an earlier read has found, remains a valid lower bound.
  */
 final class UnreadLeases {
 
@@ -91,7 +91,8 @@ final class UnreadLeases {
 			}
 		}
 		catch (RuntimeException ex) {
-			// Count again, since a live leader may not reach the database either.
+			// Restart the count of checks with an unchanged lease, since a live leader
+			// may be unable to reach the database too.
 			this.sightings.forEach((identity, last) -> next.put(identity,
 					new Sighting(last.lease(), UNCHANGED_LOOKS, last.content(), last.noneBefore())));
 			throw ex;
@@ -105,7 +106,7 @@ final class UnreadLeases {
 		return found;
 	}
 
-	/** Whether no check has found a lease that is still there. */
+	/** Whether the latest check has found no lease to watch. */
 	boolean isEmpty() {
 		return this.sightings.isEmpty();
 	}
