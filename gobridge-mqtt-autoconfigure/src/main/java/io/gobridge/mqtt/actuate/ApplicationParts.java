@@ -65,8 +65,8 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	}
 
 	/**
-	 * Passes each session the part of the providers' status that concerns it, and reports
-	 * the remainder as problems of the application.
+	 * Divides the status of the topology providers: each session gets the part that
+	 * concerns it, and the remainder is reported as problems of the application.
 	 */
 	public void show(TopologyStatus status) {
 		List<MqttSessionParts> all = this.sessions.all();
@@ -78,8 +78,8 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	}
 
 	/**
-	 * Reports or clears a failed takeover of the store directory. Only needed without
-	 * sessions, since each session reports the failure itself.
+	 * Reports or clears a failed takeover of the store directory. Only an application
+	 * without sessions needs this problem, since each session reports the failure itself.
 	 */
 	private void showTakeover(boolean failed) {
 		if (failed) {
@@ -111,8 +111,8 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	}
 
 	/**
-	 * Runs a task when the status of the topology providers is first shown. Without a
-	 * provider, the task never runs.
+	 * Runs a task once {@link #show} has been called for the first time. Without a
+	 * topology provider, the task never runs.
 	 */
 	void onceShown(Runnable task) {
 		this.shown.thenRun(task);

@@ -103,7 +103,7 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 		return this.backlog != null && this.backlog.missing();
 	}
 
-	/** Waits until the operator's order, such as a discard, is stored durably. */
+	/** Waits until an operator's request, such as a discard, is stored durably. */
 	static void awaitStored(BacklogOrder order) {
 		await(order.stored(), () -> 0);
 	}

@@ -16,9 +16,9 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.util.DigestUtils;
 
 /**
- * The console's page and the files that it needs. Their links get versioned names, such
- * as {@code console.0123456789abcdef.js}. The version is a digest of all files, so such a
- * name never stands for another content.
+ * The console's HTML page and the files that it needs. Links to these files use versioned
+ * names, such as {@code console.0123456789abcdef.js}. The version is a digest of all
+ * files, so a browser can cache a versioned file forever.
  */
 final class ConsoleFiles {
 
@@ -86,8 +86,8 @@ final class ConsoleFiles {
 
 	/**
 	 * Finds a file by its plain or versioned name. During a deployment, a page from
-	 * another build may request a different version. It gets this build's file, marked as
-	 * not immutable so that the browser does not cache it.
+	 * another build may request a different version. This build's file is served all the
+	 * same, but the browser is not allowed to cache it.
 	 */
 	@Nullable File find(String name) {
 		Matcher parts = NAME.matcher(name);

@@ -10,13 +10,14 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The header with which a request passes Spring Security's CSRF protection. Spring
- * Security publishes a masked token by default, but the header takes the raw one with
- * {@code csrf.spa()} and handlers like it. Only the filter's handler knows which.
+ * The header with which a request passes Spring Security's CSRF protection. By default,
+ * the header must contain the masked token that Spring Security publishes. With
+ * {@code csrf.spa()} and similar setups, it must contain the raw token. Only the CSRF
+ * filter's token request handler knows which form is expected.
  *
  * @param name the name of the header
  * @param token its value
- * @param sent the state of the token that the current request has sent in this header
+ * @param sent whether the token that the current request has sent in this header is valid
  */
 record CsrfHeader(String name, String token, Sent sent) {
 
@@ -57,8 +58,9 @@ record CsrfHeader(String name, String token, Sent sent) {
 	}
 
 	/**
-	 * Returns this header with the state of the token that the request has sent. The
-	 * console uses that state to tell a refused token from a missing role.
+	 * Returns this header with {@code sent} set to the state of the token in the current
+	 * request. After a 403, that state tells the console whether its token was refused or
+	 * the user lacks a role.
 	 * @param earlier the request's value of this header
 	 * @param cookies the values of the request's cookies
 	 */
@@ -101,8 +103,9 @@ record CsrfHeader(String name, String token, Sent sent) {
 	}
 
 	/**
-	 * A response body that is completed later with the request's CSRF header, since an
-	 * endpoint operation cannot see its request on WebFlux.
+	 * A placeholder for a response that needs the request's CSRF header. The web adapter
+	 * looks the header up and calls {@link #respond}, since on WebFlux an endpoint
+	 * operation cannot see its request.
 	 */
 	@FunctionalInterface
 	interface Recipient {

@@ -46,9 +46,9 @@ record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 	}
 
 	/**
-	 * Waits briefly for the order to be stored, and ignores a failure or timeout.
-	 * Dead-lettering has begun either way, and may itself free the space that storing the
-	 * order needs.
+	 * Waits briefly for the {@link BacklogOrder} to be stored, and ignores a failure or
+	 * timeout. Dead-lettering has begun either way. If the inbox is full, dead-lettering
+	 * may even be what frees the space to store the order.
 	 */
 	private void awaitStored() {
 		for (BacklogOrder order : Objects.requireNonNull(this.parts.router().backlogs()).orders()) {

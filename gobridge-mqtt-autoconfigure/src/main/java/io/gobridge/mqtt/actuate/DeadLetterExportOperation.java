@@ -70,8 +70,9 @@ record DeadLetterExportOperation(MqttDeadLetters deadLetters, DeadLetterDescribe
 	/**
 	 * The exported dead letters, as one line of JSON each.
 	 *
-	 * @param masked whether the response header has announced masked values. If not,
-	 * masked records that have arrived since the check are left out
+	 * @param masked whether the response header says that values are masked. If it does
+	 * not, any masked dead letter is left out; such a dead letter was stored after the
+	 * header was decided
 	 */
 	private record Lines(ExportedDeadLetters records, boolean masked) implements Enumeration<InputStream> {
 

@@ -24,8 +24,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber describer, ValueAccess access) {
 
 	/**
-	 * Limits the total length of the topics and filters on a page, since each may have 64
-	 * KiB.
+	 * Limits the total length of the topics and filters on a page, since a single topic
+	 * or filter may be 64 KiB long.
 	 */
 	private static final int MAX_PAGE_CHARS = 2 << 20;
 

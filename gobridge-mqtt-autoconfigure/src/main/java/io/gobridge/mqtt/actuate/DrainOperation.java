@@ -81,8 +81,8 @@ record DrainOperation(MqttSessionParts parts, @Nullable Retirements retirements)
 
 	/**
 	 * Reports the progress of the drain. A standby refuses the request or refers it to
-	 * the leader: it has not opened the stores, and so would wrongly report an empty
-	 * backlog.
+	 * the leader, because a standby has not opened the stores and would wrongly report an
+	 * empty backlog.
 	 */
 	WebEndpointResponse<Object> show() {
 		return Responses.withStore(this.parts, () -> new WebEndpointResponse<>(progress()));
@@ -103,7 +103,8 @@ record DrainOperation(MqttSessionParts parts, @Nullable Retirements retirements)
 		long unsent = (outbox != null) ? outbox.records() : 0;
 		boolean empty = quiet && backlog == 0 && retries == 0 && unsent == 0;
 		if (empty && outbox != null && this.retirements != null) {
-			// The outbox's gauge lags, and may lack the publishes of the last handlers.
+			// The outbox's statistics lag, and may lack the latest publishes of handlers.
+			// So count the stored records before reporting the session as drained.
 			Long stored = this.retirements.countStoredWork(this.parts.name()).outboxRecords();
 			unsent = (stored != null) ? stored : 0;
 			empty = stored != null && stored == 0;

@@ -35,21 +35,21 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 
 	private static final Logger logger = LoggerFactory.getLogger(EndpointArgumentValidator.class);
 
-	/** Request parameters meant for web filters. */
+	/** Request parameters that are meant for web filters, and so are not validated. */
 	private static final Set<String> IGNORED = Set.of("_csrf", "_method", "access_token");
 
 	/**
-	 * The fields, by endpoint, that stay lenient for compatibility with released
-	 * versions: {@code null} means unset, and a number or boolean is accepted as a
-	 * string.
+	 * The fields of each endpoint that are validated leniently, for compatibility with
+	 * released versions. In these fields, {@code null} means unset, and a number or
+	 * boolean is accepted as a string.
 	 */
 	private static final Map<String, Set<String>> LENIENT = Map.of("mqtt",
 			Set.of("confirm", "broker", "discardMessages"), "mqttdeadletters",
 			Set.of("session", "route", "code", "topicFilter", "from", "until", "rate", "targetRoute"));
 
 	/**
-	 * The fields that may be empty. An empty {@code confirm} reaches the operation, which
-	 * answers any wrong confirmation with the expected value.
+	 * The fields that may be empty. An empty {@code confirm} is passed to the operation,
+	 * whose response tells the caller the correct confirmation.
 	 */
 	private static final Set<String> MAY_BE_EMPTY = Set.of("confirm", "payload");
 
@@ -128,8 +128,9 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	/**
-	 * Whether unknown parameters only cause a warning. For compatibility, the dead-letter
-	 * reads of released versions accept any parameter, such as a cache buster.
+	 * Whether unknown parameters only cause a warning. Released versions accept any
+	 * parameter, such as a cache buster, in requests that read dead letters, so those
+	 * requests must keep working.
 	 */
 	private boolean onlyWarns(InvocationContext context) {
 		return "mqttdeadletters".equals(this.endpoint.toLowerCaseString())
@@ -137,8 +138,8 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	/**
-	 * Whether a parameter may be repeated. Released versions accepted repeats when
-	 * reading dead letters, so their parameters still do.
+	 * Whether a query parameter may occur more than once. For compatibility, that is
+	 * allowed for the parameters with which released versions read dead letters.
 	 */
 	private boolean takesRepeats(String parameter, InvocationContext context) {
 		return onlyWarns(context) && (isLenient(parameter) || Set.of("after", "limit", "format").contains(parameter));

@@ -18,10 +18,10 @@ import org.springframework.http.MediaType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Turns the JSON body of a write operation into its arguments. Spring Boot reads a map of
- * strings, and so takes a number for a string, and refuses an array without naming its
- * field. Here every value becomes a string, and further arguments tell
- * {@link EndpointArgumentValidator} its JSON type.
+ * Turns the JSON body of a write operation into its arguments. Spring Boot's own reading
+ * is not enough: it silently converts a number to a string, and refuses an array without
+ * naming the field. This reader converts every value to a string, and adds synthetic
+ * arguments that tell {@link EndpointArgumentValidator} the JSON type of each field.
  */
 public final class EndpointBodyReader {
 
@@ -31,10 +31,10 @@ public final class EndpointBodyReader {
 	 */
 	static final String TYPE_OF = "\0type:";
 
-	/** The argument that says why the body is refused with 400. */
+	/** The synthetic argument that holds the reason for refusing the body with 400. */
 	static final String INVALID = "\0invalid";
 
-	/** The argument that says why the body is refused with 413. */
+	/** The synthetic argument that holds the reason for refusing the body with 413. */
 	static final String TOO_LARGE = "\0tooLarge";
 
 	/**
@@ -44,8 +44,8 @@ public final class EndpointBodyReader {
 	private static final int MAX_SIZE = 1 << 20;
 
 	/**
-	 * The most bytes that one payload byte can take in JSON, as an escaped control
-	 * character.
+	 * The maximum size of one payload byte in JSON, which is the length of an escaped
+	 * control character.
 	 */
 	private static final int MAX_ESCAPE_SIZE = 6;
 

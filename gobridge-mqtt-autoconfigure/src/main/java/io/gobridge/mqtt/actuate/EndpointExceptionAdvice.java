@@ -8,8 +8,8 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 
 /**
- * Keeps the endpoints' own exceptions from the application's exception handlers, on
- * Spring MVC and WebFlux.
+ * Prevents the application's exception handlers from handling the failure of an export,
+ * on Spring MVC and WebFlux.
  */
 @ControllerAdvice
 @Order(Ordered.HIGHEST_PRECEDENCE)

@@ -18,10 +18,10 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.util.MimeType;
 
 /**
- * Builds responses with headers, which a {@link WebEndpointResponse} cannot have. The
- * headers travel with the body, and {@link ServletEndpointAdapter} or
- * {@link ReactiveEndpointAdapter} sends them. Any other caller sees an ordinary
- * {@link InputStreamResource}.
+ * Builds responses with HTTP headers, which a {@link WebEndpointResponse} does not
+ * support. The headers are kept in the body object, where {@link ServletEndpointAdapter}
+ * or {@link ReactiveEndpointAdapter} finds and sends them. To any other caller, the body
+ * is an ordinary {@link InputStreamResource}.
  */
 final class EndpointHeaders {
 
@@ -35,8 +35,8 @@ final class EndpointHeaders {
 	/**
 	 * Streams an export, and says in the header {@code GoBridge-Values} whether its
 	 * values are shown or masked.
-	 * @param lines the lines, each fetched when the client is ready for it and never on
-	 * an event loop; an exception breaks the transfer
+	 * @param lines the lines of the export. Each is fetched when the client is ready for
+	 * it, and never on an event loop. An exception aborts the transfer
 	 * @param shown whether the values are shown
 	 */
 	static WebEndpointResponse<Object> export(Enumeration<? extends InputStream> lines, boolean shown) {

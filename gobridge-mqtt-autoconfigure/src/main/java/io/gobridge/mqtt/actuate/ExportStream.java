@@ -7,9 +7,9 @@ import java.util.Enumeration;
 import java.util.Objects;
 
 /**
- * The lines of an export as one stream. Unlike a {@code SequenceInputStream}, it does not
- * fetch the remaining lines when it is closed, which WebFlux does on an event loop once
- * the client is gone.
+ * The lines of an export as one stream. A {@code SequenceInputStream} would fetch all
+ * remaining lines when it is closed. That must not happen, since WebFlux closes the
+ * stream on an event loop when the client disconnects.
  */
 final class ExportStream extends InputStream {
 

@@ -19,15 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param level counted from 1
  * @param expected that level of the filter, or {@code null} if the filter has ended
  * @param actual that level of the topic, or {@code null} if the topic has ended
- * @param likeness how many literal levels of the filter the topic has, anywhere and in
- * any case
+ * @param likeness how many of the filter's literal levels occur in the topic, ignoring
+ * position and letter case
  */
 record FilterDifference(TopicFilter filter, int level, @Nullable String expected, @Nullable String actual,
 		long likeness) {
 
 	/**
-	 * Sorts the most similar filter first. Likeness counts before the level, because a
-	 * stray leading slash makes every filter differ at level 1.
+	 * Sorts the most similar filter first. It compares {@code likeness} before
+	 * {@code level}, because a stray leading slash in the topic makes every filter differ
+	 * at level 1.
 	 */
 	static final Comparator<FilterDifference> CLOSEST_FIRST = Comparator.comparingLong(FilterDifference::likeness)
 		.thenComparingInt(FilterDifference::level)

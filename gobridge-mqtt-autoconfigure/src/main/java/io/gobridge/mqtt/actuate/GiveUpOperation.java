@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Lets an operator end an inferred outage, in which a route assumes that a dependency is
- * down because the messages of most order keys (by default, topics) fail. The route then
- * gives up the messages that fail with that cause. If they would be dropped, the request
- * must confirm this by naming the cause.
+ * Lets an operator end a route's inferred outage. The route then gives up the messages
+ * that fail with the same cause as the outage. If giving up would drop the messages, the
+ * operator must confirm the request by naming that cause.
  */
 record GiveUpOperation(BacklogTarget target) {
 

@@ -68,7 +68,10 @@ record InboxDescriber(MqttSessionParts parts, Instant now) {
 				outcome.at(), outcome.message());
 	}
 
-	/** The totals and the most urgent backlogs; {@code null} without an inbox. */
+	/**
+	 * Returns the inbox's totals and its most urgent backlogs, for health. Returns
+	 * {@code null} without an inbox.
+	 */
 	@Nullable Map<String, Object> summarize() {
 		InboxSnapshot inbox = this.parts.router().inbox();
 		if (inbox == null) {

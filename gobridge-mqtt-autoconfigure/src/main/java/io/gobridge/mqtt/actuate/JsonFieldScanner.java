@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a JSON object into its fields, each with its type and exact text. Spring Boot's
- * parsers tell neither, and Jackson is optional. Nested values are skipped, not checked.
+ * JSON parsers do not report these, and Jackson is an optional dependency. The content of
+ * nested objects and arrays is not validated.
  */
 final class JsonFieldScanner {
 
@@ -53,7 +54,10 @@ final class JsonFieldScanner {
 		require(this.position == this.json.length());
 	}
 
-	/** The field at which scanning has failed, if it was within one. */
+	/**
+	 * Returns the name of the field in which scanning has failed, or {@code null} if it
+	 * has failed outside a field.
+	 */
 	@Nullable String field() {
 		return this.field;
 	}
@@ -156,9 +160,6 @@ final class JsonFieldScanner {
 		}
 	}
 
-	/**
-	 * The types of JSON.
-	 */
 	enum Type {
 
 		STRING, NUMBER, BOOLEAN, NULL, ARRAY, OBJECT

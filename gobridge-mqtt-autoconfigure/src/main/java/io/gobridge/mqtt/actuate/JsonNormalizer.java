@@ -13,9 +13,10 @@ import tools.jackson.databind.json.JsonMapper;
 import org.springframework.beans.factory.BeanFactory;
 
 /**
- * Rewrites a request body that only the application's mapper can read into standard JSON
- * in UTF-8. Jackson detects UTF-16, and may be set to allow comments or single quotes.
- * This class is loaded only if Jackson is present.
+ * Converts a request body to standard JSON in UTF-8, using the application's Jackson
+ * mapper. That mapper accepts more than standard JSON: it detects UTF-16, and may be
+ * configured to allow comments or single quotes. This class is loaded only if Jackson is
+ * present.
  */
 final class JsonNormalizer {
 

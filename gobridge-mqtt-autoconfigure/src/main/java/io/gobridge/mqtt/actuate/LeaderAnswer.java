@@ -20,9 +20,10 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * The leading replica's answer to a {@link LeaderRequest} from a standby. It passes
- * through the database as one line of JSON with the {@code status} and, for an export,
- * whether its {@code values} are shown, followed by the body.
+ * The leader's answer to a {@link LeaderRequest} from a standby. The answer is passed
+ * through the database, stored as one line of JSON followed by the body. That line has
+ * the HTTP {@code status}. For an export, it also has the field {@code values}, which
+ * says whether values are shown or masked.
  *
  * @param json the body, or empty
  * @param export for an export, the unread streaming response, which replaces {@code json}
@@ -38,7 +39,7 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 	/**
 	 * The {@code Retry-After} header, in seconds: the time until a dead leader's lease
 	 * runs out. Some clients repeat a request automatically when they get this header, so
-	 * it is sent only if the request has {@link #NOT_RUN}.
+	 * it is sent only with the outcome {@link #NOT_RUN}.
 	 */
 	private static final String RETRY_AFTER = "3";
 

@@ -33,8 +33,8 @@ import org.springframework.util.function.SingletonSupplier;
  * Lets any replica answer endpoint requests, although only a session's leader can run
  * most operations. Such an operation returns a {@link Referral} on a standby. This
  * advisor then forwards the request to the leader, which applies its own access rules,
- * validation and logging. Only {@link LeaderView} and {@link ReplicatedRuns} ask several
- * leaders.
+ * validation and logging. Requests that concern several leaders are passed to
+ * {@link LeaderView} or {@link ReplicatedRuns}.
  */
 @RegisterReflectionForBinding(LeaderRequest.class)
 public final class LeaderForwarding implements OperationInvokerAdvisor, SmartInitializingSingleton, Ordered {

@@ -14,21 +14,25 @@ import org.springframework.util.StringUtils;
 
 /**
  * An endpoint request that a standby replica has authorised and forwards to the leader,
- * as JSON in the database. The operation is identified by its type, its number of
- * selectors and whether it has a body, which stay the same when a later version adds a
- * field.
+ * as JSON in the database. The leader identifies the operation by its type, its number of
+ * selectors and whether it has a body. Unlike the operation's parameters, these stay the
+ * same when a later version adds a field.
  *
  * @param format the version of this JSON format and of the {@link LeaderAnswer}
  * @param selectors how many path segments follow the endpoint's own path
  * @param hasBody whether the operation is a write that takes fields in its body
  * @param arguments only the arguments that the operation declares, so that no access
  * token is stored
- * @param partOf if the request starts one leader's part of a bulk redrive, the whole run
+ * @param partOf the bulk redrive of which this request starts one leader's part, or
+ * {@code null} for any other request
  */
 record LeaderRequest(int format, String endpoint, OperationType type, int selectors, boolean hasBody,
 		Map<String, String> arguments, Caller caller, RunParts.@Nullable Whole partOf) {
 
-	/** Format 2 is taken by {@code RequestRelay}. */
+	/**
+	 * The current format. A new format must not use the number 2, which identifies
+	 * {@code RequestRelay.errorRequest()}.
+	 */
 	static final int FORMAT = 1;
 
 	boolean isFor(WebOperation operation) {

@@ -15,10 +15,12 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Answers one request with {@code view=leader}, which describes each replicated session
- * as its leading replica sees it. If a leader cannot be asked, the session keeps this
- * replica's description and the status is 503, unless the session is vacant: it comes
- * from a topology provider, and no replica leads it. The leaders' answers also add
- * sessions from topology providers that this replica does not know yet.
+ * as its leader sees it. The leaders' answers also add provided sessions that this
+ * replica does not know yet.
+ * <p>
+ * If a session's leader cannot be asked, the response has this replica's description of
+ * the session, and the status 503. A provided session that no replica leads does not
+ * cause a 503.
  */
 final class LeaderView {
 
@@ -42,8 +44,8 @@ final class LeaderView {
 	private final Map<String, JsonNode> answers = new HashMap<>();
 
 	/**
-	 * The leaders that have already been allowed a second request after a failure; see
-	 * {@link #askOnce}.
+	 * The leaders whose first failed answer has been ignored, so that a further failure
+	 * is cached; see {@link #askOnce}.
 	 */
 	private final Set<String> excused = new HashSet<>();
 
@@ -66,9 +68,9 @@ final class LeaderView {
 			JsonNode leader = (sessions.get(parts.name()) instanceof ObjectNode session) ? replace(parts, session)
 					: null;
 			if (leader != null) {
-				// Only a leader retires old client identifiers (ends their broker
-				// sessions), so take that list from the leader. Also report it if the
-				// leader masks values.
+				// Only the leader ends the broker sessions of retired client identifiers,
+				// so use its list of them. If the leader masks values, also copy its
+				// field "values", which says so.
 				ArrayNode retired = view.withArrayProperty("retired").removeIf((entry) -> isOf(parts, entry));
 				leader.path("retired").valueStream().filter((entry) -> isOf(parts, entry)).forEach(retired::add);
 				if (!leader.path("values").path("shown").asBoolean(true)) {
@@ -160,10 +162,10 @@ final class LeaderView {
 	}
 
 	/**
-	 * Returns the cached answer of a session's leader, asking the leader if necessary. A
-	 * request is addressed to one session, so it fails if a topology provider has just
-	 * removed that session on the leader. The first such failure is not cached, so that
-	 * the same leader is asked again for its next session.
+	 * Returns the cached answer of a session's leader, asking the leader if necessary.
+	 * The request is addressed to the leader of one session, so it fails if a topology
+	 * provider has just removed that session there. The leader may still answer for its
+	 * other sessions, so the first such failure is not cached.
 	 */
 	private JsonNode askOnce(MqttSessionParts parts, LeaderRequest request) {
 		String leader = Leaders.leaderName(parts);

@@ -34,9 +34,8 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 	}
 
 	/**
-	 * Returns the replicated sessions that this replica does not lead. A vacant session,
-	 * which comes from a topology provider and has no leader, is included only if it has
-	 * the given name.
+	 * Returns the replicated sessions that this replica does not lead. A provided session
+	 * that has no leader at all is included only if its name is {@code named}.
 	 */
 	List<MqttSessionParts> ledElsewhere(@Nullable String named) {
 		return this.sessions.all()

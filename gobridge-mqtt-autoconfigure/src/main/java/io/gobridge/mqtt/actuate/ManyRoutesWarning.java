@@ -16,7 +16,10 @@ final class ManyRoutesWarning {
 
 	private static final int MOST_ROUTES = 1000;
 
-	/** Each route has this meter once, unless the meters of routes are switched off. */
+	/**
+	 * The meter by which routes are counted. Each route has exactly one, unless route
+	 * meters are disabled.
+	 */
 	private static final String COUNTED = MeterBinding.PREFIX + "route.silence";
 
 	private final AtomicBoolean done = new AtomicBoolean();
@@ -24,7 +27,8 @@ final class ManyRoutesWarning {
 	/** Counts the routes that get meters in this registry from now on. */
 	void watch(MeterRegistry registry) {
 		if (registry instanceof CompositeMeterRegistry composite) {
-			// Boot's composite registry has no filters, so it also takes disabled meters.
+			// Watch the members instead. Spring Boot's composite registry has no meter
+			// filters, so it also contains the meters that are disabled.
 			composite.getRegistries().forEach(this::watch);
 			return;
 		}
@@ -43,7 +47,10 @@ final class ManyRoutesWarning {
 		}
 	}
 
-	/** Prevents the warning, since a registry may outlive the application. */
+	/**
+	 * Prevents any later warning, since a registry may outlive the application and keep
+	 * calling the listeners.
+	 */
 	void close() {
 		this.done.set(true);
 	}

@@ -43,7 +43,10 @@ final class MessageDescriber {
 		this.sanitized = sanitizers.iterator().hasNext();
 	}
 
-	/** The fields of a message, without its topic, flags and time. */
+	/**
+	 * Describes a message's payload and properties. The result lacks the topic, QoS,
+	 * retain flag and time of arrival.
+	 */
 	Map<String, @Nullable Object> describe(MqttDelivery delivery, boolean shown) {
 		Map<String, @Nullable Object> described = new LinkedHashMap<>();
 		described.put("contentType", delivery.contentType());

@@ -74,9 +74,10 @@ public final class MqttConsoleEndpoint {
 	}
 
 	/**
-	 * Serves a file of the page, or its {@code context}: the paths of the other
-	 * endpoints, what they permit, and the CSRF token. A browser may keep a file that it
-	 * asked for by the versioned name in the page.
+	 * Serves a file that the page needs, or the JSON document {@code context}. That
+	 * document has the paths of the other endpoints, the operations that they permit, and
+	 * the CSRF token. A browser may cache a file that it has requested by its versioned
+	 * name.
 	 * @param file the segments after the endpoint's path; none after a trailing slash
 	 * @return 200 with the file, 302 to the page after a trailing slash, otherwise 404
 	 */

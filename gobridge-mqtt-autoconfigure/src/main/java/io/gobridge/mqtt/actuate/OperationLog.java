@@ -35,8 +35,8 @@ public final class OperationLog implements OperationInvokerAdvisor, Ordered {
 	private static final Logger logger = LoggerFactory.getLogger(OperationLog.class);
 
 	/**
-	 * The HTTP statuses that are not logged, because the request has changed nothing. The
-	 * console's access check is such a request.
+	 * Requests that end with one of these HTTP statuses are not logged, because they have
+	 * changed nothing. The console sends such a request to check the user's access.
 	 */
 	private static final Set<Integer> REFUSALS = Set.of(400, 403, 404, 413);
 

@@ -82,8 +82,9 @@ record PauseOperation(MqttSessionParts parts, String id) {
 
 	/**
 	 * Whether another replica may have become the leader without learning of this
-	 * request. A request that writes nothing to the database would otherwise wrongly
-	 * report success, such as the resume of a route that only the new leader has paused.
+	 * request. The check is needed because a request that writes nothing to the database
+	 * cannot notice a lost lease. For example, resuming a route that only the new leader
+	 * has paused would wrongly report success.
 	 * @param holds whether the pause or resume is still in effect here; losing and
 	 * regaining the lease may undo it
 	 */

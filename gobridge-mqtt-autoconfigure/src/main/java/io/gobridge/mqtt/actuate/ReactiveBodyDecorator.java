@@ -19,9 +19,10 @@ import org.springframework.web.reactive.HandlerMapping;
 import org.springframework.web.server.ServerWebExchange;
 
 /**
- * Lets {@link EndpointBodyReader} read the bodies of the endpoints on WebFlux. The
- * arguments are passed on as query parameters, because the codecs take 256 KiB by
- * default, which is less than a corrected payload may need.
+ * Lets {@link EndpointBodyReader} read the request bodies of the endpoints on WebFlux.
+ * The resulting arguments are passed on as query parameters instead of a body. WebFlux's
+ * codecs limit a body to 256 KiB by default, and the corrected payload of a dead letter
+ * may be larger.
  */
 final class ReactiveBodyDecorator extends ServerHttpRequestDecorator {
 

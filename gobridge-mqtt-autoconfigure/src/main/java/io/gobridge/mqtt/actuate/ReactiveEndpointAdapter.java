@@ -16,10 +16,13 @@ import org.springframework.web.reactive.result.method.annotation.RequestMappingH
 import org.springframework.web.server.ServerWebExchange;
 
 /**
- * Sends {@link EndpointHeaders} on WebFlux, where Spring Boot would write a
- * {@code ResponseEntity} as JSON, and applies {@link ReactiveOriginGuard} and
- * {@link ReactiveBodyDecorator}. It is a handler adapter because the context of a
- * separate management port inherits those.
+ * Adapts the endpoints to WebFlux: sends their {@link EndpointHeaders}, and applies
+ * {@link ReactiveOriginGuard} and {@link ReactiveBodyDecorator}. An operation cannot
+ * simply return a {@code ResponseEntity} with headers, since Spring Boot would serialize
+ * that entity as JSON.
+ * <p>
+ * This class is a {@link HandlerAdapter} because the child context of a separate
+ * management port inherits handler adapters.
  */
 public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 

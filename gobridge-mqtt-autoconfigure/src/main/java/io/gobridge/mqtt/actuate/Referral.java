@@ -7,9 +7,9 @@ import java.util.Set;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * The body with which an operation says that it needs the leader of a session, and has
- * done nothing. {@link LeaderForwarding} replaces it by the leader's answer. Any other
- * caller sees a refusal.
+ * The response body of an operation that has done nothing, because it must run on the
+ * session's leader. {@link LeaderForwarding} replaces this body by the leader's answer.
+ * Without forwarding, the client gets the body as the message of a 503.
  */
 final class Referral extends AbstractMap<String, String> {
 

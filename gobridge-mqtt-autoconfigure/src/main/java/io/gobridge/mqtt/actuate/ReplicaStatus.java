@@ -22,7 +22,10 @@ public interface ReplicaStatus {
 	/** The name by which {@link #leader} identifies this replica when it leads. */
 	String name();
 
-	/** Whether this replica has become the leader, and has not learnt of a successor. */
+	/**
+	 * Whether this replica believes that it leads: it has taken the lease, and has not
+	 * learnt of a successor. The lease may have lapsed.
+	 */
 	boolean leads();
 
 	/**

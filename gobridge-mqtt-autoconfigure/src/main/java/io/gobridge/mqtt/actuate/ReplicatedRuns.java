@@ -17,15 +17,16 @@ import tools.jackson.databind.node.ObjectNode;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Coordinates a bulk run, a background redrive or deletion of dead letters, across
- * replicas so that operators see a single run. The run executes on the sessions' leaders,
- * since every replica can forward requests to a leader. With several leaders, a redrive
- * is divided into parts, and each leader redrives the dead letters of its own sessions.
- * Thread-safe.
+ * Coordinates a bulk run (a background redrive or deletion of dead letters) across
+ * replicas, so that operators see a single run. The run executes on the sessions'
+ * leaders, since every replica can forward requests to a leader. With several leaders, a
+ * redrive is divided into parts, and each leader redrives the dead letters of its own
+ * sessions. Thread-safe.
  * <p>
- * Each leader gets a share of the rate. Dead letters of no leader's session go to the
- * leader of the session whose name sorts first, with configured sessions before provided
- * ones. If a leader changes, its part ends, and the run shows as {@code STOPPED}.
+ * Each leader gets a share of the rate. A dead letter that belongs to none of the
+ * leaders' sessions is redriven by the leader of the first session. For that, sessions
+ * are sorted by name, with configured sessions before provided sessions. If a leader
+ * changes, its part ends, and the run shows as {@code STOPPED}.
  */
 final class ReplicatedRuns {
 
@@ -38,7 +39,8 @@ final class ReplicatedRuns {
 	private final Leaders leaders;
 
 	/**
-	 * The description of the latest part of a divided run that this replica has started.
+	 * The JSON description of the part of a divided run that this replica has started
+	 * last, or {@code null} if it has started none.
 	 */
 	private volatile @Nullable JsonNode ownPart;
 
@@ -120,8 +122,8 @@ final class ReplicatedRuns {
 	private LeaderAnswer actHere(LeaderRequest request, Function<LeaderRequest, @Nullable Object> here) {
 		JsonNode whole = JsonMapper.shared().valueToTree(request.partOf());
 		JsonNode last = this.ownPart;
-		// Refuse a second part of the same run. If a leader changes meanwhile, this
-		// replica may be asked twice, as the leader of two sessions.
+		// Refuse a second part of the same run. This replica can be asked twice if it has
+		// taken over another leader's session while the run is being started.
 		if (last != null && last.path(RunParts.PART_OF).equals(whole)) {
 			return here(Responses.conflict("A leader has changed. Start the run again when this part has ended"));
 		}
@@ -182,7 +184,8 @@ final class ReplicatedRuns {
 	}
 
 	/**
-	 * A session whose dead letters the leaders cannot see or redrive, if there is one.
+	 * Finds a session that is not replicated, and whose dead letters the leaders
+	 * therefore cannot see or redrive. Returns {@code null} if there is no such session.
 	 */
 	private @Nullable MqttSessionParts onlyHere() {
 		List<MqttSessionParts> replicated = this.leaders.replicated();

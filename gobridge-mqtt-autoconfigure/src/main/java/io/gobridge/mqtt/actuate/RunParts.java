@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class RunParts {
 
-	/** The field in which a part names its {@link Whole}. */
+	/** The JSON field that identifies the {@link Whole} run to which a part belongs. */
 	static final String PART_OF = "partOf";
 
 	private static final String STATE = "state";
@@ -34,7 +34,10 @@ final class RunParts {
 		return STATES.get(0).equals(run.path(STATE).asString());
 	}
 
-	/** Whether two descriptions are of one run on one replica. */
+	/**
+	 * Whether two descriptions refer to the same run on the same replica, judged by their
+	 * start times.
+	 */
 	static boolean isSame(JsonNode one, JsonNode other) {
 		return one.path(STARTED_AT).equals(other.path(STARTED_AT));
 	}

@@ -15,8 +15,9 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
- * Sends {@link EndpointHeaders} on Spring MVC, where Spring Boot passes on a
- * {@code ResponseEntity} as it is. A servlet filter would not reach the management port.
+ * Sends {@link EndpointHeaders} on Spring MVC, by converting an operation's result to a
+ * {@code ResponseEntity}, which Spring Boot passes on unchanged. This class is not a
+ * servlet filter, since a filter would not apply to a separate management port.
  */
 public final class ServletEndpointAdapter implements OperationInvokerAdvisor {
 

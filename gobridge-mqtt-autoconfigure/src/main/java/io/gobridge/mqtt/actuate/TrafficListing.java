@@ -25,7 +25,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /**
  * Lists one page of a route's recent messages or of its topics.
  *
- * @param topics chooses the topics
+ * @param topics selects the topic names to list
  * @param after the {@code next} of the previous page
  */
 record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic, Predicate<String> topics,

@@ -13,8 +13,8 @@ import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Decides who may see the values of messages, such as payloads, in an endpoint, and tells
- * other callers which setting or role they lack.
+ * Decides which users of an endpoint may see the values of messages, such as payloads.
+ * Tells the other users which setting or role they lack.
  */
 final class ValueAccess {
 

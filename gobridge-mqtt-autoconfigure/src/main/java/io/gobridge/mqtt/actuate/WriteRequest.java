@@ -32,9 +32,9 @@ record WriteRequest(String method, HttpHeaders headers, String authority, @Nulla
 			+ "or CORS is handled elsewhere, let it send the header X-Requested-With: XMLHttpRequest";
 
 	/**
-	 * The JSON content types, which prove that a CORS preflight took place. Not every
-	 * type other than a form's does: browsers send pings and reports with types of their
-	 * own.
+	 * The JSON content types, which a browser sends to another origin only after a CORS
+	 * preflight. Excluding the content types of forms would not be enough, since browsers
+	 * also send pings and reports without a preflight, with types of their own.
 	 */
 	private static final Pattern JSON = Pattern
 		.compile("(?i)application/(vnd\\.spring-boot\\.actuator\\.v\\d\\+)?json\\s*(;.*)?");

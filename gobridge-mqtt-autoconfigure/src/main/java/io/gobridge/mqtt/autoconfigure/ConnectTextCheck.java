@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds control characters in credentials and client identifiers, such as the line feed
- * that {@code echo} appends to a secret, and any other {@link Garbling}. A value that
+ * Checks credentials and client identifiers for control characters, such as the line feed
+ * that {@code echo} appends to a secret, and for any {@link Garbling}. A value that
  * cannot be sent is refused, and a value that a broker may accept causes one warning.
- * Messages name the character, but never quote the value. Thread-safe.
+ * Errors and warnings name the character, but never quote the value. Thread-safe.
  */
 final class ConnectTextCheck {
 
@@ -29,7 +29,10 @@ final class ConnectTextCheck {
 	private static final String REMEDY = "Remove it; write a secret with printf or echo -n, "
 			+ "save a .env file with LF line ends, and double each backslash in a properties file.";
 
-	/** Begins each warning, since the keys of a provided session do not name it. */
+	/**
+	 * The prefix of each warning. It names the session, since the property keys of a
+	 * provided session do not contain the session's name.
+	 */
 	private final String title;
 
 	private final String prefix;
@@ -46,7 +49,11 @@ final class ConnectTextCheck {
 		this("", prefix, protocol, ConcurrentHashMap.newKeySet());
 	}
 
-	/** Creates a check that shares the subjects of its warnings with earlier checks. */
+	/**
+	 * Creates a check that does not repeat the warnings of earlier checks.
+	 * @param warned the subjects that have already had a warning; this check adds to the
+	 * set
+	 */
 	ConnectTextCheck(String title, String prefix, SessionProtocol protocol, Set<String> warned) {
 		this.title = title;
 		this.warned = warned;
@@ -101,8 +108,9 @@ final class ConnectTextCheck {
 	}
 
 	/**
-	 * Whether control characters fail the start. Paho's encoder refuses them. With MQTT
-	 * 3.1.1 they only cause a warning here, and fail each attempt to connect.
+	 * Whether a value has a control character that Paho's MQTT 5 encoder would refuse.
+	 * With MQTT 3.1.1, such a value only causes a warning here, and then fails each
+	 * attempt to connect.
 	 */
 	private boolean cannotBeSent(@Nullable String value) {
 		return this.protocol == SessionProtocol.MQTT_5 && findControlCharacter(value) != null;
@@ -128,7 +136,11 @@ final class ConnectTextCheck {
 		}
 	}
 
-	/** A control character comes first, unless a wrong encoding explains it. */
+	/**
+	 * Returns the problem to report for a value, or {@code null} if it has none. A
+	 * control character is reported in preference to a {@link Garbling}, unless the
+	 * character comes from reading UTF-8 as Latin-1.
+	 */
 	private static @Nullable Finding diagnose(@Nullable String value, @Nullable String controlCharacter) {
 		Garbling garbling = Garbling.ofLogin(value);
 		if (controlCharacter != null && garbling != Garbling.LATIN_1) {
@@ -162,7 +174,10 @@ final class ConnectTextCheck {
 	private record Finding(String problem, String remedy) {
 	}
 
-	/** Applies the rules for fixed credentials to those of the application's provider. */
+	/**
+	 * Checks the credentials from the application's provider by the same rules as fixed
+	 * credentials.
+	 */
 	private final class CheckedProvider implements MqttCredentialsProvider {
 
 		private final MqttCredentialsProvider provider;

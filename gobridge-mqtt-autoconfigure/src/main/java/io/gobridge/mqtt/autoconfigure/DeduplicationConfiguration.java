@@ -44,7 +44,8 @@ final class DeduplicationConfiguration {
 	@DependsOnDatabaseInitialization
 	JdbcDeduplication mqttDeduplication(ConfigurableListableBeanFactory beanFactory, Environment environment,
 			MqttProperties properties, MqttSessionNames mqttSessionNames, SessionClock clock) {
-		// The sessions share the table: it is created if any of them wants that.
+		// All sessions share one table, so it is created if the jdbc.initialize-schema of
+		// any session asks for that.
 		List<DatabaseInitializationMode> modes = mqttSessionNames.withCommonKeys()
 			.stream()
 			.map((session) -> properties.connectionOrCommon(session).getJdbc().getInitializeSchema())

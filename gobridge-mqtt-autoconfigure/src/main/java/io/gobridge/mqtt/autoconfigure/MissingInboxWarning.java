@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Warns once for each durable session that has routes but, merely by default, no inbox to
- * store received messages. A session's first route may be registered after the start, and
- * on any thread.
+ * Warns once for each durable session that has routes but no inbox, unless the user has
+ * explicitly chosen to do without an inbox. A session's first route may be registered
+ * after the start, and on any thread.
  */
 final class MissingInboxWarning implements SmartInitializingSingleton {
 

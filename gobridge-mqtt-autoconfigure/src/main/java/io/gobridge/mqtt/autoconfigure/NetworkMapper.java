@@ -29,10 +29,10 @@ final class NetworkMapper {
 	}
 
 	/**
-	 * Maps the settings for the connection that ends a retired session, the broker
-	 * session of a former client identifier or address. The proxy defaults to that of the
-	 * session in use. ALPN is specific to a broker, so it is inherited only if the
-	 * retired session has no URL of its own.
+	 * Maps the settings of the connection that ends a retired session. A retired session
+	 * is the broker session of a former client identifier or address. Its proxy defaults
+	 * to the current session's proxy. ALPN is specific to a broker, so it is inherited
+	 * only if the retired session has no URL of its own.
 	 */
 	static NetworkSettings map(RetiredProperties retired, NetworkSettings used, SessionSettings session) {
 		boolean sameAlpn = retired.getUrl() == null && retired.getSsl().getAlpn().isEmpty();

@@ -69,8 +69,9 @@ final class SettingsFactory {
 	private final @Nullable LaneTurns turns;
 
 	/**
-	 * The subjects of past warnings, by the hash of a provided entry, since a refused
-	 * entry is checked at each poll.
+	 * The subjects that have already had a warning, keyed by the hash of a provided
+	 * session's name and properties. A refused session is checked again at each poll,
+	 * which would otherwise repeat its warnings.
 	 */
 	private final ConcurrentLruCache<Integer, Set<String>> warned = new ConcurrentLruCache<>(REMEMBERED_ENTRIES,
 			(entry) -> ConcurrentHashMap.newKeySet());
@@ -96,7 +97,8 @@ final class SettingsFactory {
 					"Set it to 1 or more, or to 0 for no limit.");
 		}
 		boolean unlimited = (limit != null) ? limit == 0 : virtualThreads;
-		// The check may block in the log, so it must not run on the timer itself.
+		// The periodic check of LaneTurns may block while it logs, so it must not run on
+		// the JDK's timer thread.
 		return unlimited ? null : new LaneTurns(limit, SessionClock.SYSTEM,
 				CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, CallerThreads.SHARED));
 	}
@@ -159,8 +161,9 @@ final class SettingsFactory {
 	}
 
 	/**
-	 * The settings that all provided sessions inherit. They have the default session's
-	 * name, so that errors name the keys directly under {@code gobridge.mqtt}.
+	 * Returns the settings that all provided sessions inherit. The settings are given the
+	 * default session's name, so that an error names the property directly under
+	 * {@code gobridge.mqtt}.
 	 */
 	EngineSettings blueprint() {
 		String name = MqttSessionNames.DEFAULT;

@@ -59,12 +59,12 @@ final class StoreInventoryConfiguration {
 		retirements.getIfAvailable();
 		DatabaseStores stores = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable();
 		// Replicated sessions keep database connections open outside the pool. Reuse
-		// those only if such a session comes from the properties, and so is never
-		// removed.
+		// these connections only if a replicated session is configured in the properties,
+		// since a provided session can be removed at any time.
 		boolean replica = engines.configured().anyMatch((engine) -> engine.leadership() != null);
 		DataSource shared = (stores != null && replica) ? stores.replicaConnections() : null;
-		// A DatabaseStores bean also proves that JDBC is present, where a native image
-		// may not find the class by name.
+		// In a native image, looking the class up by name may fail although JDBC is
+		// present. So a DatabaseStores bean also counts as proof of JDBC.
 		boolean jdbc = stores != null || ClassUtils.isPresent("org.springframework.jdbc.core.simple.JdbcClient",
 				beanFactory.getBeanClassLoader());
 		DataSource dataSource = jdbc ? beanFactory.getBeanProvider(DataSource.class).getIfUnique() : null;
@@ -160,7 +160,10 @@ final class StoreInventoryConfiguration {
 		};
 	}
 
-	/** The name that dead letters are stored under; empty if there is none. */
+	/**
+	 * Returns the application name under which dead letters are stored, or an empty
+	 * string if the application has no name.
+	 */
 	static String applicationName(Environment environment) {
 		String name = environment.getProperty("spring.application.name", "");
 		return name.substring(Math.max(0, name.length() - MAX_APPLICATION_NAME));

@@ -12,8 +12,9 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Polls the topology providers from just before the sessions start until their handlers
- * have ended, since a handler may wait for a refresh.
+ * Starts polling the topology providers just before the sessions start. Stops polling
+ * only after the sessions' handlers have ended, since a handler may wait for a refresh of
+ * the topology.
  */
 final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingleton {
 
@@ -72,7 +73,11 @@ final class TopologyLifecycle implements SmartLifecycle, SmartInitializingSingle
 		return Math.max(this.consumerPhase, Integer.MIN_VALUE + 1) - 1;
 	}
 
-	/** A bean whose creation runs the database's migrations, even if they are lazy. */
+	/**
+	 * An empty bean that depends on database initialization. Looking it up runs the
+	 * application's schema migrations before the first poll, even if their beans are
+	 * lazy.
+	 */
 	static final class Migrations {
 
 	}

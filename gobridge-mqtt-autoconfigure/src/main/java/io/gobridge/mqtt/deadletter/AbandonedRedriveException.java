@@ -40,7 +40,8 @@ public final class AbandonedRedriveException extends RuntimeException {
 	/**
 	 * Returns the outcome of the abandoned handler call, which may end long after the
 	 * skip.
-	 * @return completes with a text for the dead letter; never if there is nothing to add
+	 * @return a future that completes with a text for the dead letter, or never completes
+	 * if there is nothing to add
 	 */
 	public CompletableFuture<String> lateEnd() {
 		return this.lateEnd;

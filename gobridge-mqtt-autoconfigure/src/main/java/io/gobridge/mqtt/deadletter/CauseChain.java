@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reduces an exception and its causes to what a dead letter keeps of them. The
- * application may override any method of an exception, so none is trusted. Internal.
+ * Converts an exception and its causes to the size-limited form that a dead letter
+ * stores. The application's exceptions may override any method, so each call is guarded
+ * against failures and endless chains. Internal.
  */
 public final class CauseChain {
 
@@ -31,8 +32,8 @@ public final class CauseChain {
 	private static final int CLASS_BYTES = 160;
 
 	/**
-	 * The bytes for all exception messages together, which leaves most room to the
-	 * frames.
+	 * The size limit of all exception messages together. It leaves most of
+	 * {@link #MAX_BYTES} to the stack frames.
 	 */
 	private static final int MESSAGE_BYTES = 1500;
 
@@ -44,7 +45,10 @@ public final class CauseChain {
 		return of(failure, DeadLetterCode.HANDLER_FAILED);
 	}
 
-	/** The line at which the application failed, or {@code null} if no stack has one. */
+	/**
+	 * Returns the stack frame at which the application's code failed, or {@code null} if
+	 * no exception of the chain has a frame of the application.
+	 */
 	public static @Nullable String applicationLine(Throwable failure) {
 		return FrameSelection.applicationLine(chain(failure).stream().map(CauseChain::stack).toList());
 	}
@@ -52,9 +56,9 @@ public final class CauseChain {
 	/** The causes of a failure, outermost first. */
 	static List<DeadLetterCause> of(Throwable failure, DeadLetterCode code) {
 		List<Throwable> chain = chain(failure);
-		// Mark a message as free of payload data only while the chain begins with the
-		// engine's own exceptions. As the cause of an application's exception, even an
-		// engine exception may quote data derived from the payload.
+		// Count the engine's own exceptions at the beginning of the chain. Only their
+		// messages are marked as free of payload data. An engine exception that is the
+		// cause of an application's exception may quote data derived from the payload.
 		long valueFree = chain.stream().takeWhile((link) -> MessageSeal.applies(code, link)).count();
 		SortedSet<Integer> kept = choose(chain);
 		List<DeadLetterCause> causes = new ArrayList<>();
@@ -108,9 +112,10 @@ public final class CauseChain {
 	}
 
 	/**
-	 * Chooses the indexes of the causes to keep, always with both ends of the chain. In
-	 * between it prefers causes whose stacks show new packages, since the application's
-	 * code may be on just one stack.
+	 * Chooses the indexes of the causes to keep. The outermost exception and the root
+	 * cause are always kept. Among the others, a cause is preferred if its stack has
+	 * packages that the kept stacks lack, since the application's code may be on just one
+	 * stack.
 	 */
 	private static SortedSet<Integer> choose(List<Throwable> chain) {
 		int root = chain.size() - 1;

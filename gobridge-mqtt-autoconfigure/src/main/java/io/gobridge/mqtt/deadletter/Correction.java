@@ -24,9 +24,10 @@ record Correction(byte[] payload, boolean utf8) {
 	}
 
 	/**
-	 * Encodes text so that the handler reads the same characters: in the original's
-	 * multi-byte charset, such as GBK, or else in UTF-8. UTF-8 is marked as such, since
-	 * much of it is also valid GBK.
+	 * Encodes text so that the handler reads the same characters. If the original message
+	 * has a multi-byte charset, such as GBK, that charset is used. Otherwise the text is
+	 * encoded in UTF-8 and gets the Payload Format Indicator, since many UTF-8 sequences
+	 * are also valid GBK.
 	 * @throws IllegalArgumentException if the original's charset lacks one of the
 	 * characters
 	 */

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param exceptionClass the full name of the exception's class
  * @param message the beginning of its message, or {@code null} if it has none that can be
  * read
- * @param frames its top stack frames, and further down those at which the stack enters
- * the application or a library, such as {@code com.example.A.b(A.java:12)}
- * @param omittedFrames how many frames were left out, between and below them
+ * @param frames the top frames of its stack, followed by the lower frames at which the
+ * stack enters the application or a library. Each frame is a text such as
+ * {@code com.example.A.b(A.java:12)}
+ * @param omittedFrames how many frames of the stack are not among the {@code frames}
  * @param valueFree whether the engine wrote the message and quoted no payload,
  * correlation data or user property value, so that the endpoint shows it to everybody
  */

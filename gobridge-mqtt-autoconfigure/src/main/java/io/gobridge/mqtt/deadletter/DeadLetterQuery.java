@@ -3,9 +3,10 @@ package io.gobridge.mqtt.deadletter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects dead letters by a filter and by their cause. The extra conditions are not part
- * of {@link DeadLetterFilter}, since an existing implementation would ignore them there,
- * and select too many dead letters.
+ * Selects dead letters by a {@link DeadLetterFilter}, and by further conditions on their
+ * exception and route. These conditions are not part of the filter, since an existing
+ * {@link MqttDeadLetters} implementation would ignore them there, and select too many
+ * dead letters.
  *
  * @param filter the conditions on session, route, code, topic and time
  * @param exceptionClass the full name of the exception's class; subclasses do not match

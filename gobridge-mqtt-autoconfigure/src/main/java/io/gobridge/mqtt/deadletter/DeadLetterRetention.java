@@ -29,14 +29,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Deletes the dead letters that are older than the retention of their own session, in
- * whichever store they are. Instances that share a database need no lease for that: each
- * counts the rows that it has deleted itself. Internal.
+ * Deletes the dead letters that are older than the retention of their session, in all
+ * stores. Instances that share a database may delete at the same time without a lease,
+ * and each instance counts only the rows that it has deleted. Internal.
  * <p>
- * The records of a session that is no longer configured stay. A standby deletes nothing,
- * a record is spared while this instance redrives it, and a forward jump of the system
- * clock does not age records while the application runs. A <i>sweep</i> is one pass over
- * the stores for one session.
+ * A standby deletes nothing. Dead letters are kept if their session is no longer
+ * configured, or while this instance redrives them. A forward jump of the system clock
+ * does not age dead letters while the application runs. One pass over the stores for one
+ * session is called a sweep.
  */
 public final class DeadLetterRetention implements SmartLifecycle {
 
@@ -102,7 +102,7 @@ public final class DeadLetterRetention implements SmartLifecycle {
 		adjustScheduler();
 	}
 
-	/** A sweep under way ends after its current page. */
+	/** Stops deleting. A sweep that is running ends after its current page. */
 	@Override
 	public void stop() {
 		this.running = false;
@@ -130,8 +130,9 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	/** Sweeps for the sessions that are due. Called by one thread at a time. */
 	void sweep(BooleanSupplier stopped) {
-		// Check for a jump of the clock on every call. Records written between a jump and
-		// its detection are mistaken for records from before the jump.
+		// Let ClockSteps check for a jump of the clock on every call, so that it detects
+		// a jump early. Records that are written between a jump and its detection are
+		// mistaken for records from before the jump.
 		this.steps.since(Instant.EPOCH);
 		for (SessionSweep sweep : this.sweeps) {
 			if (this.clock.nanoTime() - sweep.dueAt >= 0 && sweep.rule.active.getAsBoolean()) {
@@ -185,8 +186,8 @@ public final class DeadLetterRetention implements SmartLifecycle {
 					sweep(store, stopped);
 				}
 				catch (RuntimeException ex) {
-					// A store that is in use is no failure: the directory of another
-					// session may still be locked by the active process.
+					// IN_USE is not a failure here: the active process may still hold the
+					// lock on the store directory of another session.
 					if (!(ex instanceof StoreException refusal && refusal.getKind() == StoreException.Kind.IN_USE)) {
 						failure = ex;
 					}

@@ -28,7 +28,7 @@ interface DeadLetterSearch {
 		return TopicTally.count(this::forEachTopic, limit);
 	}
 
-	/** Visits the topic of each dead letter, and holds one page at a time. */
+	/** Visits the topic of each dead letter, with only one page in memory at a time. */
 	default void forEachTopic(Consumer<String> visitor) {
 		List<DeadLetterMetadata> page = list(null, DeadLetterCatalog.PAGE);
 		page.forEach((metadata) -> visitor.accept(metadata.topic()));

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the stack frames of a chain of causes that fit into a number of bytes.
+ * Chooses which stack frames of a chain of causes to keep within a size limit.
  * <p>
  * The top of a stack may be all driver and framework code, and the application's packages
- * are unknown. So frames are grouped by <i>owner</i>, the first two parts of the package
- * name. The topmost frame of every owner is kept first, which includes the line where the
- * application failed.
+ * are unknown. So frames are grouped by their owner, which is the first two parts of the
+ * package name, such as {@code com.example}. The topmost frame of each owner has the
+ * highest priority. One of these frames is the line where the application failed.
  */
 final class FrameSelection {
 
@@ -46,8 +46,8 @@ final class FrameSelection {
 				+ "|io\\.(netty|grpc|opentelemetry)|org\\.(apache|eclipse)|okhttp3)\\.");
 
 	/**
-	 * Sorts by rank. Within a rank, the causes get one frame each in turn, root cause
-	 * first.
+	 * Sorts frames by rank. Within a rank, the first frames of all causes come before
+	 * their second frames, and so on. Ties go to the cause nearest the root.
 	 */
 	private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::rank)
 		.thenComparingInt(Candidate::turn)
@@ -81,10 +81,11 @@ final class FrameSelection {
 	}
 
 	/**
-	 * Returns the line at which the application failed, which is its innermost frame. The
-	 * application is taken to be the owner that the engine has called, or that is at the
-	 * bottom of another thread's stack. A bean's proxy is in the bean's package, so a
-	 * library's aspect is not mistaken for the application.
+	 * Returns the line at which the application failed, which is the application's
+	 * innermost frame. The application is assumed to be the owner of the frame that the
+	 * engine has called. On a thread that is not the engine's, the lowest frame that is
+	 * not in a known library is used instead. A bean's proxy is in the bean's package, so
+	 * a library's aspect is not mistaken for the application.
 	 * @param stacks outermost cause first
 	 */
 	static @Nullable String applicationLine(List<List<StackTraceElement>> stacks) {

@@ -33,7 +33,10 @@ final class GroupTally {
 		this.groups.merge(Key.of(part), part, GroupTally::sum);
 	}
 
-	/** Notes the failed redrive of a record that was counted already. */
+	/**
+	 * Updates a group's latest failed redrive from one of its dead letters, without
+	 * counting that dead letter again.
+	 */
 	void addRedrive(DeadLetterGroup record) {
 		this.groups.computeIfPresent(Key.of(record),
 				(key, group) -> new DeadLetterGroup(key.session, key.route, key.code, key.exceptionClass, group.count(),

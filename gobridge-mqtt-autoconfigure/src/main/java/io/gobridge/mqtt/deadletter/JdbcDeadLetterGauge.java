@@ -11,9 +11,9 @@ import io.gobridge.mqtt.store.PollPace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the dead letters of a database for the gauges of all sessions. A count reads the
- * whole table, so a slow count is shared between the sessions and repeated less often.
- * Internal. Thread-safe.
+ * Counts the dead letters of a database for the gauges of all sessions. Counting reads
+ * the whole table. If that is slow, the table is counted less often, and the sessions
+ * reuse the last result. Internal. Thread-safe.
  */
 public final class JdbcDeadLetterGauge {
 

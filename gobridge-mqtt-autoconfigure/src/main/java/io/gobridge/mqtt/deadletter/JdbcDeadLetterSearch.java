@@ -40,7 +40,10 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	private static final int ROWS_PER_STATEMENT = 500;
 
-	/** Topics up to this length are read for a whole slice at once. */
+	/**
+	 * Topics up to this length are read with one query for a whole slice. Longer topics
+	 * are read a page at a time, to limit memory.
+	 */
 	private static final int SHORT_TOPIC = 200;
 
 	/**
@@ -61,7 +64,10 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 
 	private final List<Object> parameters = new ArrayList<>();
 
-	/** The LIKE pattern for the first levels of a topic, if a filter needs one. */
+	/**
+	 * For a topic filter that has a {@code +} and ends in {@code /#}, the LIKE pattern
+	 * for the levels before the {@code #}. Otherwise {@code null}.
+	 */
 	private @Nullable String firstLevels;
 
 	JdbcDeadLetterSearch(JdbcStore store, JdbcDeadLetterTable table, DeadLetterQuery query) {
@@ -238,8 +244,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		}
 		catch (StoreException ex) {
 			// The exact ranking is one statement over the whole table and may time out,
-			// so count slice by slice instead. Any other failure recurs in the first
-			// slice.
+			// so count slice by slice instead. If the failure was not a timeout, the
+			// first slice fails in the same way and reports it.
 			return DeadLetterSearch.super.topics(limit);
 		}
 		return TopicTally.largest(largest, limit, count());
@@ -277,7 +283,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		String columns = "ID, CASE WHEN CHAR_LENGTH(TOPIC) <= " + SHORT_TOPIC + " THEN TOPIC END AS TOPIC";
 		slices(null).forEach((slice) -> {
 			List<String> longOnes = new ArrayList<>();
-			// The visitor stays outside the transaction, which may be run again.
+			// Call the visitor outside the transaction, since a transaction that is
+			// retried would visit topics twice.
 			this.store
 				.call((template) -> select(template, slice, columns, "").query((row, number) -> Map
 					.entry(row.getString("ID"), Optional.ofNullable(JdbcText.readOptional(row, "TOPIC")))).list())

@@ -14,8 +14,9 @@ import org.springframework.jdbc.core.ResultSetExtractor;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * The rows of one application in the table of dead letters, whichever schema version it
- * has. A missing column is looked for again each time, since another instance may add it.
+ * Gives access to one application's rows in the table of dead letters, with any schema
+ * version of that table. While a column is missing, each use checks for it again, since
+ * another instance may upgrade the schema.
  */
 final class JdbcDeadLetterTable {
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A range of identifiers in the table of dead letters. Only the identifiers are indexed,
- * so a search runs slice by slice, or its transaction could time out on a large table.
- * Internal.
+ * so a search of a large table in one transaction could time out. A search therefore
+ * reads one slice at a time. Internal.
  *
  * @param after the exclusive lower bound
  * @param last the last identifier, or {@code null} for the rest of the table

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records that a dead letter's exception message quotes no payload or other sensitive
- * value ({@link ValueFreeText}), and so may be shown to everybody. The seal is a checksum
- * of that message at the end of the dead letter's identifier. So every store keeps the
- * seal, even a custom store, and replacing the message invalidates it. Dead letters of
- * earlier versions have no seal.
+ * value ({@link ValueFreeText}), and so may be shown to everybody. The record, called the
+ * seal, is a checksum of the exception message that is appended to the dead letter's
+ * identifier. Every store keeps the identifier, so even a custom store keeps the seal. If
+ * the exception message is replaced, the checksum does not match any more. Dead letters
+ * of earlier versions have no seal.
  * <p>
  * An identifier of form 1 has 28 hexadecimal digits: 16 that sort by the time of the
  * failure, and 12 random ones. Form 2 adds the seal: {@code v} and the CRC-32 of the
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class MessageSeal {
 
 	/**
-	 * Begins the seal. It is no hexadecimal digit, so an unsealed identifier never
-	 * contains it.
+	 * The first character of the seal. It is not a hexadecimal digit, so an identifier
+	 * without a seal never contains it.
 	 */
 	private static final char BEGINNING = 'v';
 

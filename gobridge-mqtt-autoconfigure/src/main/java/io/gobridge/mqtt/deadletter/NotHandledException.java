@@ -1,7 +1,8 @@
 package io.gobridge.mqtt.deadletter;
 
 /**
- * Internal. Says at which step a redrive has failed, which only the route can tell.
+ * Internal. Reports the step at which a redrive has failed, such as conversion or
+ * validation. Only the route knows that step.
  */
 public final class NotHandledException extends RuntimeException {
 

@@ -14,9 +14,9 @@ import io.gobridge.mqtt.store.JointPoll;
 import io.gobridge.mqtt.store.PollPace;
 
 /**
- * Polls the retry stores of all sessions in one database with one statement. It tells a
- * session whose store was empty that another instance has added messages. Thread-safe.
- * Internal.
+ * Polls the retry stores of all sessions in one database with one statement. A session
+ * whose store was empty learns from this poll that another instance has added messages.
+ * Thread-safe. Internal.
  */
 public final class RetryWatch {
 

@@ -4,7 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * Cuts text to a number of bytes in UTF-8, between two characters, and marks the cut.
+ * Truncates text to a number of bytes in UTF-8, without splitting a character, and marks
+ * the cut with an ellipsis.
  */
 final class StoredText {
 
@@ -16,7 +17,8 @@ final class StoredText {
 	}
 
 	static String beginning(String text, int maxBytes) {
-		// One character more than can fit tells whether something is cut.
+		// Encode one character more than can fit, to find out whether the text has to be
+		// truncated.
 		byte[] bytes = bytes(text, maxBytes + 1);
 		if (bytes.length <= maxBytes) {
 			return new String(bytes, StandardCharsets.UTF_8);

@@ -11,11 +11,13 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.deadletter.DeadLetterTopics.Count;
 
 /**
- * Finds the topics with the most dead letters in about 12 MiB, however many there are.
+ * Finds the topics with the most dead letters, using about 12 MiB of heap for any number
+ * of topics.
  * <p>
- * If the topics do not all fit, the first pass only yields an upper estimate for each (a
- * count-min sketch), and a second pass counts those with the highest. So every count is
- * exact, but a topic that is hardly ahead of a great many others may be missing.
+ * If the exact counts do not fit into memory, the first pass only computes an upper
+ * estimate for each topic, in a count-min sketch. A second pass then counts the topics
+ * with the highest estimates exactly. So every reported count is exact, but a topic may
+ * be missing if a great many other topics have almost the same count.
  */
 final class TopicTally {
 
@@ -51,8 +53,8 @@ final class TopicTally {
 	private final TreeSet<Count> candidates = new TreeSet<>(LARGEST_FIRST);
 
 	/**
-	 * The highest estimate that the second pass has evicted for lack of memory; initially
-	 * below all estimates.
+	 * The best candidate that the second pass has evicted for lack of memory. Only topics
+	 * that rank above it are admitted. The initial value ranks below all topics.
 	 */
 	private Count refused = new Count("", -1);
 

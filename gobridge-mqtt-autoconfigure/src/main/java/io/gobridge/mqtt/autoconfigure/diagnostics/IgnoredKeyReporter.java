@@ -70,8 +70,9 @@ public final class IgnoredKeyReporter {
 	}
 
 	/**
-	 * Warns of a list element whose preceding index is missing. Spring Boot notices such
-	 * a gap after IMPORTFROM_0, but not after IMPORT_FROM_0.
+	 * Warns of a list element whose preceding index is missing. Spring Boot reports such
+	 * a gap itself if the variables are spelled like IMPORTFROM_0, but not if they are
+	 * spelled like IMPORT_FROM_0.
 	 */
 	private static void warnOfGap(ConfiguredKey key, String meaning) {
 		Matcher element = LATER_ELEMENT.matcher(meaning);

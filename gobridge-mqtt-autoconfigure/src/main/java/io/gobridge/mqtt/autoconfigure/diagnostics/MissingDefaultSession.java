@@ -14,8 +14,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 
 /**
- * Warns about keys that only the session {@code default} would use, in an application
- * that has no such session, only named sessions or sessions from a topology provider.
+ * Warns about keys that only the session {@code default} would use, if the application
+ * has no such session. Its sessions are then all named or provided, and do not inherit
+ * these keys.
  */
 public final class MissingDefaultSession {
 

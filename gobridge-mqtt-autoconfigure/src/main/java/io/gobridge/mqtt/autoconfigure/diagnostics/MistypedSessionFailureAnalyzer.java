@@ -19,8 +19,8 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
 /**
- * Explains a session that has no {@code url} and is named by environment variables alone,
- * which usually means a typo in one of them.
+ * Explains the failure of a session that has no {@code url} and appears only in
+ * environment variables. The usual cause is a mistyped session name in a variable.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MistypedSessionFailureAnalyzer extends AbstractFailureAnalyzer<MqttConfigurationException> {

@@ -23,7 +23,10 @@ final class NearestKey {
 
 	private static final KnownKeys KEYS = KnownKeys.of(MqttProperties.class);
 
-	/** The cost of a missing element, in mistyped characters. */
+	/**
+	 * The cost of a missing element of a key. A mistyped character costs 1, and the keys
+	 * with the lowest cost are suggested.
+	 */
 	private static final int MISSING = 2;
 
 	private static final int SUPERFLUOUS = 3;
@@ -67,8 +70,8 @@ final class NearestKey {
 			if (typos > 2) {
 				continue;
 			}
-			// An inexact 'sessions' or 'routes' costs extra, since 'session' and 'route'
-			// are also keys, and more likely meant.
+			// A misspelled 'sessions' or 'routes' costs extra, since the user more likely
+			// meant 'session' or 'route', which are also keys.
 			int base = cost + ((typos > 0) ? typos + SUPERFLUOUS : 0);
 			String prefix = KnownKeys.ROOT + "." + map.getKey();
 			int longest = Math.min(words.size() - 2, this.variable ? words.size() : 1);
@@ -126,8 +129,9 @@ final class NearestKey {
 			String meant = prefix + "." + key.replace("[0]", "[" + index + "]");
 			List<String> elements = List.of(key.split("\\."));
 			compare(meant, whole, "", elements, cost, true);
-			// Also try without the first word, except against 'enabled': 'ssl.enabled'
-			// does not mean the switch for the whole starter.
+			// Also compare the name without its first word. Skip that for the key
+			// 'enabled', which switches the whole starter: it is no good suggestion for
+			// 'ssl.enabled'.
 			if (!key.equals("enabled")) {
 				compare(meant, tail, "", elements, cost + SUPERFLUOUS, false);
 			}

@@ -45,9 +45,9 @@ final class Placeholders {
 	}
 
 	/**
-	 * The names that a value refers to, directly or through other values, each with the
-	 * property that sets it. A name that no property sets maps to empty; its placeholder
-	 * may have a default.
+	 * Maps each placeholder that a value uses, directly or through other properties, to
+	 * the property that it names. The {@code Optional} is empty if that property is not
+	 * set; the placeholder may still have a default.
 	 */
 	static Map<String, Optional<ConfigurationProperty>> lookUp(String value,
 			Iterable<ConfigurationPropertySource> sources) {
@@ -84,8 +84,9 @@ final class Placeholders {
 	}
 
 	/**
-	 * Returns the keys that no placeholder refers to. For example, the value
-	 * mqtt://${GOBRIDGE_MQTT_HOST} excludes that variable.
+	 * Returns the keys that no placeholder refers to. For example, the variable
+	 * GOBRIDGE_MQTT_HOST is not returned if some property has the value
+	 * mqtt://${GOBRIDGE_MQTT_HOST}.
 	 */
 	static List<ConfiguredKey> unreferenced(List<ConfiguredKey> keys, Iterable<ConfigurationPropertySource> sources) {
 		Set<String> referenced = keys.isEmpty() ? Set.of() : inAll(sources);

@@ -88,8 +88,9 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 
 	/** Warns of an unresolved placeholder, which Spring Boot binds as literal text. */
 	private static void warnIfUnresolved(ConfigurationPropertyName key, String bound, List<String> unset) {
-		// Search only for the unset placeholders of the raw value: in the bound text, an
-		// escaped placeholder looks like an unresolved one.
+		// Look only for the placeholders that the raw value has and that no property
+		// sets. Searching the bound text for any placeholder would also find escaped
+		// placeholders.
 		if (unset.stream().anyMatch((name) -> bound.contains("${" + name + "}"))) {
 			logger.warn(
 					"Property '{}' has an unresolved placeholder{}, which is used as literal text. Set that "
@@ -174,9 +175,9 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 
 	static boolean looksLikeMillis(long number, boolean hoursAreOrdinary) {
 		if (hoursAreOrdinary) {
-			// Large numbers are normal for this key. Suspect only a number that, read as
-			// milliseconds, is whole minutes, or a multiple of 1000 that, read as
-			// seconds, is not whole hours.
+			// Large numbers of seconds are normal for this key, so suspect milliseconds
+			// in only two cases. Either the number is whole minutes in milliseconds, or
+			// it is a multiple of 1000 but not whole hours in seconds.
 			return number % 60_000 == 0 || (number % 1000 == 0 && number % HOUR != 0);
 		}
 		return number % 500 == 0 || number > HOUR;

@@ -16,10 +16,10 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Exposes the keys of another property source under the chosen spelling of their map
- * entry, such as {@code sessions.plant-a.url} for {@code SESSIONS_PLANT_A_URL}, which the
- * binder would not find otherwise. It is placed directly before the original source, so
- * precedence is unchanged.
+ * Exposes the keys of another property source under the preferred spelling of their map
+ * entry's name. For example, it exposes {@code SESSIONS_PLANT_A_URL} as
+ * {@code sessions.plant-a.url}, which the binder would not find otherwise. This source is
+ * placed directly before the original source, so precedence is unchanged.
  *
  * @see MapEntries
  */

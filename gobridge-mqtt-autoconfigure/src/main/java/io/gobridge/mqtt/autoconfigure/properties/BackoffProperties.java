@@ -6,8 +6,9 @@ import java.time.temporal.ChronoUnit;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Retries with growing delays. Descriptions and defaults are in
- * {@code additional-spring-configuration-metadata.json}, once for each use.
+ * The properties of retries with growing delays. Several groups of properties use this
+ * class, and {@code additional-spring-configuration-metadata.json} has the descriptions
+ * and defaults for each group.
  * <p>
  * For durations of this size, some people think in milliseconds and others in seconds. So
  * a number without a unit is refused, by declaring the default unit {@code FOREVER},

@@ -14,9 +14,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 
 /**
- * Binds a key with an empty value, as from {@code ${PRESET:}}, as if it were unset.
- * Spring Boot converts that value to {@code null}, and then either cannot assign it or
- * takes the key for an unknown one.
+ * Binds a key with an empty value, such as the result of {@code ${PRESET:}}, as if the
+ * key were unset. Spring Boot would convert that value to {@code null}, and then either
+ * fail to assign it or report the key as unknown.
  */
 public final class EmptyValues implements ConfigurationPropertiesBindHandlerAdvisor {
 

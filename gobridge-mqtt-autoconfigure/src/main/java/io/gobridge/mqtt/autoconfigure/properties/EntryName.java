@@ -19,7 +19,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
  */
 public record EntryName(String text, boolean bracketed, String plain) {
 
-	/** Where the name of an entry begins: after {@code gobridge.mqtt.<map>}. */
+	/**
+	 * The index of the key element at which an entry's name begins, which is the first
+	 * element after {@code gobridge.mqtt.<map>}.
+	 */
 	static final int INDEX = KnownKeys.ROOT.getNumberOfElements() + 1;
 
 	private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]+");
@@ -32,7 +35,10 @@ public record EntryName(String text, boolean bracketed, String plain) {
 		return in(key, INDEX, words);
 	}
 
-	/** Reads a name from a key. Several words are joined by dashes. */
+	/**
+	 * Reads a name from {@code words} elements of a key, beginning at the index
+	 * {@code from}. Several elements are joined by dashes.
+	 */
 	public static EntryName in(ConfigurationPropertyName key, int from, int words) {
 		String text = IntStream.range(from, from + words)
 			.mapToObj((i) -> key.getElement(i, Form.ORIGINAL))

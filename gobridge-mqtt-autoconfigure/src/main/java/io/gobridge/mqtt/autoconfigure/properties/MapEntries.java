@@ -17,13 +17,16 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 
 /**
- * The entries of one map under {@code gobridge.mqtt}. The binder alone makes an entry of
- * each spelling, so that {@code plant-a}, {@code PLANTA} and {@code PLANT_A} would be the
- * three sessions {@code plant-a}, {@code planta} and {@code plant}.
+ * Determines the entries of one map under {@code gobridge.mqtt}, and merges the different
+ * spellings of an entry's name. Spring Boot's binder would create an entry for each
+ * spelling: {@code plant-a}, {@code PLANTA} and {@code PLANT_A} would become the three
+ * sessions {@code plant-a}, {@code planta} and {@code plant}.
  * <p>
- * The name of a session is part of its client identifier, so an override must not change
- * it. An entry therefore prefers a spelling from a file to one from a variable, then the
- * one with the {@code url}, then the one with the lowest precedence.
+ * The name of a session is part of its client identifier, so overriding a property must
+ * not change the name. The preferred spelling is therefore chosen by three rules, in this
+ * order. A spelling from a file beats a spelling from an environment variable. Next, the
+ * spelling that sets the {@code url} wins. Last, the spelling from the source with the
+ * lowest precedence wins.
  */
 public final class MapEntries {
 
@@ -76,7 +79,7 @@ public final class MapEntries {
 		return maps;
 	}
 
-	/** The entries of one map. */
+	/** Returns the names of the entries of the map that is called {@code map}. */
 	public static List<EntryName> names(List<MapEntries> maps, String map) {
 		return maps.stream()
 			.filter((entries) -> entries.map.equals(map))
@@ -85,8 +88,9 @@ public final class MapEntries {
 	}
 
 	/**
-	 * Interprets a key that is not an environment variable. An unknown key creates an
-	 * entry only if Spring Boot checks its source, where the key fails the start anyway.
+	 * Interprets a key that is not an environment variable. An unknown key creates no
+	 * entry, unless it comes from a source in which Spring Boot refuses unknown keys. In
+	 * that case the key fails the start anyway.
 	 */
 	private List<Reading> literally(ConfiguredKey key) {
 		List<String> words = KnownKeys.words(key.name(), EntryName.INDEX + 1);
@@ -100,7 +104,10 @@ public final class MapEntries {
 		return key.isChecked() ? List.of(new Reading(key, entry, 1, "")) : List.of();
 	}
 
-	/** The ways to split a variable into a name and a key, the shortest name first. */
+	/**
+	 * Returns all ways to split an environment variable into an entry's name and a known
+	 * key of that entry, the shortest name first.
+	 */
 	private List<Reading> splits(ConfiguredKey variable) {
 		List<String> words = KnownKeys.words(variable.name(), EntryName.INDEX);
 		List<Reading> splits = new ArrayList<>();
@@ -136,8 +143,9 @@ public final class MapEntries {
 		if (!SESSIONS.equals(this.map)) {
 			return found;
 		}
-		// Beside a session 'plant', PLANT_BROKER_URL is a mistyped key. Taking it for a
-		// session 'plant-broker' would open a second durable session.
+		// If there is a session 'plant', treat PLANT_BROKER_URL as a mistyped key of that
+		// session. Reading it as the url of a session 'plant-broker' would open a second
+		// durable session.
 		Set<String> sessions = entries.stream().map(EntryName::plain).collect(Collectors.toSet());
 		found.forEach((reading) -> sessions.add(reading.entry.plain()));
 		return found.stream().filter((reading) -> !reading.beginsWith(sessions::contains)).toList();
@@ -181,7 +189,8 @@ public final class MapEntries {
 		if (other.key.isVariable() || entry.text().equals(other.entry.text())) {
 			return true;
 		}
-		// A file that sets one key for both 'line-1-1' and 'line-11' means two entries.
+		// If one file sets the same key for both 'line-1-1' and 'line-11', these names
+		// are two entries.
 		return entry.bindsLike(other.entry)
 				&& chosen.stream().noneMatch((one) -> others.stream().anyMatch(one::competesWith));
 	}
@@ -241,8 +250,10 @@ public final class MapEntries {
 	}
 
 	/**
-	 * The keys that must not be bound. Users of released versions rely on PLANT_PROXY_URL
-	 * meaning the session plant-proxy alone, and not the proxy of the session plant.
+	 * Returns the proxy keys that must not be bound, because their environment variable
+	 * has another meaning too. For example, PLANT_PROXY_URL can be the url of the session
+	 * plant-proxy, or the proxy.url of the session plant. Users of released versions rely
+	 * on it having only the first meaning.
 	 */
 	List<ConfigurationPropertyName> shadowedKeys() {
 		Predicate<String> ofProxy = (key) -> key.matches(".+\\.sessions\\W.+\\.proxy\\.\\w+");
@@ -284,7 +295,8 @@ public final class MapEntries {
 	}
 
 	/**
-	 * A key, read as the name of an entry and a key of that entry.
+	 * One interpretation of a configured key, as the name of an entry followed by a key
+	 * within that entry.
 	 *
 	 * @param key the whole key
 	 * @param entry the entry

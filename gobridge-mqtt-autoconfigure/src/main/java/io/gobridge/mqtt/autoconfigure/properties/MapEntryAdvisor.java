@@ -69,8 +69,8 @@ public record MapEntryAdvisor(MapEntryCache cache,
 			if (skipped || this.shadowed.contains(name)) {
 				return null;
 			}
-			// Do not bind a plain value as a whole entry: such a key, like sessions.url,
-			// lacks the entry's name.
+			// Do not bind a single value as a whole entry. A key such as sessions.url is
+			// a mistake: it lacks the entry's name.
 			return super.onStart(name,
 					(names != null) ? target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY) : target,
 					context);

@@ -3,8 +3,9 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties that a session's will and birth messages have in common. The keys are
- * described in {@code additional-spring-configuration-metadata.json}, once for each use.
+ * The properties that a session's will and birth messages have in common. They are
+ * described in {@code additional-spring-configuration-metadata.json}, separately for the
+ * will and for the birth message.
  */
 public abstract class MessageProperties {
 

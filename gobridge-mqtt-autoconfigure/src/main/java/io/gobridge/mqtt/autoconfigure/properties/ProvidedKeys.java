@@ -52,8 +52,9 @@ public final class ProvidedKeys {
 	public static ConnectionProperties bind(Map<String, String> keys, Environment environment) {
 		Map<String, String> prefixed = new LinkedHashMap<>();
 		keys.forEach((key, value) -> prefixed.put(PREFIX + checked(key), value));
-		// Spring Boot indexes an immutable source. With any other, a long list of
-		// subscriptions takes quadratic time, while all other sessions' changes wait.
+		// Declare the source immutable, so that Spring Boot indexes it. Otherwise binding
+		// a long list of subscriptions takes quadratic time, and delays the changes of
+		// all other sessions.
 		Binder own = new Binder(
 				ConfigurationPropertySources.from(new OriginTrackedMapPropertySource("provided", prefixed, true)));
 		ConnectionProperties properties = SessionInheritance.inherited(Binder.get(environment),

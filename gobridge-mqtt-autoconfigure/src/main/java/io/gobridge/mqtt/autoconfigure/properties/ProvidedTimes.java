@@ -4,30 +4,35 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Keeps the times of a provided session within bounds, so that one end user's values
- * cannot harm the others. A value is moved to its bound instead of being refused, so that
- * the session keeps working.
+ * Keeps the reconnect delays and the connect timeout of a provided session within bounds,
+ * so that one end user's values cannot harm other users. A value that is out of bounds is
+ * clamped instead of refused, so that the session keeps working.
  */
 final class ProvidedTimes {
 
 	private static final Duration SHORTEST_DELAY = Duration.ofSeconds(1);
 
 	/**
-	 * A round tries all addresses without a pause, so the floor of the delay after it
-	 * applies once for each group of this size, which holds a usual cluster.
+	 * A reconnect tries all of a session's addresses without a pause, so the minimum
+	 * reconnect delay grows with their number. The minimum is multiplied by the number of
+	 * groups of this many addresses. A typical cluster fits into one group.
 	 */
 	private static final int ADDRESSES_PER_DELAY = 5;
 
-	/** Far longer times overflow, which would fail the application's health check. */
+	/**
+	 * The upper bound of the durations. Far longer durations cause an overflow, which
+	 * would fail the application's health check.
+	 */
 	private static final Duration LONGEST = Duration.ofDays(365);
 
 	private ProvidedTimes() {
 	}
 
 	/**
-	 * Moves the times to their bounds. The maximum delay needs no floor, since it is
-	 * never taken to be less than the initial one.
-	 * @param commonDelay the application's own initial delay, which may lower the floor
+	 * Clamps the durations. The maximum delay needs no lower bound, since the effective
+	 * maximum is never less than the initial delay.
+	 * @param commonDelay the initial delay that the application has configured for all
+	 * sessions; it is the lower bound if it is less than {@link #SHORTEST_DELAY}
 	 */
 	static void limit(ConnectionProperties properties, Duration commonDelay) {
 		List<String> addresses = properties.getUrl();

@@ -47,7 +47,7 @@ public final class BundleReloads {
 		}
 	}
 
-	/** Drops a session that no longer exists. */
+	/** Stops passing reloads to a session that has been removed. */
 	public void forget(String session) {
 		this.followers.remove(session);
 	}

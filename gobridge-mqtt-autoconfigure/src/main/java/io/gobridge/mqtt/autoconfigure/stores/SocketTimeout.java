@@ -13,8 +13,8 @@ import org.springframework.beans.PropertyAccessorFactory;
 import static io.gobridge.mqtt.store.PoolSettings.read;
 
 /**
- * How each JDBC driver is given a socket timeout. Detects a missing timeout in a URL or
- * in a pool's settings, without connecting.
+ * The socket timeout setting of each supported JDBC driver. Detects a missing timeout in
+ * a URL or in a pool's settings, without connecting.
  */
 public enum SocketTimeout {
 

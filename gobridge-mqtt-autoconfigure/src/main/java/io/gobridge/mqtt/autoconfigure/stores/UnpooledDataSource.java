@@ -36,9 +36,9 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Connects like another {@link DataSource}, but bypasses its pool. A replica uses it to
- * store incoming messages and to renew its lease. These then wait neither for handlers
- * that hold all pooled connections, nor for the growing delays with which a pool
- * reconnects after an outage.
+ * store incoming messages and to renew its lease. That work then does not have to wait
+ * while handlers hold all pooled connections. It also avoids the growing delays with
+ * which a pool reconnects after an outage.
  */
 public final class UnpooledDataSource extends AbstractDataSource {
 
@@ -70,8 +70,10 @@ public final class UnpooledDataSource extends AbstractDataSource {
 	}
 
 	/**
-	 * Derives a data source for looking at a pool's blocked statements. It keeps the
-	 * pool's network timeout, and runs no migration, which would borrow from the pool.
+	 * Derives a data source that reaches the database while blocked statements hold all
+	 * connections of a pool. Its connections keep the network timeout of the pool's
+	 * driver settings, if there is one. Opening them triggers no schema migration, since
+	 * a migration would need a pooled connection.
 	 */
 	static @Nullable DataSource bypassing(DataSource pool) {
 		DataSource target = selectedBehind(pool);
@@ -83,7 +85,10 @@ public final class UnpooledDataSource extends AbstractDataSource {
 		});
 	}
 
-	/** Follows proxies and routers to the target of the calling thread. */
+	/**
+	 * Unwraps delegating and routing data sources, and returns the data source that the
+	 * calling thread would use.
+	 */
 	private static @Nullable DataSource selectedBehind(@Nullable DataSource source) {
 		if (source instanceof DelegatingDataSource proxy && !(source instanceof UserCredentialsDataSourceAdapter)) {
 			return selectedBehind(proxy.getTargetDataSource());
