@@ -26,8 +26,8 @@ import io.gobridge.mqtt.store.StoreDirectory;
 
 /**
  * An inbox that no session has open, such as that of a renamed session. Its methods wait
- * for the disk, and throw {@link io.gobridge.mqtt.store.StoreException} if it is in use
- * or cannot be read.
+ * for the disk, and throw {@link io.gobridge.mqtt.store.StoreException} if the inbox is
+ * in use or cannot be read.
  */
 public final class ClosedInbox implements AutoCloseable {
 

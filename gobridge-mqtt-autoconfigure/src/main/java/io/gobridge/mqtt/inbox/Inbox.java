@@ -51,15 +51,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the messages of a session from their arrival until their routes have settled
- * (finished with) them. Safe for any thread, and only {@link #open} blocks: all file work
- * runs as one task at a time on the given executor, in small steps between the commits.
+ * them. Safe for any thread, and only {@link #open} blocks. All file work runs on the
+ * given executor, one task at a time.
  * <p>
- * A <i>commit</i> appends new messages to a segment file and syncs it. A
- * <i>checkpoint</i> stores the routes' progress. Each route gets its messages from a
- * <i>reader</i>. After the routes have changed, a <i>sweep</i> ({@link QueueSweep})
- * reassigns stored messages as the <i>sorter</i> ({@link RecordSorter}) decides. An
- * <i>order</i> is an operator's request to discard or move a backlog. The <i>reserve</i>
- * is a file that is deleted to make room on a full disk.
+ * A commit appends new messages to a segment file and syncs it. Other work is done in
+ * small steps between the commits. Each route gets its messages from an
+ * {@link InboxReader}. After the routes have changed, a {@link QueueSweep} reassigns
+ * stored messages as a {@link RecordSorter} decides.
+ * <p>
+ * The "reserve" in this class is a file that occupies disk space, and is deleted to make
+ * room on a full disk.
  */
 public final class Inbox {
 
@@ -149,7 +150,7 @@ public final class Inbox {
 
 	private volatile boolean fullForQos0;
 
-	/** The kinds of work that have failed, and wait for the timer. */
+	/** The kinds of work that have failed, and are not retried before the timer fires. */
 	private final Set<String> failed = new HashSet<>();
 
 	private @Nullable RecordSorter sorter;
@@ -169,7 +170,9 @@ public final class Inbox {
 
 	private boolean reserveDue;
 
-	/** Whether a commit has checked the directory since the timer last ran. */
+	/**
+	 * Whether a commit has checked that the directory exists, since the timer last fired.
+	 */
 	private boolean directoryChecked;
 
 	private Inbox(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
@@ -205,10 +208,12 @@ public final class Inbox {
 
 	/**
 	 * Opens or creates an inbox.
-	 * @param executor its threads must not be interrupted, which closes files
+	 * @param executor runs the file work. Its threads must not be interrupted, since an
+	 * interrupt closes the file in use
 	 * @param changed called twice a second while there is a backlog, and after a sweep;
 	 * never before the first {@link #sort} has been carried out
-	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
+	 * @throws io.gobridge.mqtt.store.StoreException if the inbox is in use or cannot be
+	 * read
 	 */
 	public static Inbox open(InboxSettings settings, Executor executor, SessionLoop loop, Degradations degradations,
 			Runnable changed) {
@@ -234,7 +239,10 @@ public final class Inbox {
 		}
 	}
 
-	/** Whether a directory has segments, which after an orderly stop means a backlog. */
+	/**
+	 * Whether a directory has segment files. After an orderly stop, they remain only if
+	 * there is a backlog.
+	 */
 	public static boolean hasSegments(Path directory) {
 		try {
 			return Files.isDirectory(directory) && !LogRecovery.segmentsIn(directory).isEmpty();
@@ -259,8 +267,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether a directory has no trace of an inbox: no segments, and no checkpoint, which
-	 * every start writes.
+	 * Whether a directory has no trace of an inbox: neither segments nor a checkpoint.
+	 * Every start writes a checkpoint.
 	 */
 	public static boolean isGone(Path directory) {
 		return !LogRecovery.mayHaveCheckpoint(directory) && !hasSegments(directory);
@@ -276,8 +284,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Opens a reader, which gets messages only after a {@link #sort} whose sorter knows
-	 * its key.
+	 * Opens a reader. It gets no messages until {@link #sort} is called with a sorter
+	 * that knows the reader's key.
 	 * @param available called on the thread of the inbox when the reader may have entries
 	 */
 	public InboxReader reader(QueueKey key, Runnable available) {
@@ -294,7 +302,9 @@ public final class Inbox {
 		return reader;
 	}
 
-	/** Replaces the sorter, and has it reassign the records that no reader takes. */
+	/**
+	 * Replaces the sorter, and has it reassign the records of queues without a reader.
+	 */
 	public void sort(RecordSorter sorter) {
 		changeRoutes(() -> {
 			this.sorter = sorter;
@@ -334,7 +344,10 @@ public final class Inbox {
 		return this.journal;
 	}
 
-	/** Has the journal flushed, for a thread that must not wait for the disk. */
+	/**
+	 * Asks the thread of the inbox to flush the journal, so that the caller need not wait
+	 * for the disk.
+	 */
 	public void flushJournalSoon() {
 		signal();
 	}
@@ -410,8 +423,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Works on single records, on the thread of the inbox.
-	 * @return fails with what the job throws, or if the inbox closes first
+	 * Runs a job that finds or removes single records, on the thread of the inbox.
+	 * @return the job's result; fails if the job throws, or if the inbox closes first
 	 */
 	public <T> CompletableFuture<T> withRecords(SingleRecords.Job<T> job) {
 		CompletableFuture<T> result = new CompletableFuture<>();
@@ -530,7 +543,7 @@ public final class Inbox {
 
 	/**
 	 * Queues a change of the readers or the sorter. Consecutive changes share one sweep,
-	 * since beginning a sweep visits every queue.
+	 * because each sweep begins with a costly visit of every queue.
 	 */
 	private void changeRoutes(Runnable change) {
 		submit(change);
@@ -553,7 +566,8 @@ public final class Inbox {
 			this.executor.execute(this::work);
 		}
 		catch (RuntimeException | Error ex) {
-			// Out of memory: the timer tries again.
+			// The task could not be queued, as when memory is exhausted. The timer tries
+			// again.
 			this.signals.set(0);
 			setTimer();
 		}
@@ -574,8 +588,9 @@ public final class Inbox {
 		int seen = this.signals.get();
 		try {
 			boolean more = step();
-			// A sync that lingers keeps the thread, or it would queue for each
-			// millisecond.
+			// Keep the thread while the next sync waits for more messages. Otherwise this
+			// task would go back to the executor's queue after each millisecond of that
+			// wait.
 			while (more && !this.busy) {
 				more = step();
 			}
@@ -591,8 +606,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Does a bounded amount of each kind of work, and returns whether more can be done at
-	 * once.
+	 * Does a bounded amount of each kind of work, and returns whether more work can be
+	 * done without waiting.
 	 */
 	private boolean step() {
 		this.stalls.stepped();
@@ -665,16 +680,17 @@ public final class Inbox {
 	}
 
 	private boolean commit() {
-		// Check that the directory still exists at the first commit since the timer ran,
-		// since an idle inbox has no timer, and before a dead letter is logged as kept.
-		// Other commits save the system call.
+		// Check that the directory still exists, which costs a system call, in two cases
+		// only. The first commit after each run of the timer checks, because the timer
+		// does not run while the inbox is idle. A commit of dead letters checks too,
+		// before they are logged as kept.
 		if (!this.directoryChecked || this.appender.hasDeadLetters()) {
 			this.directoryChecked = true;
 			checkDirectory();
 		}
 		boolean more = attempt(WRITTEN, this::writePending) && !this.appender.isEmpty();
-		// Storing a dead letter settles its message. Journal that now, since the route's
-		// thread may be busy for long.
+		// Storing a dead letter settles its message. Write that settlement to the journal
+		// now, since the route's thread may not flush it for a long time.
 		this.journal.flushWithoutQueueing();
 		this.blocked = !this.appender.isEmpty()
 				&& (this.appender.isFull() || this.failed.contains(WRITTEN) || this.health.isGone());
@@ -733,8 +749,8 @@ public final class Inbox {
 		}
 		if (this.sweep == null) {
 			this.scheduler.forgetFinishedQueues();
-			// Report no change before the first sort, when every backlog would seem to
-			// lack a reader.
+			// Do not call the listener before the first sort, since every backlog would
+			// then seem to lack a reader.
 			if (this.sorter != null) {
 				this.changed.run();
 			}
@@ -784,9 +800,10 @@ public final class Inbox {
 	}
 
 	/**
-	 * Pauses discards and sweeps if new messages are waiting. A commit stores at most the
-	 * broker's in-flight window. With a slow segment rewrite after every commit, the
-	 * inbox would fall behind until the broker's queue overflows.
+	 * Pauses discards and sweeps if new messages are waiting. One commit can store only
+	 * as many messages as the broker's in-flight window allows. With a slow segment
+	 * rewrite after every commit, the inbox would fall behind until the broker's queue
+	 * overflows.
 	 */
 	private void yieldToIntake() {
 		if (!this.tasks.isEmpty()) {
@@ -814,10 +831,10 @@ public final class Inbox {
 				|| (sweep != null && attempt(SORTED, () -> advance(sweep)))
 				|| (!sparse.isEmpty() && attempt(COMPACTED, () -> rewrite(sparse)));
 		if (sweep != null && this.failed.contains(SORTED)) {
-			// A reader normally waits while the sweep may still give it older messages,
-			// and messages that matched no filter may go to any reader. Do not wait for
-			// those while the sweep fails: if the disk is full, only running routes can
-			// free space.
+			// A reader normally waits while the sweep may still give it older messages.
+			// Messages that matched no filter may go to any reader, so they make all
+			// readers wait. Stop waiting for unmatched messages while the sweep fails: if
+			// the disk is full, only running routes can free space.
 			this.scheduler.release(sweep.sorter,
 					(queue) -> sweep.includes(queue) && queue.key().kind() != QueueKey.Kind.UNMATCHED);
 		}

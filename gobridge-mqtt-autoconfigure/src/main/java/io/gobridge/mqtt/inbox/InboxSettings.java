@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param session the name of the session
  * @param directory holds the files of the inbox and nothing else
- * @param maxSize the bytes on disk at which it takes no more messages
+ * @param maxSize the bytes on disk at which the inbox accepts no more messages
  * @param window how many messages a route may have unsettled
  * @param memory the bytes that all readers together may hold in memory
- * @param frameLimit limits the bytes of one write, which is lower while many inboxes
- * share the heap
+ * @param frameLimit the maximum bytes of one write; this limit is lower while many
+ * inboxes share the heap
  * @param sleeper sleeps between the retries of a failed read, during a start or an import
  * @param failover keeps the last stored messages in memory, if the inbox is in a database
  * @param damage is told the names of the files that are kept as evidence of damage

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 /**
  * An empty marker file which says that the backlog of an inbox may hold QoS 0 messages.
  * If QoS 0 is later set to bypass the inbox, the marker keeps new messages from
- * overtaking those. Only the order depends on it, so it is not synced, and a failed write
- * is ignored.
+ * overtaking the stored messages. Only the order of messages depends on the marker, so it
+ * is not synced, and a failed write is ignored.
  */
 final class Qos0Mark {
 

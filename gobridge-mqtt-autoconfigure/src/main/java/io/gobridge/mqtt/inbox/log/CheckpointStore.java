@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the checkpoint of an inbox: the progress of its queues and a summary of each
- * segment, so that a start need not read unchanged segments. Two files are overwritten in
- * turn, so one is always intact, and a full disk needs no new file.
+ * segment, so that a start need not read unchanged segments. Two files are overwritten
+ * alternately, so one is always intact, and a full disk needs no new file.
  */
 final class CheckpointStore {
 
@@ -84,8 +84,8 @@ final class CheckpointStore {
 			}
 			catch (IOException ex) {
 				if (this.directory.shared() != null) {
-					// Such a volume fails only when its lease has ended, which is no
-					// damage.
+					// An inbox in a database fails only when the replica has lost its
+					// lease, so the file is not damaged.
 					throw ex;
 				}
 				// If the other checkpoint file is intact, the volume works, and this file
@@ -126,8 +126,8 @@ final class CheckpointStore {
 	void write(byte[] checkpoint) throws IOException {
 		int index = (int) ((this.generation + 1) % 2);
 		Long salt = this.salts[index];
-		// Use notExists, since !exists is also true on a failing volume, and replacing
-		// the file would need free space.
+		// Use notExists, since !exists is also true if the volume merely fails. The file
+		// would then be created again, which needs free space.
 		boolean create = salt == null || Files.notExists(file(index));
 		Path temporary = this.directory.path().resolve("progress" + TEMPORARY);
 		if (create) {

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the problems of an inbox, such as a full disk or failing writes. Damage leaves
- * a {@code .damaged} file behind as <i>evidence</i>, and is reported as long as that file
- * exists, across restarts too.
+ * Reports the problems of an inbox, such as a full disk or failing writes. Damage is
+ * recorded in an evidence file, whose name ends in {@code .damaged}. The damage is
+ * reported as long as that file exists, across restarts too.
  */
 public final class InboxHealth {
 
@@ -129,7 +129,7 @@ public final class InboxHealth {
 		this.directory.sync();
 	}
 
-	/** Whether a directory has the report of a {@link #lost} inbox. */
+	/** Whether a directory has the evidence file that {@link #lost} creates. */
 	public static boolean reportsLoss(Path directory) {
 		return Files.exists(directory.resolve(LOST));
 	}
@@ -168,8 +168,9 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * Deletes the evidence files of an inbox in a database, at an orderly stop. An
-	 * operator could not move them away to end the report.
+	 * Deletes the evidence files of an inbox in a database, at an orderly stop. Nothing
+	 * else would end the damage report, since an operator cannot move files out of a
+	 * database.
 	 */
 	public void dismissSharedEvidence() throws IOException {
 		if (this.directory.shared() != null) {
@@ -297,10 +298,10 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * Asks the disk whether the directory is gone, and reports that in place of the
-	 * failures that follow from it.
-	 * @param needed whether messages depend on it; a drained inbox that is switched off
-	 * may be deleted
+	 * Checks whether the directory is gone. If so, reports that problem in place of the
+	 * failures that it causes.
+	 * @param needed whether any message needs the directory. If not, its absence is not
+	 * reported, since users may delete an empty inbox that is switched off
 	 */
 	public void checkDirectory(boolean needed) {
 		this.gone = this.directory.isGone();

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The segment files of an inbox. Records are appended to the last segment, in checksummed
  * batches called frames; a sealed segment is only ever replaced as a whole. A record is
- * kept until all its <i>owners</i>, the queues of its routes, have finished it. A
- * <i>checkpoint</i> stores the owners' progress and the list of segments. Only for the
- * thread of the inbox, except for {@link #bytes()}.
+ * kept until each {@link RecordOwner}, normally the queue of a route, has finished it. A
+ * checkpoint stores the owners' progress and the list of segments. Only for the thread of
+ * the inbox, except for {@link #bytes()}.
  */
 public final class InboxLog<O extends RecordOwner> {
 
@@ -48,8 +48,8 @@ public final class InboxLog<O extends RecordOwner> {
 	final InboxSpace space;
 
 	/**
-	 * Segment files to delete after the next checkpoint. Until then, a start would take
-	 * their absence for damage.
+	 * Segment files to delete after the next checkpoint. The last checkpoint still lists
+	 * them, so a start would report missing files as damage.
 	 */
 	private final List<Path> obsolete = new ArrayList<>();
 
@@ -60,8 +60,8 @@ public final class InboxLog<O extends RecordOwner> {
 	private @Nullable Segment<O> active;
 
 	/**
-	 * The segment that still has to be truncated after a failed write, which may have
-	 * left a valid frame.
+	 * The segment that still has to be truncated after a failed write. Despite the
+	 * failure, that write may have left a valid frame in the file.
 	 */
 	private @Nullable Segment<O> untrimmed;
 
@@ -146,7 +146,8 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * Writes records as one frame and syncs it. After a failure none of them counts.
+	 * Writes records as one frame and syncs it. If that fails, none of the records counts
+	 * as stored.
 	 * @return where the frame begins in the last segment
 	 */
 	public long append(List<InboxRecord<O>> records, List<byte[]> values) throws IOException {
@@ -318,9 +319,9 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * Reads from disk when the first unfinished record of an owner was received. Without
-	 * this call, the time is estimated from the last finished record until a reader gets
-	 * there.
+	 * Reads the arrival time of an owner's first unfinished record from disk. Without
+	 * this call, that time is estimated from the last finished record, until a reader
+	 * reads the unfinished record.
 	 */
 	public void measureOldest(O owner) throws IOException {
 		for (Segment<O> segment : this.segments.values()) {
@@ -436,8 +437,8 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * Whether a checkpoint exists. One must precede the first segment, or the next start
-	 * would report the progress as lost.
+	 * Whether a checkpoint exists. A checkpoint must be written before the first segment,
+	 * or the next start would report the progress as lost.
 	 */
 	public boolean hasCheckpoint() {
 		return this.checkpoints.hasCheckpoint();

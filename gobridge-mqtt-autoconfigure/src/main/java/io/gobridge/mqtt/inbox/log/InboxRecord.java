@@ -12,9 +12,9 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes one message in a segment. A frame of the segment has a <i>list</i> of these
- * records, followed by their <i>values</i>, the encoded messages. The list begins with
- * the keys of the owners, so that a segment can be read without any other file. A reader
+ * Describes one message in a segment. A frame of the segment has a list of these records,
+ * followed by the encoded messages, which the code calls values. The list begins with the
+ * keys of the owners, so that a segment can be read without any other file. A reader
  * skips the values of other owners without decoding or checking them.
  *
  * @param <O> the type of its owners

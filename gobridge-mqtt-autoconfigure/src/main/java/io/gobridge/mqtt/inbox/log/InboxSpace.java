@@ -34,7 +34,7 @@ public final class InboxSpace {
 
 	private static final long RESERVE_FILE_STEP = 16 << 10;
 
-	/** Stands for unlimited space, but is small enough that sums do not overflow. */
+	/** Represents unlimited space, but is small enough that sums do not overflow. */
 	private static final long UNLIMITED = 1L << 60;
 
 	private final StoreDirectory directory;
@@ -88,7 +88,10 @@ public final class InboxSpace {
 		}
 	}
 
-	/** Asks the volume for its usable space, given the size of the log. */
+	/**
+	 * Measures the usable space of the volume, and recomputes the limits from it and from
+	 * the log's size in bytes.
+	 */
 	public void measure(long bytes) {
 		this.writeRefused = false;
 		try {
@@ -110,8 +113,8 @@ public final class InboxSpace {
 		long capacity = bytes + this.usable + this.reserveFile.size();
 		long usualSegment = Math.min(LARGEST_SEGMENT, this.maxSize / 16);
 		this.segmentSize = Math.min(usualSegment, Math.max(SMALLEST_SEGMENT, capacity / 16));
-		// Three segments: a repair writes a new segment and a copy of the damaged one,
-		// while a third waits to be deleted.
+		// Reserve room for three segments: a repair writes a new segment and a copy of
+		// the damaged segment, while a third segment waits to be deleted.
 		this.reserve = Math.min(3 * usualSegment + OTHER_FILES, capacity / 4);
 		this.limit = Math.min(this.maxSize, capacity - this.reserve);
 	}

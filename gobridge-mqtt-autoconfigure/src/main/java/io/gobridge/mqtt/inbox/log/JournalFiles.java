@@ -69,7 +69,7 @@ public final class JournalFiles {
 		}
 	}
 
-	/** Later chunks go to a new file. */
+	/** Closes the current file, and creates a new file for the next chunks. */
 	public void beginFile() throws IOException {
 		close();
 		long number = this.numbers.isEmpty() ? 1 : this.numbers.last() + 1;

@@ -39,7 +39,7 @@ public final class LogRecovery<O extends RecordOwner> {
 		this.log = log;
 	}
 
-	/** Opens the log of a directory, which is released if that fails. */
+	/** Opens the log in a directory. If that fails, the directory's lock is released. */
 	public static <O extends RecordOwner> InboxLog<O> open(StoreDirectory directory, long maxSize, OwnerTable<O> owners,
 			InboxHealth health) {
 		InboxLog<O> log = new InboxLog<>(directory, maxSize, owners, health);
@@ -134,8 +134,9 @@ public final class LogRecovery<O extends RecordOwner> {
 			boolean intact = segment.scan((number, key) -> this.log.owners.recover(number, key, this.checkpointEnd),
 					(record) -> segment.add(record.withOwners(record.unfinishedOwners())));
 			if (!intact || segment.length < synced) {
-				// Report the damage now. The repair runs after the next checkpoint, which
-				// no longer shows that records are missing.
+				// Report the damage now, and not during the repair. The repair runs after
+				// the next checkpoint, whose counts no longer show that records are
+				// missing.
 				this.log.health.damaged(file, "a part is unreadable");
 				segment.damaged = true;
 				segment.damageReported = true;
@@ -154,7 +155,8 @@ public final class LogRecovery<O extends RecordOwner> {
 	/**
 	 * Skips the sequence numbers and queue numbers that unreadable records may use. Those
 	 * records may become readable again before the repair, and would then clash with new
-	 * records. The segment's length in bytes bounds their count.
+	 * records. A segment cannot have more records than bytes, so that many numbers are
+	 * skipped.
 	 */
 	private void skipUnseenNumbers(Segment<O> segment) {
 		this.log.neverUse(Math.max(segment.first, segment.last) + segment.length);

@@ -7,8 +7,8 @@ import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
 /**
- * The {@link RecordOwner owners} of a log's records, which are the inbox's queues, by
- * number. Their progress is part of each checkpoint.
+ * Finds the {@link RecordOwner owners} of a log's records, which are the inbox's queues,
+ * by their numbers. It also stores their progress in each checkpoint.
  */
 public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLookup<O> {
 

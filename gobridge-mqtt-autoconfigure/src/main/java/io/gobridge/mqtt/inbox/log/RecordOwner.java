@@ -52,8 +52,8 @@ public abstract class RecordOwner {
 	protected abstract void retain(long first, long last, Set<Long> copied);
 
 	/**
-	 * When the oldest record that a reader has taken was received, or the estimate if
-	 * there is no such record.
+	 * The arrival time of the oldest unfinished record that was handed to a reader, or
+	 * the given estimate if there is no such record.
 	 */
 	protected abstract long oldestInUseOr(long estimate);
 

@@ -113,7 +113,7 @@ public final class Segment<O extends RecordOwner> {
 		Closeables.closeQuietly(open);
 	}
 
-	/** Counts a record for the owners that it names. */
+	/** Counts a record as unfinished for each of its owners. */
 	void add(InboxRecord<O> record) {
 		this.last = record.sequence();
 		this.recordBytes += record.size();
@@ -154,7 +154,10 @@ public final class Segment<O extends RecordOwner> {
 		return share.oldest;
 	}
 
-	/** Counts a record once for each owner that has not finished it. */
+	/**
+	 * The number of unfinished records. A record counts once for each owner that has not
+	 * finished it.
+	 */
 	long unfinishedCount() {
 		return this.shares.values().stream().mapToLong((share) -> share.count).sum();
 	}

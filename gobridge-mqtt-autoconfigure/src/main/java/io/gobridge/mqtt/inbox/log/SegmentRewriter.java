@@ -16,7 +16,8 @@ import io.gobridge.mqtt.store.FrameFile;
 /**
  * Replaces neighbouring segments by one that holds their unfinished, readable records.
  * This reclaims space, gets rid of damage, and moves records to other owners (the queues
- * for which a record is kept). Sequence numbers stay, and with them the order.
+ * for which a record is kept). The records keep their sequence numbers, and so their
+ * order.
  */
 public final class SegmentRewriter<O extends RecordOwner> {
 
@@ -47,9 +48,10 @@ public final class SegmentRewriter<O extends RecordOwner> {
 	}
 
 	/**
-	 * Chooses segments to be merged: those that are mostly finished and in which nothing
-	 * was finished since the last call, with their small neighbours. With little room on
-	 * the volume, it chooses only the segment with the fewest bytes to copy.
+	 * Chooses segments to compact: segments whose records are mostly finished, and their
+	 * small neighbours. It skips a segment in which a record was finished since the last
+	 * call. With little room on the volume, it chooses only the segment with the fewest
+	 * bytes to copy.
 	 */
 	public static <O extends RecordOwner> List<Segment<O>> chooseSparse(InboxLog<O> log) {
 		List<Segment<O>> chosen = log.space.isTight() ? sparsest(log) : sparseRun(log);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Walks through the unfinished records of one route in small steps. Its position is a
  * sequence number, so segments may be rewritten or deleted between two steps, and an
- * abandoned cursor keeps no file. It ends with the last record that was stored at its
+ * abandoned cursor keeps no file. It does not visit records that are stored after its
  * first step. Only the thread of the inbox moves it.
  */
 public final class BacklogCursor {
@@ -38,8 +38,8 @@ public final class BacklogCursor {
 	private volatile long position;
 
 	/**
-	 * The segment that {@link #offset} refers to. Both save searching for the position at
-	 * each step.
+	 * The segment that {@link #offset} refers to. Remembering segment and offset saves
+	 * searching for the position at each step.
 	 */
 	private @Nullable Segment<InboxQueue> segment;
 
@@ -74,7 +74,7 @@ public final class BacklogCursor {
 		return this.selection;
 	}
 
-	/** The segment of the record that is being visited, or was last. */
+	/** The segment of the record that is being visited, or was visited last. */
 	Segment<InboxQueue> segment() {
 		return Objects.requireNonNull(this.segment);
 	}
@@ -195,7 +195,10 @@ public final class BacklogCursor {
 
 		CONTINUES, AWAITS_REPAIR,
 
-		/** The visitor has refused a record, with which the next step begins. */
+		/**
+		 * The visitor has returned {@code false} for a record. The next step begins with
+		 * that record.
+		 */
 		STOPPED,
 
 		ENDED
@@ -205,9 +208,10 @@ public final class BacklogCursor {
 	interface Visitor {
 
 		/**
-		 * Looks at a record, and returns whether the cursor may pass it.
-		 * @param owners the queues of the selection that have not finished it
-		 * @param selected whether it has the topic and the age of the selection
+		 * Visits a record, and returns whether the cursor may move past it.
+		 * @param owners the queues of the selection that have not finished the record
+		 * @param selected whether the record matches the selection's topic filter and age
+		 * limit
 		 */
 		boolean visit(InboxRecord<InboxQueue> record, List<InboxQueue> owners, boolean selected) throws IOException;
 

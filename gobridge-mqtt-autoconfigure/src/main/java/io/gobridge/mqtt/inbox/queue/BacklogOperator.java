@@ -13,15 +13,16 @@ import io.gobridge.mqtt.inbox.queue.BacklogOrder.Action;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores and carries out <i>orders</i>: an operator's requests to discard, move or
- * dead-letter the backlog of a route. This class runs the discards, a move is part of the
- * next <i>sweep</i> ({@link QueueSweep}), which reassigns stored messages, and a reader
- * writes the dead letters. Any thread may attach the routes, and list, submit or end
- * orders; the rest is for the thread of the inbox.
+ * Stores and carries out each {@link BacklogOrder}: an operator's request to discard,
+ * move or dead-letter the backlog of a route. This class runs the discards itself. The
+ * next {@link QueueSweep} carries out a move, and a separate reader writes the dead
+ * letters. Any thread may attach the routes, and list, submit or end orders; the other
+ * methods are for the thread of the inbox.
  * <p>
- * An operator counts the messages before a discard, which spares those that a move or a
- * rename adds to the backlog later. The target route of a move gets the moved messages
- * ahead of its newer messages, except those that it has already taken into memory.
+ * An operator counts the messages before a discard. The discard spares messages that a
+ * move or a rename adds to the backlog after that count. The target route of a move gets
+ * the moved messages ahead of its newer messages, unless it already has those newer
+ * messages in memory.
  * <p>
  * After a restart, an unfinished discard or move is completed before the route gets any
  * of the affected messages.
@@ -99,7 +100,7 @@ public final class BacklogOperator {
 	}
 
 	/**
-	 * Has an order stored, and then carried out.
+	 * Submits an order, which the thread of the inbox stores and then carries out.
 	 * @throws IllegalStateException if another order for the same route is running
 	 */
 	public void submit(BacklogOrder order) {
@@ -175,7 +176,8 @@ public final class BacklogOperator {
 	}
 
 	/**
-	 * Takes a step of the first discard, and returns whether more can be done at once.
+	 * Takes a step of the first discard, and returns whether more can be done without
+	 * waiting.
 	 */
 	public boolean discard() throws IOException {
 		QueueDiscard discard = this.discards.element();
@@ -221,7 +223,7 @@ public final class BacklogOperator {
 		}
 	}
 
-	/** Ends an order. The next checkpoint stores that. */
+	/** Ends an order. The next checkpoint stores its outcome. */
 	public void end(BacklogOrder order, boolean completed, @Nullable String message) {
 		this.host.run(() -> {
 			if (order.outcome() == null) {
@@ -248,7 +250,7 @@ public final class BacklogOperator {
 	/** The operations of the inbox that the {@link BacklogOperator} needs. */
 	public interface Host {
 
-		/** Runs a command on the thread of the inbox, unless that is closed. */
+		/** Runs a command on the thread of the inbox, unless the inbox is closed. */
 		void run(Runnable command);
 
 		void applySettlements();

@@ -40,7 +40,7 @@ public final class BacklogOrder {
 	/**
 	 * Creates an order.
 	 * @param target the route that gets the messages of a move
-	 * @param total how many messages it is expected to concern
+	 * @param total how many messages the order is expected to affect
 	 */
 	public BacklogOrder(Action action, BacklogSelection selection, @Nullable String target, long total,
 			Instant startedAt) {
@@ -118,7 +118,8 @@ public final class BacklogOrder {
 
 	/** Copies this order for an inbox that has imported its messages. */
 	BacklogOrder imported() {
-		// A discard selects nothing any more, since the import has left out its messages.
+		// The copy of a discard selects no messages, since the import has already left
+		// out the discarded messages.
 		BacklogSelection rest = (this.action == Action.DISCARD) ? this.selection.endingAt(0, 0) : this.selection;
 		BacklogOrder order = new BacklogOrder(this.action, rest, this.target, this.total, this.startedAt);
 		order.done = this.done;
@@ -127,7 +128,7 @@ public final class BacklogOrder {
 
 	void write(FieldWriter fields) {
 		Outcome outcome = this.outcome;
-		// An ended order needs no filter, which may be long.
+		// The topic filter may be long, so it is not stored once the order has ended.
 		TopicFilter filter = (outcome == null) ? this.selection.topicFilter() : null;
 		fields.writeText(this.action.name()).writeText(route()).writeText((filter != null) ? filter.value() : null);
 		Instant olderThan = this.selection.olderThan();

@@ -85,7 +85,10 @@ public final class BacklogOrderBook {
 		return false;
 	}
 
-	/** Continues the running orders of an inbox that is imported. May be repeated. */
+	/**
+	 * Copies the running orders of an inbox that is being imported. A repeated call adds
+	 * no duplicates.
+	 */
 	public synchronized void takeOver(BacklogOrderBook source) {
 		for (BacklogOrder order : source.orders) {
 			if (order.outcome() == null && this.orders.stream()

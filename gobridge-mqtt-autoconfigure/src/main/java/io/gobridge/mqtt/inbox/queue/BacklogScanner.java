@@ -11,13 +11,13 @@ import io.gobridge.mqtt.inbox.log.InboxLog;
 import io.gobridge.mqtt.inbox.log.InboxRecord;
 
 /**
- * Lists and counts backlogs. Any thread may ask, and may cancel the future. The requests
- * take turns on the thread of the inbox, with one small step between two writes of new
- * messages.
+ * Lists and counts backlogs. Any thread may make a request, and may cancel its future.
+ * The thread of the inbox serves the requests round-robin, and takes one small step
+ * between two writes of new messages.
  */
 public final class BacklogScanner {
 
-	/** A page ends with the message that passes this size. */
+	/** A page ends with the message that makes it reach this size. */
 	private static final int PAGE_BYTES = 1 << 20;
 
 	private final InboxLog<InboxQueue> log;
@@ -64,7 +64,9 @@ public final class BacklogScanner {
 		return scan.result;
 	}
 
-	/** Takes a step of one request, and returns whether more can be done at once. */
+	/**
+	 * Takes a step of one request, and returns whether more can be done without waiting.
+	 */
 	public boolean advance() {
 		if (this.scans.isEmpty()) {
 			return false;

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param route the id of the route, which need not be registered
  * @param topicFilter only the messages whose topic it matches
- * @param olderThan only those that were received before then
- * @param endSequence only those with a lower sequence number
- * @param endQueue only those in a queue with a lower number, which leaves out messages
- * that the route takes over later
+ * @param olderThan only the messages that were received before this time
+ * @param endSequence only the messages with a lower sequence number
+ * @param endQueue only the messages in a queue with a lower number, which leaves out
+ * messages that the route takes over later
  */
 public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan,
 		long endSequence, long endQueue) {

@@ -20,15 +20,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps in memory the messages that the leading replica has stored last, in case the
- * database loses them in a failover. In the <i>recovery</i> that follows, the inbox is
- * closed and reopened, and stores the missing messages again. The buffer lasts as long as
- * the replica leads. Thread-safe.
+ * database loses them in a failover. In the recovery that follows, the inbox is closed
+ * and reopened, and stores the missing messages again. The buffer lasts as long as the
+ * replica leads. Thread-safe.
  * <p>
- * During a recovery, the buffers can exceed their shared limit by a quarter.
+ * During a recovery, the buffers of all sessions can exceed their shared memory limit by
+ * a quarter.
  * <p>
- * A handler call that runs during a failover may commit ahead of the repeated messages,
- * and so out of order. That needs a database connection that survives the failover, as
- * with PgBouncer, or a failover of under about two seconds.
+ * A handler call that runs during a failover may commit before the earlier messages are
+ * handled again, and so out of order. That can happen only if its database connection
+ * survives the failover, as with PgBouncer, or if the failover takes less than about two
+ * seconds.
  */
 public final class FailoverBuffer implements FailoverMemory.Buffer {
 
@@ -146,7 +148,7 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 		return oldest != null;
 	}
 
-	/** The inbox is about to be closed and opened again. */
+	/** Called when the inbox is about to be closed and reopened after a failover. */
 	public synchronized void beginRecovery() {
 		this.recovering = true;
 	}
@@ -165,7 +167,7 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * Gives up the unstored messages that the broker will send again, since storing them
+	 * Refuses the unstored messages that the broker will send again, since storing them
 	 * would create duplicates.
 	 */
 	public synchronized void leaveUnacknowledged() {
@@ -206,8 +208,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 					this.session, lacking.stream().filter((message) -> message.intake instanceof Acknowledged).count(),
 					reportMissing(next));
 		}
-		// The new lease counts its renewals from 0, so the surviving marks must lose
-		// their counts.
+		// The new lease counts its renewals from 0, so reset the renewal counts of the
+		// marks that are kept.
 		List<Mark> earlier = this.marks.stream().filter((mark) -> mark.sequence < next).toList();
 		this.marks.clear();
 		earlier.forEach((mark) -> this.marks.add(new Mark(mark.sequence, Long.MIN_VALUE, mark.time)));
@@ -227,8 +229,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	public synchronized void close() {
 		long surviving = (this.volume != null) ? this.volume.survivingRenewals() : Long.MAX_VALUE;
 		// A message is safe if the database has kept a later renewal of the lease. A mark
-		// stands for the messages of RENEWALS_PER_MARK renewals. Add 1, since a renewal
-		// may have been under way when a message was stored.
+		// covers the messages that were stored during RENEWALS_PER_MARK renewals. Add 1,
+		// since a renewal may have been under way when a message was stored.
 		this.marks.stream()
 			.filter((mark) -> mark.renewals + RENEWALS_PER_MARK + 1 > surviving)
 			.findFirst()
@@ -248,8 +250,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * Counts and describes the lost messages, from a sequence number on, that the buffer
-	 * lacks too.
+	 * Counts and describes the messages that neither the database nor this buffer has,
+	 * from the given sequence number on.
 	 */
 	private String reportMissing(long from) {
 		String earlier = "";

@@ -14,7 +14,7 @@ import io.gobridge.mqtt.runtime.MemoryBudget;
  * The memory limit that the {@link FailoverBuffer failover buffers} of several sessions
  * share. The buffers never drain by themselves, and a failover loses the newest commits
  * of all sessions. So the oldest message of any session is evicted first, except that
- * each buffer keeps a minimum size, its <i>floor</i>. Thread-safe; this monitor is taken
+ * each buffer keeps a minimum size ({@code floor}). Thread-safe; this monitor is taken
  * before a buffer's monitor.
  */
 public final class FailoverMemory {
@@ -56,9 +56,9 @@ public final class FailoverMemory {
 	}
 
 	/**
-	 * Evicts messages if a buffer's new message has exceeded the limit. That buffer keeps
-	 * its floor, so the total can stay above the limit while other buffers refuse
-	 * eviction, as before their recovery.
+	 * Evicts messages if a buffer's new message has exceeded the limit. That buffer is
+	 * not reduced below its minimum size. So the total can stay above the limit while the
+	 * other buffers refuse eviction, as they do while they wait for their recovery.
 	 */
 	void makeRoom(Buffer taker) {
 		if (isExceeded()) {

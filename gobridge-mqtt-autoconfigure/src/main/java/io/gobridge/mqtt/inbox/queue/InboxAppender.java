@@ -21,14 +21,15 @@ import io.gobridge.mqtt.store.SharedVolume;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the messages that have arrived since the last sync as one batch, a <i>frame</i>.
+ * Writes the messages that have arrived since the last sync as one batch (frame).
  * Messages that do not fit, or could not be written, stay unacknowledged in memory; the
- * broker's in-flight window bounds them. Dead letters go first and have more room, since
- * a failed message frees its space only once its dead letter is stored.
+ * broker's in-flight window limits their number. Dead letters are written first and may
+ * use more disk space, since a failed message frees its space only once its dead letter
+ * is stored.
  * <p>
- * QoS 0 messages queue together with QoS 1 and 2, which keeps the order. They have less
- * room and are dropped when it runs out, since they would hold up messages that fit. Only
- * for the thread of the inbox.
+ * QoS 0 messages share a queue with QoS 1 and 2, which keeps the order. They may use less
+ * disk space, and are dropped when their space runs out. Otherwise they would block the
+ * messages behind them, which still fit. Only for the thread of the inbox.
  */
 public final class InboxAppender {
 
@@ -84,8 +85,8 @@ public final class InboxAppender {
 
 	/**
 	 * Queues the messages from the failover buffer that the database has lost. Call it
-	 * before the first checkpoint, which ends the recovery of the {@link RouteHistory}:
-	 * the history has to learn the routes of these messages first.
+	 * before the first checkpoint: the {@link RouteHistory} has to learn the routes of
+	 * these messages before that checkpoint ends its recovery.
 	 * @return whether there are QoS 0 messages among them
 	 */
 	public boolean addLacking(AtomicInteger uncommitted) {
@@ -224,8 +225,9 @@ public final class InboxAppender {
 				this.failover.stored(records.get(i).sequence(), records.get(i).receivedAt(), batch.get(i).keys,
 						values.get(i));
 			}
-			// Acknowledgements are sent in order of arrival, so confirming the first
-			// message last sends them together.
+			// Report the messages as stored in reverse order. Acknowledgements are sent
+			// in order of arrival, so they all wait for the first message, and are then
+			// sent together.
 			for (int i = batch.size() - 1; i >= 0; i--) {
 				batch.get(i).number(records.get(i).sequence());
 				batch.get(i).intake.stored();
@@ -281,8 +283,9 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Whether a message is stored although it does not fit, since no backlog is left to
-	 * make room. A message larger than the inbox would otherwise block it forever.
+	 * Whether a message has to be stored although it does not fit. That is so if there is
+	 * no backlog whose handling could make room. A message larger than the inbox would
+	 * otherwise block it forever.
 	 */
 	private boolean isTakenAlone(PendingAppend append) {
 		return append.isDeadLetter() ? this.queues.backlogOf(append.keys.get(0)) == 0 : !this.queues.hasBacklog();
@@ -375,7 +378,7 @@ public final class InboxAppender {
 
 	/**
 	 * Hands a message to the failover buffer or refuses it, because the inbox closes. The
-	 * message must not be queued.
+	 * message must not be in a queue of this appender.
 	 */
 	public void refuse(PendingAppend append) {
 		if (this.failover == null || !this.failover

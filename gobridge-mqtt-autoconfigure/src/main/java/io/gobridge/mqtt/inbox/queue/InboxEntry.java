@@ -58,7 +58,9 @@ public final class InboxEntry {
 		this.delivery = delivery;
 	}
 
-	/** The message; only until the entry is settled. */
+	/**
+	 * The message. It is available only until the entry is settled, parked or released.
+	 */
 	public MqttDelivery delivery() {
 		return Objects.requireNonNull(this.delivery);
 	}

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A numbered queue of inbox records for one {@link QueueKey}: its progress, and the
- * reader that takes the records.
+ * reader that reads its records.
  */
 public final class InboxQueue extends QueueProgress {
 

@@ -17,10 +17,11 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the queues of an inbox to the open readers, and has the readers filled with
- * records. A reader is <i>held</i> (suspended) while its older records may still change:
- * by an operator's discard or move, or by a <i>sweep</i> ({@link QueueSweep}), which
- * reassigns records after the routes have changed. Only for the thread of the inbox.
+ * Assigns the queues of an inbox to the open readers, and fills those readers with
+ * records. A reader is suspended ({@code InboxReader.held}) while older records may still
+ * be added to its backlog or removed from it. An operator's discard or move can do that,
+ * and so can a {@link QueueSweep} after the routes have changed. Only for the thread of
+ * the inbox.
  */
 public final class InboxReadScheduler {
 
@@ -69,7 +70,7 @@ public final class InboxReadScheduler {
 		this.health.succeeded(reader.action);
 	}
 
-	/** Gives a queue to its reader, if that is open. */
+	/** Assigns a queue to the open reader of its key, if there is such a reader. */
 	void assign(InboxQueue queue) {
 		InboxReader reader = (queue.reader == null) ? readerOf(queue.key) : null;
 		if (reader != null) {
@@ -82,8 +83,9 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Finds the open reader that takes all records of a key. A route that has lost a
-	 * filter does not qualify, and gets its earlier records only through a sweep.
+	 * Finds the open reader that may read all records of a key. The reader of a route
+	 * that has since dropped a filter does not qualify: it gets the route's earlier
+	 * records only through a sweep.
 	 */
 	private @Nullable InboxReader readerOf(QueueKey key) {
 		InboxReader found = null;
@@ -101,7 +103,7 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Releases each held reader to which no older records can be moved any more.
+	 * Resumes each suspended reader to which no older records can be moved any more.
 	 * @param unsorted whether the running sweep has yet to finish a queue
 	 */
 	public void release(RecordSorter sorter, Predicate<InboxQueue> unsorted) {
@@ -124,7 +126,10 @@ public final class InboxReadScheduler {
 		}
 	}
 
-	/** The routes that may yet get records of a queue that they do not read. */
+	/**
+	 * The routes that have to wait, because a sweep may still move older records from
+	 * another queue to them.
+	 */
 	private Set<QueueKey> awaitingOlder(RecordSorter sorter, Predicate<InboxQueue> unsorted) {
 		Set<QueueKey> routes = new HashSet<>();
 		List<QueueKey> undecided = new ArrayList<>();
@@ -145,8 +150,8 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Holds the readers of a route during a discard or move, until the first
-	 * {@link #release} after its end.
+	 * Suspends the readers of a route for a discard or move. The first {@link #release}
+	 * after that operation has ended resumes them.
 	 */
 	void hold(String route) {
 		for (List<InboxReader> readers : this.open.values()) {
@@ -154,7 +159,10 @@ public final class InboxReadScheduler {
 		}
 	}
 
-	/** Assigns all queues, and returns those with a backlog that no reader takes. */
+	/**
+	 * Assigns all queues to their readers, and returns the queues that have a backlog but
+	 * no reader.
+	 */
 	public List<InboxQueue> assignAll() {
 		List<InboxQueue> unassigned = new ArrayList<>();
 		for (InboxQueue queue : this.queues.all()) {
@@ -166,7 +174,10 @@ public final class InboxReadScheduler {
 		return unassigned;
 	}
 
-	/** Forgets the queues without a backlog that no open reader appends to. */
+	/**
+	 * Forgets the empty queues, except the queues that receive the new messages of an
+	 * open reader.
+	 */
 	public void forgetFinishedQueues() {
 		for (InboxQueue queue : this.queues.all()) {
 			InboxReader reader = queue.reader;
@@ -180,8 +191,8 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Does a bounded amount of reading. A reader that fails delays no other.
-	 * @return whether a reader could get more at once
+	 * Does a bounded amount of reading. A reader that fails delays no other reader.
+	 * @return whether more records can be read without waiting
 	 */
 	public boolean fill() {
 		return this.recall.fill() | this.readAhead.fill();
@@ -241,7 +252,8 @@ public final class InboxReadScheduler {
 
 	/**
 	 * Whether a record is in several queues of a reader, as when a route is registered
-	 * again while the record is being stored. {@link ReadAhead} then hands out only one.
+	 * again while the record is being stored. {@link ReadAhead} then hands out only one
+	 * copy.
 	 */
 	private static boolean hasCopies(InboxRecord<InboxQueue> record, InboxReader reader) {
 		return reader.queues.size() > 1

@@ -18,14 +18,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hands out the records of one recipient, such as a route, in order of arrival. It reads
  * ahead by a bounded number of messages and bytes; the rest of the backlog is only on
- * disk. The consumer may <i>park</i> an entry, which drops it from memory, and
- * <i>recall</i> it from disk later by its sequence number.
+ * disk. The consumer may {@link #park} an entry, which drops it from memory, and
+ * {@link #recall} it from disk later by its sequence number.
  */
 public final class InboxReader {
 
 	final QueueKey key;
 
-	/** Names this reader in failure reports, after "the inbox could not be". */
+	/**
+	 * Completes the sentence "the inbox could not be ..." when a failure of this reader
+	 * is reported.
+	 */
 	final String action;
 
 	/**
@@ -112,7 +115,7 @@ public final class InboxReader {
 		return entry;
 	}
 
-	/** Finishes an entry. That is durable with the next checkpoint. */
+	/** Finishes an entry. The next checkpoint makes that durable. */
 	public void settle(InboxEntry entry) {
 		release(entry);
 		this.inbox.settled().accept(entry);
@@ -137,7 +140,10 @@ public final class InboxReader {
 		this.inbox.refill().run();
 	}
 
-	/** Whether recalls wait for memory, until a recalled entry is released. */
+	/**
+	 * Whether recalls are waiting for memory, which the release of a recalled entry will
+	 * free.
+	 */
 	public boolean isRecallStarved() {
 		return this.recallStarved;
 	}
@@ -193,7 +199,9 @@ public final class InboxReader {
 		return this.held;
 	}
 
-	/** Whether reading waits for memory, until an entry is settled. */
+	/**
+	 * Whether reading is waiting for memory, which the settlement of an entry will free.
+	 */
 	public boolean isStarved() {
 		return this.behind && this.ready.isEmpty() && !hasMemory();
 	}
@@ -220,8 +228,8 @@ public final class InboxReader {
 	}
 
 	/**
-	 * A reader may hold as much memory as it leaves free for other readers, and always
-	 * one message.
+	 * Whether the reader may load another message. It may while it uses less memory than
+	 * is still free in the budget of all readers, and it may always load one message.
 	 */
 	private boolean hasMemory() {
 		long held = this.bytes.get();
@@ -337,7 +345,10 @@ public final class InboxReader {
 	public record Recalled(@Nullable InboxEntry entry) {
 	}
 
-	/** How a reader reaches the thread of the inbox, from any other. */
+	/**
+	 * The callbacks through which a reader passes work from any thread to the thread of
+	 * the inbox.
+	 */
 	public record Callbacks(Runnable refill, Consumer<InboxEntry> settled, Consumer<InboxReader> closed) {
 	}
 

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The events in the journal of an inbox. An entry is the code of its event, the number of
- * a queue and the sequence number of a message. A <i>suspect</i> is a message that was in
- * a handler when the process crashed. The codes are stored, and must never change.
+ * a queue and the sequence number of a message. A suspect is a message that was in a
+ * handler when the process crashed. The codes are stored, and must never change.
  */
 enum JournalEvent {
 

@@ -22,10 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the journal of a crashed process to a log that was just recovered. It marks as
- * finished the records that routes have settled (were done with) since the last
- * checkpoint, and finds the <i>suspects</i>: the messages that were in a handler.
- * Unreadable parts are left out, which only repeats work. Replaying twice changes
- * nothing.
+ * finished the records that routes have settled since the last checkpoint, and finds the
+ * suspects: the messages that were in a handler. Unreadable parts of the journal are
+ * skipped, which at worst repeats some messages. Replaying twice changes nothing.
  */
 public final class JournalReplay {
 
@@ -154,8 +153,9 @@ public final class JournalReplay {
 
 	/**
 	 * Logs the messages that were in a handler, and continues the journal.
-	 * @param mayHaveCrashed {@code false} if this process wrote the journal, and a
-	 * database failover has lost its end
+	 * @param mayHaveCrashed {@code false} if this process wrote the journal itself, and a
+	 * database failover has lost the last entries. Calls without a recorded end then show
+	 * no crash
 	 */
 	public ProgressJournal resume(boolean mayHaveCrashed) {
 		if (!mayHaveCrashed) {

@@ -9,24 +9,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the inbox's disk sync wait for more messages, but only for as many as the broker
  * is known to send. A broker does not disclose its in-flight window, and waiting while
- * that is full would slow intake until the broker's queue overflows.
+ * that window is full would slow intake until the broker's queue overflows.
  * <p>
  * The largest batch (frame) synced so far shows that the window is at least that large. A
- * sync waits for half as many messages, so the broker can send the other half meanwhile.
- * A wait that times out resets the estimate, since the window may have shrunk. Only for
- * the thread of the inbox, except for {@link #arrived}.
+ * sync waits for half as many messages as that batch had, so the broker can send the
+ * other half meanwhile. If too few messages arrive in time, the estimate is reset, since
+ * the window may have shrunk. Only for the thread of the inbox, except for
+ * {@link #arrived}.
  */
 public final class Linger {
 
 	/**
-	 * The length of one wait. After each turn, the inbox checks whether a route will soon
+	 * The length of one wait. After each wait, the inbox checks whether a route will soon
 	 * need the messages.
 	 */
 	private static final Duration TURN = Duration.ofMillis(1);
 
 	static final int MAX_TURNS = 20;
 
-	/** The most QoS 1 and 2 messages in one frame, since a wait last timed out. */
+	/**
+	 * The estimate of the broker's window: the most QoS 1 and 2 messages in one frame,
+	 * counted since a sync last gave up waiting for more.
+	 */
 	private volatile int widest;
 
 	private volatile @Nullable Thread waiting;
@@ -34,7 +38,7 @@ public final class Linger {
 	private int turns;
 
 	/**
-	 * Whether the sync should wait another turn, given the number of unacknowledged
+	 * Whether the sync should wait once more, given the number of unacknowledged
 	 * messages.
 	 */
 	boolean wantsMore(int unacknowledged) {
@@ -46,7 +50,7 @@ public final class Linger {
 	}
 
 	/**
-	 * Waits for one turn, or until enough messages have arrived.
+	 * Waits for one millisecond, or until enough messages have arrived.
 	 * @param unacknowledged counts the messages that wait for the sync
 	 */
 	public void await(IntSupplier unacknowledged) {

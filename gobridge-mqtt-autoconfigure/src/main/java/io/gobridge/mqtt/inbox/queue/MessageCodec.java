@@ -70,8 +70,9 @@ final class MessageCodec {
 	}
 
 	/**
-	 * Reads a message.
-	 * @param repeated whether a handler may have had it before
+	 * Decodes a message.
+	 * @param repeated whether a handler may have had the message before, which marks it
+	 * as a duplicate
 	 */
 	static MqttDelivery decode(byte[] value, String session, long receivedAt, boolean repeated) {
 		FieldReader fields = new FieldReader(value);

@@ -19,17 +19,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Records which messages are in a handler, and which were settled since the last
  * checkpoint. Safe for any thread. Recording never waits for the disk; {@link #flush()}
- * may. A journal that cannot be written stops nothing: the checkpoints remain.
+ * may. If the journal cannot be written, the inbox continues with its checkpoints alone.
  * <p>
- * A <i>suspect</i> is a message that was in a handler when the process crashed. Suspects
- * then run <i>alone</i>, one at a time, so that a further crash counts against one
- * message.
+ * A suspect is a message that was in a handler when the process crashed. After the
+ * restart, each suspect runs "alone", that is, while no other suspect runs. A further
+ * crash can then be counted against one message.
  */
 public final class ProgressJournal {
 
 	private static final Logger logger = LoggerFactory.getLogger(ProgressJournal.class);
 
-	/** A larger file is replaced at the next checkpoint. */
+	/** Once the journal file exceeds this size, the next checkpoint begins a new file. */
 	private static final int FILE_BYTES = 256 << 10;
 
 	/**
@@ -40,10 +40,15 @@ public final class ProgressJournal {
 
 	private final String session;
 
-	/** The suspects, and how often the process crashed while each ran alone. */
+	/**
+	 * For each suspect, how often the process crashed while it was the only running
+	 * suspect.
+	 */
 	private final Map<Subject, Integer> suspects;
 
-	/** The first sequence number after a crash, or 0 after an ordinary stop. */
+	/**
+	 * The first sequence number of this run if the previous run crashed, and otherwise 0.
+	 */
 	private final long firstAfterCrash;
 
 	/** Guards the three fields below. */
@@ -68,7 +73,10 @@ public final class ProgressJournal {
 
 	private boolean failing;
 
-	/** Whether the thread that has the write lock is to write again before it leaves. */
+	/**
+	 * Whether a flush was requested. The thread that has the write lock then writes again
+	 * before it returns.
+	 */
 	private volatile boolean due;
 
 	ProgressJournal(String session, JournalFiles files, Map<Subject, Integer> suspects, long nextSequence) {
@@ -117,7 +125,7 @@ public final class ProgressJournal {
 		return !this.suspects.isEmpty() && this.suspects.containsKey(subject(entry));
 	}
 
-	/** How often a process has crashed while a message ran alone. */
+	/** How often a process has crashed while the message was the only running suspect. */
 	public int crashes(InboxEntry entry) {
 		return this.suspects.isEmpty() ? 0 : this.suspects.getOrDefault(subject(entry), 0);
 	}
@@ -141,7 +149,7 @@ public final class ProgressJournal {
 	/**
 	 * Records that the handler of a message is ending the process, as with
 	 * {@code System.exit}. The next start treats that as a crash. Since the cause is
-	 * known, it counts against a suspect even if that was not running alone.
+	 * known, the crash counts against a suspect even if other suspects were running too.
 	 */
 	public void exits(InboxEntry entry) {
 		this.recording.run(() -> {
@@ -243,13 +251,14 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * Takes a checkpoint, and deletes the files that it makes unnecessary. Only for the
-	 * thread of the inbox.
+	 * Writes a checkpoint, and deletes the journal files that it makes unnecessary. Only
+	 * for the thread of the inbox.
 	 * @param checkpoint applies all settlements, and then stores the progress
 	 */
 	public void around(Checkpoint checkpoint) throws IOException {
 		this.writing.run(() -> {
-			// While checkpoints fail, more files would only fill the disk.
+			// Begin no new file while closed files remain. Checkpoints are failing then,
+			// and more files would only fill the disk.
 			if (!this.files.hasClosedFiles() && (!this.files.isOpen() || this.files.length() > FILE_BYTES)) {
 				beginFile();
 			}

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param key their recipient, such as a route
  * @param messages how many there are
  * @param oldest when the oldest was received
- * @param read whether a reader takes them
+ * @param read whether the queue has a reader
  */
 public record QueueBacklog(QueueKey key, long messages, Instant oldest, boolean read) {
 

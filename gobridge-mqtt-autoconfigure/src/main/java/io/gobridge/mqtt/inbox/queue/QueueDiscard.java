@@ -17,7 +17,7 @@ import io.gobridge.mqtt.inbox.log.SegmentRewriter;
  * A record at the head of its queue is finished as if it were handled, which needs no
  * room on the disk. To finish a record further back, the queue would have to move its
  * read position there, and keep the number of each skipped record in memory. So the
- * segment is rewritten instead, unless that keeps failing.
+ * segment is rewritten without the record instead, unless the rewrite keeps failing.
  */
 final class QueueDiscard implements BacklogCursor.Visitor {
 
@@ -28,9 +28,9 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	private static final int REWRITE_ATTEMPTS = 2;
 
 	/**
-	 * Roughly the number of batches in which records are withdrawn from the route. It is
-	 * limited since each withdrawal scans all records that the route has set aside
-	 * (parked).
+	 * Roughly the number of batches in which records are withdrawn from the route. The
+	 * number is limited, since each withdrawal scans all records that the route has set
+	 * aside (parked).
 	 */
 	private static final int WITHDRAWALS = 64;
 
@@ -47,8 +47,8 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	private final BacklogCursor cursor;
 
 	/**
-	 * The queues whose first unread record is not discarded, so that discarding later
-	 * records needs a rewrite.
+	 * The queues whose first unread record has to stay. Discarding later records from
+	 * them needs a rewrite of the segment.
 	 */
 	private final Set<InboxQueue> blocked = new HashSet<>();
 
@@ -173,8 +173,9 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		catch (IOException ex) {
 			this.failedRewrites++;
 			if (!mayRewrite()) {
-				// Continue without rewrites, from the start: the queues must now remember
-				// every record that stays, in order.
+				// Continue without rewrites. The queues must then remember each record
+				// that stays, in ascending order, so the cursor starts again from the
+				// beginning.
 				this.blocked.clear();
 				this.cursor.restart();
 			}

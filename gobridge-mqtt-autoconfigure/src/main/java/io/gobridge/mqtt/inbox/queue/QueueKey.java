@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The recipient of inbox records, usually one registration of a route. Compared by
- * identity: each registration has its own key. A <i>tick</i> is a point in the logical
- * time of the {@link RouteHistory}. A <i>wanted</i> filter is a topic filter that a route
- * or a setting asks for.
+ * identity: each registration has its own key. Times are ticks of the logical clock of
+ * the {@link RouteHistory}.
  * <p>
  * An encoded key has its kind, the route's id, whether the route is declared, its
  * filters, and a 32-bit number. In format 1, that many ids follow, of routes that shared
@@ -74,8 +73,9 @@ public final class QueueKey {
 	}
 
 	/**
-	 * The key of a route that no {@link RouteHistory} knows.
-	 * @param declared whether it exists from the start, and is not registered at run time
+	 * Creates the key of a route without recording the route in a {@link RouteHistory}.
+	 * @param declared whether the route exists from the application's start, and is not
+	 * registered at run time
 	 */
 	public static QueueKey ofRoute(String route, List<String> filters, boolean declared) {
 		return new QueueKey(Kind.ROUTE, route, filters, declared);
@@ -86,10 +86,7 @@ public final class QueueKey {
 		return new QueueKey(Kind.ROUTE, route, filters, declared, tick, tick, Set.of(), contested);
 	}
 
-	/**
-	 * The key of the reader that makes dead letters of a route's stranded messages, which
-	 * no registered route takes.
-	 */
+	/** The key of the reader that turns a route's stranded messages into dead letters. */
 	public static QueueKey givingUp(String route) {
 		return new QueueKey(Kind.GIVEN_UP, route, List.of(), false);
 	}
@@ -131,15 +128,15 @@ public final class QueueKey {
 	}
 
 	/**
-	 * The ids of the routes from which this route has inherited the records unhandled.
+	 * The ids of the routes that owned these records earlier, and did not handle them.
 	 */
 	public Set<String> earlierOwners() {
 		return this.earlierOwners;
 	}
 
 	/**
-	 * Whether this key's reader takes all records of an older key with the same
-	 * recipient, without checking each record.
+	 * Whether this key's reader may read all records of an older key with the same
+	 * recipient, so that no sweep has to check them one by one.
 	 */
 	public boolean continues(QueueKey older) {
 		return older == this || older.kind != Kind.ROUTE
@@ -160,8 +157,8 @@ public final class QueueKey {
 	}
 
 	/**
-	 * Names the recipient across registrations: keys whose readers may take each other's
-	 * records have the same name.
+	 * A name for the recipient that stays the same when a route is registered again. Keys
+	 * have the same name if their readers may read each other's records.
 	 */
 	String recipient() {
 		return ((this.kind == Kind.DEAD_LETTER) ? Kind.GIVEN_UP : this.kind).code + this.route;
@@ -238,8 +235,9 @@ public final class QueueKey {
 		GIVEN_UP(3),
 
 		/**
-		 * A dead letter on its way to the store: the topic is its id, the payload its
-		 * record.
+		 * Dead letters on their way to the dead-letter store. Each is stored as a message
+		 * whose topic is the dead letter's id, and whose payload is the encoded dead
+		 * letter.
 		 */
 		DEAD_LETTER(4);
 

@@ -16,8 +16,9 @@ import io.gobridge.mqtt.store.FieldWriter;
 
 /**
  * Tracks which records of a queue are unread, handed out to the reader, finished, or
- * <i>parked</i>: dropped from memory until the reader recalls them. Its size depends on
- * what has been read, not on the backlog. Only for the thread of the inbox.
+ * parked. A parked record is dropped from memory until the reader recalls it. This object
+ * grows with the records that have been read, not with the backlog. Only for the thread
+ * of the inbox.
  */
 class QueueProgress extends RecordOwner {
 
@@ -34,8 +35,8 @@ class QueueProgress extends RecordOwner {
 	private static final int PACKED = -1;
 
 	/**
-	 * Above this many returned and parked records, the checkpoint packs their sequence
-	 * numbers.
+	 * If {@link #returned} and {@link #parked} together have more records than this, the
+	 * checkpoint stores their sequence numbers in a compact encoding.
 	 */
 	private static final int MANY = 1024;
 
@@ -44,7 +45,10 @@ class QueueProgress extends RecordOwner {
 	/** The records that no reader gets, since they are about to be removed. */
 	final Set<Long> barred = new HashSet<>(0);
 
-	/** The records that its reader has, by sequence number and in that order. */
+	/**
+	 * The records that the queue's reader has in memory, by sequence number and in that
+	 * order.
+	 */
 	private final Map<Long, InboxEntry> handedOut = new LinkedHashMap<>();
 
 	/** Unfinished records before {@link #next} that no reader has. */
@@ -135,8 +139,8 @@ class QueueProgress extends RecordOwner {
 	}
 
 	/**
-	 * Keeps only the disk location of an entry. Ignores an entry that this queue has not
-	 * handed out.
+	 * Parks an entry, so that only its location on disk stays in memory. Ignores an entry
+	 * that this queue has not handed out.
 	 */
 	void park(InboxEntry entry) {
 		if (this.handedOut.remove(entry.sequence, entry)) {
@@ -162,7 +166,7 @@ class QueueProgress extends RecordOwner {
 		return new InboxRecord<>(sequence, values[0], List.of(), values[1], (int) (values[2] >>> 32), (int) values[2]);
 	}
 
-	/** Notes where a record is, if it is handed out or parked. */
+	/** Updates the file offset of a record, if the record is handed out or parked. */
 	void locate(InboxRecord<?> record) {
 		InboxEntry entry = this.handedOut.get(record.sequence());
 		if (entry != null) {

@@ -15,9 +15,9 @@ import io.gobridge.mqtt.inbox.log.SegmentRewriter;
 import io.gobridge.mqtt.message.MqttDelivery;
 
 /**
- * Applies a {@link RecordSorter} to the records that no reader takes, one segment at a
- * time so that appends are not held up. Moved records go to new queues, since an existing
- * one may have passed their sequence numbers.
+ * Applies a {@link RecordSorter} to the records of queues without a reader, one segment
+ * at a time so that appends are not delayed. Moved records go to new queues, since the
+ * read position of an existing queue may already be past their sequence numbers.
  */
 public final class QueueSweep {
 
@@ -100,9 +100,9 @@ public final class QueueSweep {
 	}
 
 	/**
-	 * Whether this sweep decides about a record of a queue. A barred record is left
-	 * alone: an operator is removing it from the backlog, and that removal must still
-	 * find it in its queue.
+	 * Whether this sweep decides about a record of a queue. A record in
+	 * {@link QueueProgress#barred} is not moved: an operator is removing it from the
+	 * backlog, and that removal must still find it in its queue.
 	 */
 	private boolean isToBeSorted(InboxRecord<InboxQueue> record, InboxQueue queue) {
 		return this.sources.contains(queue) && record.sequence() < this.end && queue.isUnfinished(record.sequence())

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * The queues of an inbox. Only for the thread of the inbox, except for
  * {@link #backlogs()}, {@link #strandedOf} and the thread-safe history and orders.
  * <p>
- * Its part of a checkpoint of format 2 has the number for the next queue, -1, the
- * {@link RouteHistory}, and the count of queues. Each queue then has its number, its
- * {@link QueueKey} and its {@link QueueProgress}. The checkpoint's trailer has the
- * operations on backlogs, if any: their format (1), their count, and each
- * {@link BacklogOrder}. Earlier releases ignore the trailer, so what was not yet
- * discarded or moved stays.
+ * In a checkpoint of format 2, this table writes the number for the next queue, the
+ * marker -1, the {@link RouteHistory}, and the count of queues. Each queue then has its
+ * number, its {@link QueueKey} and its {@link QueueProgress}. The checkpoint's trailer
+ * has the operations on backlogs, if any: their format (1), their count, and each
+ * {@link BacklogOrder}. Earlier releases ignore the trailer, so they keep the messages
+ * that were not yet discarded or moved.
  */
 public final class QueueTable implements OwnerTable<InboxQueue> {
 
@@ -74,7 +74,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	}
 
 	/**
-	 * Closes the existing queues to records that are moved from other queues.
+	 * Seals all existing queues: from now on, a sweep moves records only into newer
+	 * queues.
 	 * @return the lowest number that a later queue can get
 	 */
 	long sealQueues() {
@@ -82,7 +83,7 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 		return this.nextNumber;
 	}
 
-	/** Whether records that are moved have to go to another queue. */
+	/** Whether a queue accepts no more moved records; see {@link #sealQueues()}. */
 	boolean isSealed(InboxQueue queue) {
 		return queue.number < this.sealedBelow;
 	}
@@ -142,8 +143,9 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	}
 
 	/**
-	 * Finds or recreates a queue. An unlisted queue that is older than the checkpoint had
-	 * no backlog then, so its earlier records count as finished.
+	 * Finds or recreates a queue. If a queue existed at the checkpoint but is not listed
+	 * there, it had no backlog then. Its records from before the checkpoint therefore
+	 * count as finished.
 	 */
 	@Override
 	public InboxQueue recover(long number, byte[] encodedKey, long checkpointEnd) {

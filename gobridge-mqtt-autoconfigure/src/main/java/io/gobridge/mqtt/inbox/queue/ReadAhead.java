@@ -21,10 +21,10 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records from disk for the readers that have fallen behind. The readers take turns
- * within one budget of bytes, so that more readers do not delay the storing of new
- * messages. Readers at the same position share one pass over the segment. Only for the
- * thread of the inbox.
+ * Reads records from disk for the readers that have fallen behind. All readers share one
+ * budget of bytes and are served round-robin, so that more readers do not delay the
+ * storing of new messages. Readers at the same position share one pass over the segment.
+ * Only for the thread of the inbox.
  */
 final class ReadAhead {
 
@@ -84,8 +84,8 @@ final class ReadAhead {
 	}
 
 	/**
-	 * Fills the readers within one budget, and returns whether a reader could get more at
-	 * once.
+	 * Fills the readers within one budget, and returns whether more records can be read
+	 * without waiting.
 	 */
 	boolean fill() {
 		this.behind.removeIf((reader) -> !reader.behind);
@@ -201,7 +201,8 @@ final class ReadAhead {
 		}
 
 		/**
-		 * Takes a reader out of this pass. It continues with the current frame next time.
+		 * Takes a reader out of this pass. The reader continues with the current frame
+		 * next time.
 		 */
 		private void leave(InboxReader reader) {
 			this.members.remove(reader);
@@ -275,8 +276,8 @@ final class ReadAhead {
 		}
 
 		/**
-		 * Reads and decodes a message, or returns {@code null}. A read failure is charged
-		 * only to the readers of this record.
+		 * Reads and decodes a message, or returns {@code null}. A read failure affects
+		 * only the readers that were to get this record.
 		 */
 		private @Nullable MqttDelivery load(InboxRecord<InboxQueue> record, Set<InboxReader> takers) {
 			ReadAhead.this.budget -= record.length();

@@ -19,9 +19,9 @@ import io.gobridge.mqtt.inbox.log.Segment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the readers' requests to <i>park</i> a record, which keeps only its disk
- * location in memory, and to <i>recall</i> it, which reads it again. Any thread may make
- * a request; the rest is for the thread of the inbox.
+ * Serves the readers' requests to park and to recall records. Parking keeps only a
+ * record's disk location in memory, and recalling reads the record from disk again. Any
+ * thread may make a request; {@link #fill()} is for the thread of the inbox.
  */
 final class RecordRecall implements InboxReader.Parking {
 
@@ -55,8 +55,8 @@ final class RecordRecall implements InboxReader.Parking {
 	private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
 
 	/**
-	 * The sequence numbers that each reader has recalled. The readers are served in this
-	 * order.
+	 * The sequence numbers of each reader's unanswered recalls. The readers are served in
+	 * the order of this map.
 	 */
 	private final Map<InboxReader, Deque<Long>> wanted = new LinkedHashMap<>();
 
@@ -81,8 +81,8 @@ final class RecordRecall implements InboxReader.Parking {
 	}
 
 	/**
-	 * Serves the requests within one budget, and returns whether a reader could get more
-	 * at once.
+	 * Serves the requests within one budget, and returns whether more records can be read
+	 * without waiting.
 	 */
 	boolean fill() {
 		for (Runnable request = this.requests.poll(); request != null; request = this.requests.poll()) {

@@ -8,25 +8,28 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of inbox records that no reader takes, after the routes or the
- * session's topic filters have changed. A {@link QueueSweep} applies it to the stored
+ * Decides what becomes of inbox records whose queue has no reader, after the routes or
+ * the session's topic filters have changed. A {@link QueueSweep} applies it to the stored
  * records. Called on the thread of the inbox, possibly more than once for a record.
  */
 public interface RecordSorter {
 
 	/**
-	 * Whether this sorter may reassign records of a key, so that they have to be read.
+	 * Whether this sorter may reassign records of a key. Only then does a sweep have to
+	 * read them.
 	 */
 	boolean concerns(QueueKey key);
 
 	/**
-	 * Decides about one record.
-	 * @return its keys from now on, none to drop it, or {@code null} to leave it
+	 * Decides to which keys a record belongs.
+	 * @return the record's new keys, an empty list to drop it, or {@code null} to leave
+	 * it unchanged
 	 */
 	@Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message);
 
 	/**
-	 * Decides about a record that may be sorted for several keys at once.
+	 * Like {@link #sort(QueueKey, MqttDelivery)}, for a record that may be stored under
+	 * several keys that all have no reader.
 	 * @param waiting all keys for which the record is being sorted
 	 */
 	default @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {

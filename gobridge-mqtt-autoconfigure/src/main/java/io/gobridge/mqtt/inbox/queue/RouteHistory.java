@@ -18,10 +18,13 @@ import io.gobridge.mqtt.store.FieldReader;
 import io.gobridge.mqtt.store.FieldWriter;
 
 /**
- * Records which routes an inbox has had, and when. Before a route <i>takes over</i> the
- * backlog of a missing route, this shows whether it may already have handled those
- * messages. Time is a <i>tick</i> that advances with each registration; data of format 1
- * has the tick 0. Stored with the checkpoint. Safe for any thread.
+ * Records which routes an inbox has had, and when. Before a route takes over the backlog
+ * of a missing route, the history shows whether it may already have handled its own
+ * copies of those messages.
+ * <p>
+ * Time is counted in ticks of a logical clock, which advances with each registration.
+ * Data of format 1 has the tick 0. The history is stored with the checkpoint. Safe for
+ * any thread.
  */
 public final class RouteHistory {
 
@@ -43,9 +46,10 @@ public final class RouteHistory {
 	private final Map<RouteIdentity, Registration> resumable = new HashMap<>();
 
 	/**
-	 * The routes that ended last, if the checkpoint has no running route. That happens
-	 * when a process opens the inbox and ends before it registers any route.
-	 * {@link #routesOfPreviousRun} then still finds the routes of the run before.
+	 * The routes that ended last, if the checkpoint lists no running route. That happens
+	 * when a process opens the inbox and ends before it registers any route. With this
+	 * list, {@link #routesOfPreviousRun} still finds the routes of the process before
+	 * that one.
 	 */
 	private List<RouteIdentity> endedLast = List.of();
 
@@ -79,9 +83,9 @@ public final class RouteHistory {
 		Registration registration = this.running.remove(route);
 		if (registration != null) {
 			put(registration, this.tick);
-			// From now on, a route of the previous run begins a new registration.
-			// Continuing its old one would show it as running together with the route
-			// that has just ended.
+			// From now on, a route of the previous run gets a new registration. If it
+			// continued its old registration, it would seem to have run together with the
+			// route that has just ended.
 			this.resumable.clear();
 		}
 	}
@@ -99,8 +103,8 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Returns the routes that ran when the inbox last had routes. Call it before any
-	 * route begins.
+	 * Returns the routes of the latest run that had any routes. Call it before
+	 * {@link #begin}.
 	 */
 	public synchronized List<QueueKey> routesOfPreviousRun() {
 		endRecovery();
@@ -112,8 +116,8 @@ public final class RouteHistory {
 
 	/**
 	 * Records that a route takes over a backlog, and returns the key under which it gets
-	 * the records. The key keeps their original tick, so that a further takeover is
-	 * checked against the same routes.
+	 * the records. The key keeps the records' original {@link QueueKey#since() tick}, so
+	 * that a later takeover still finds the routes that may have handled them.
 	 * @param earlierIds the route's earlier ids, under which it is known not to have
 	 * handled the records
 	 */
@@ -165,8 +169,8 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Decodes a stored key, and adds the registrations that it implies and the checkpoint
-	 * lacks.
+	 * Decodes a stored key. Also adds the route registrations that the key shows to have
+	 * existed, if the checkpoint lacks them.
 	 */
 	synchronized QueueKey restore(byte[] encoded) {
 		List<String> peers = new ArrayList<>();
@@ -191,8 +195,8 @@ public final class RouteHistory {
 	/**
 	 * Restores the key of a message that the database has lost in a failover. If the
 	 * history has already forgotten when its route ran, the route counts as having run
-	 * until now. Otherwise a route that has had the same message could take it over, and
-	 * handle it twice.
+	 * until now. Without that assumption, another route that has had its own copy could
+	 * take over the message, and handle it twice.
 	 */
 	synchronized QueueKey restoreLost(QueueKey lost) {
 		QueueKey key = restore(lost.encode());
@@ -222,7 +226,8 @@ public final class RouteHistory {
 
 	/**
 	 * Appends the history of another inbox.
-	 * @return translates the keys of that inbox
+	 * @return a function that converts the other inbox's keys to the ticks of this
+	 * history
 	 */
 	public synchronized UnaryOperator<QueueKey> append(RouteHistory other) {
 		endRecovery();
@@ -288,8 +293,8 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * The range of ticks in which a route was registered, or the route's takeover of a
-	 * backlog.
+	 * The range of ticks in which a route was registered. A period with earlier owners
+	 * instead records that the route has taken over their backlog.
 	 *
 	 * @param id the id of the route
 	 * @param filters its filters

@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 
 /**
  * A sorted set of sequence numbers, each with a fixed number of further values. It keeps
- * them in short primitive arrays, so a million cost little more than their bytes, and no
- * change moves more than one array. For one thread at a time.
+ * them in short primitive arrays, so even a million entries have little memory overhead,
+ * and a change copies at most one array. For one thread at a time.
  */
 public final class SequenceTable {
 

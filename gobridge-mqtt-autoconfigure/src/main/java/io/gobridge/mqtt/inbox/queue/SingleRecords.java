@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes single records out of the backlog of a route, wherever they are in it. Other
- * routes still get such a record. Only for the thread of the inbox.
+ * routes still get the message. Only for the thread of the inbox.
  */
 public final class SingleRecords {
 
@@ -42,7 +42,7 @@ public final class SingleRecords {
 		this.removed = removed;
 	}
 
-	/** Whether any record has had this sequence number. */
+	/** Whether the inbox has already assigned this sequence number. */
 	public boolean wasGiven(long sequence) {
 		return sequence > 0 && sequence < this.log.nextSequence();
 	}
@@ -110,8 +110,8 @@ public final class SingleRecords {
 		}
 
 		/**
-		 * Removes the record from the route's backlog. That is durable with the next
-		 * checkpoint.
+		 * Removes the record from the route's backlog. The next checkpoint makes the
+		 * removal durable.
 		 */
 		public void remove() throws IOException {
 			finish();
@@ -159,7 +159,7 @@ public final class SingleRecords {
 
 	}
 
-	/** Work on single records. */
+	/** A task that finds or removes single records, on the thread of the inbox. */
 	public interface Job<T extends @Nullable Object> {
 
 		T run(SingleRecords records) throws IOException;

@@ -22,8 +22,6 @@ import org.slf4j.event.Level;
  * The handler calls of one session that still run although an operator has skipped their
  * messages, which made dead letters of them. The calls outlast a stop of the session.
  * Safe for any thread.
- * <p>
- * To <i>redrive</i> a dead letter is to hand it to a route again.
  */
 public final class AbandonedCalls {
 
@@ -46,7 +44,8 @@ public final class AbandonedCalls {
 
 	AbandonedCalls(String session, Degradations degradations) {
 		this.session = session;
-		// Reports for the whole process, since a call may outlive the session's stop.
+		// The report must not end when the session stops, since a call may outlive that
+		// stop.
 		this.degradations = degradations.ofProcess();
 	}
 

@@ -16,17 +16,20 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTrie;
 
 /**
- * Keeps storing messages in the inbox for <i>awaited</i> routes: routes that the previous
- * process had registered at run time, and that the route providers may still bring.
- * Otherwise such a route would miss every message that a running route takes before the
- * providers answer. Guarded by the lock of the dispatcher.
+ * Keeps storing messages in the inbox for awaited routes. These are routes that the
+ * previous process had registered at run time, and that the route providers may still
+ * supply. Without this class, such a route would miss every message that goes to a
+ * running route before the providers answer. Guarded by the lock of the
+ * {@code InboundMessageDispatcher}.
  * <p>
- * Awaited routes are known from the inbox's history. So a provided route's SUBSCRIBE
- * waits for a checkpoint of that history, unless the inbox fails or hangs. If the
- * checkpoint is missing after a crash or failover, the next leader may know only the
- * route's filter. The same can follow a leader that opens the inbox and ends before it
- * has activated its routes. Until the providers answer, the route then misses the
- * messages that a running route takes.
+ * Awaited routes are known from the inbox's {@link RouteHistory}. So a provided route's
+ * SUBSCRIBE waits until a checkpoint has stored that history, unless the inbox fails or
+ * hangs.
+ * <p>
+ * The next leader may still know only the route's filter, and not the route, in two
+ * cases: a crash or failover has lost that checkpoint, or a leader has opened the inbox
+ * and ended before it activated its routes. Until the providers answer, the route then
+ * misses the messages that go to a running route.
  */
 public final class AwaitedBacklogs {
 

@@ -34,10 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An operator's actions on <i>backlogs</i>, the stored messages that wait for each route
- * in a session's open inbox. An <i>order</i> discards a backlog, moves it, or turns it
- * into dead letters, and each order is logged. A backlog is <i>stranded</i> if no route
- * reads it. Safe for any thread, and nothing blocks.
+ * An operator's actions on the backlogs in a session's open inbox. A {@link BacklogOrder}
+ * discards a backlog, moves it, or turns it into dead letters, and each order is logged.
+ * Safe for any thread, and nothing blocks.
  */
 public final class BacklogControl {
 
@@ -88,7 +87,7 @@ public final class BacklogControl {
 		return this.tokens;
 	}
 
-	/** The running orders and the last that have ended, oldest first. */
+	/** The running and the recently ended orders, oldest first. */
 	public List<BacklogOrder> orders() {
 		return this.operator.orders();
 	}

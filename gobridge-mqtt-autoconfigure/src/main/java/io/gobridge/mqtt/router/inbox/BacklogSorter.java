@@ -35,9 +35,8 @@ import org.slf4j.event.Level;
  * route, keep waiting, become dead letters or are dropped. An instance is a snapshot of
  * the routes and the known filters, and is used by the thread of the inbox.
  * <p>
- * A <i>backlog</i> is the stored messages (<i>records</i>) under one queue key, and is
- * <i>stranded</i> if no route may take it. Its <i>owner</i> is the route for which it was
- * stored, and an <i>heir</i> is a route that takes it over, by the rule in
+ * Here, a backlog is the records under one {@link QueueKey}. Its owner is the route for
+ * which it was stored. An heir is a route that takes the backlog over, by the rules in
  * {@link BacklogSuccession}.
  */
 final class BacklogSorter implements RecordSorter {
@@ -117,9 +116,9 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * Whether this snapshot includes a queue. The inbox reads a queue only from then on,
-	 * so that it never calls back a {@link RouteFeed} or {@link DeadLetterFeed} that is
-	 * still being constructed.
+	 * Whether this snapshot includes a queue's key. The inbox starts a reader only once a
+	 * sorter knows its key, so that it never calls back a {@link RouteFeed} or
+	 * {@link DeadLetterFeed} that is still being constructed.
 	 */
 	@Override
 	public boolean knows(QueueKey route) {
@@ -155,8 +154,9 @@ final class BacklogSorter implements RecordSorter {
 
 	/**
 	 * The routes being removed whose filters overlap a backlog. Such a route may have
-	 * taken over half of the backlog, and get the rest if it is registered again. It has
-	 * to wait, or its own, newer records would overtake that rest.
+	 * taken over a part of the backlog, and may get the remaining records if it is
+	 * registered again. Its reader has to wait, or the route's newer records would
+	 * overtake the remaining records.
 	 */
 	private Collection<QueueKey> leavingOnTopicsOf(QueueKey backlog) {
 		if (this.leaving.isEmpty() || this.known.contains(backlog)) {
@@ -179,8 +179,8 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * Whether an operator is moving the backlog. No heir is inferred during the move, but
-	 * the records that remain may get an heir afterwards.
+	 * Whether an operator is moving the backlog. During the move, no heir is inferred
+	 * from matching filters. The records that remain may get such an heir afterwards.
 	 */
 	@Override
 	public boolean defers(QueueKey key) {
@@ -261,8 +261,9 @@ final class BacklogSorter implements RecordSorter {
 
 	/**
 	 * The keys of the routes that want a message, including routes that are being
-	 * removed. Of two routes with one id, only the leaving route is named: it reads
-	 * first, and its successor gets the rest.
+	 * removed. If two routes have the same id, only the key of the route that is being
+	 * removed is returned. That route reads first, and its successor gets the messages
+	 * that remain.
 	 */
 	private List<QueueKey> wanting(MqttDelivery message, int[] identifiers) {
 		Map<String, QueueKey> byId = new LinkedHashMap<>();
@@ -312,7 +313,10 @@ final class BacklogSorter implements RecordSorter {
 
 		private final QueueKey key;
 
-		/** The keys of the routes that have to wait for these records. */
+		/**
+		 * The keys of the routes that may get these records. Their readers have to wait
+		 * until the records are reassigned.
+		 */
 		private final Set<QueueKey> takers = new HashSet<>();
 
 		private final Map<QueueKey, QueueKey> targets = new HashMap<>();

@@ -15,9 +15,9 @@ import io.gobridge.mqtt.inbox.queue.RouteHistory.Period;
 import io.gobridge.mqtt.topic.TopicFilter;
 
 /**
- * Decides which routes inherit an inbox backlog whose route, the <i>owner</i>, is missing
- * or has changed. A {@linkplain RoutePeers peer} is a route that ran beside the owner,
- * and so got its own copies of the messages.
+ * Decides which routes inherit an inbox backlog whose route (its owner) is missing or has
+ * changed. A {@linkplain RoutePeers peer} is a route that ran at the same time as the
+ * owner, and so got its own copies of the messages.
  * <p>
  * A record goes only to a route that subscribes to its topic, and that was no peer under
  * its present or a former id. Among those routes, it goes to the first of:
@@ -26,13 +26,13 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * <li>the routes that name the owner in {@code formerly}, or to which an operator moves
  * the backlog,
  * <li>the only new route with the owner's filter or, if the owner's filters were
- * narrowed, with any matching filter. Every peer must still subscribe, or the new route
- * could be that peer under a new id. A route from a route provider never inherits in this
- * way, since it may belong to another user.
+ * narrowed, with any matching filter. This applies only if every peer still subscribes to
+ * the topic, since the new route could otherwise be a peer under a new id. A route from a
+ * route provider never inherits in this way, since it may belong to another user.
  * </ol>
- * Any other record stays in the inbox, <i>stranded</i>. For example, a message that two
- * routes both got is stranded if they exchange their filters. It is also stranded if they
- * are merged, and the broker had sent each route its own copy through a different filter.
+ * Any other record stays in the inbox, stranded. For example, a message that two routes
+ * both got is stranded if they exchange their filters. It is also stranded if they are
+ * merged, and the broker had sent each route its own copy through a different filter.
  */
 final class BacklogSuccession {
 
@@ -47,8 +47,9 @@ final class BacklogSuccession {
 	private final Routes routes;
 
 	/**
-	 * The routes that may inherit: they subscribe to some of the backlog's topics, and
-	 * are not merely peers.
+	 * The routes that may inherit, because they subscribe to some of the backlog's
+	 * topics. Provided routes and unchanged peers are left out, unless they claim the
+	 * backlog by their id or {@code formerly}.
 	 */
 	private final List<Route> candidates;
 
@@ -86,8 +87,8 @@ final class BacklogSuccession {
 	/**
 	 * The routes that get a record; none if it stays stranded.
 	 * @param waiting the keys for which the same record is being sorted
-	 * @param mayInfer whether it may go to a route that does not claim it by its id or
-	 * {@code formerly}
+	 * @param mayInfer whether the record may go to a route that does not claim the
+	 * backlog by its id or {@code formerly}
 	 */
 	List<Route> heirs(String topic, List<QueueKey> waiting, boolean mayInfer) {
 		List<Route> subscribers = this.candidates.stream().filter((route) -> route.subscribes(topic)).toList();
@@ -149,8 +150,8 @@ final class BacklogSuccession {
 		List<Route> newcomers = subscribers.stream().filter((route) -> !route.isAnyOf(peerIds)).toList();
 		List<String> vanished = peerIds.stream().filter((id) -> !this.routes.subscribes(id, topic)).toList();
 		if (!vanished.isEmpty()) {
-			// A new route may be a vanished peer under a new id. The suspicion is
-			// recorded, so that it outlasts a return of the peer.
+			// A new route may be a vanished peer under a new id. Record that in the
+			// history, so that the new route does not inherit even if the peer returns.
 			newcomers.forEach((route) -> vanished.forEach((id) -> this.history.suspect(route.key, id)));
 			return List.of();
 		}
@@ -258,10 +259,9 @@ final class BacklogSuccession {
 		}
 
 		/**
-		 * The routes that overlap the filters, except those that were registered at
-		 * {@code tick}, a point in the history, and have kept their filters. The result
-		 * is cached, or every backlog would be compared with every route on a common
-		 * filter.
+		 * The routes that overlap the filters, except routes that were already running at
+		 * {@code tick} and never had other filters. The result is cached. Otherwise, if
+		 * many routes share a filter, every backlog would be compared with each of them.
 		 */
 		private List<Route> changedSince(long tick, List<TopicFilter> filters, PeriodIndex periods) {
 			return this.changed.computeIfAbsent(List.of(tick, filters),

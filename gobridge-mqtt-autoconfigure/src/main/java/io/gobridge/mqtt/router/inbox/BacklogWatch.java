@@ -21,8 +21,8 @@ import io.gobridge.mqtt.session.ProblemKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the inbox backlogs that no route reads, which are <i>stranded</i>, and
- * estimates when each route will have caught up with its backlog.
+ * Reports the stranded backlogs of an inbox, and estimates when each route will have
+ * caught up with its backlog.
  */
 final class BacklogWatch {
 
@@ -45,7 +45,8 @@ final class BacklogWatch {
 
 	/**
 	 * Updates the reports and estimates from the present backlogs.
-	 * @param awaitsRoute whether a key is not stranded yet, since its route may appear
+	 * @param awaitsRoute whether a queue key's route may still appear, so that its
+	 * backlog is not reported as stranded yet
 	 */
 	synchronized void update(List<QueueBacklog> backlogs, boolean graceOver, Predicate<QueueKey> awaitsRoute) {
 		long now = this.context.clock().nanoTime();

@@ -8,9 +8,9 @@ import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.router.settlement.Receipt;
 
 /**
- * Follows a QoS 1 or 2 message into the inbox, the session's durable queue. Once the
- * message is stored, this marks its {@link Receipt} as done for each route that reads it
- * from there, so that it can be acknowledged.
+ * The inbox's callback for a QoS 1 or 2 message. Once the message is stored, it settles
+ * the {@link Receipt} for each route that reads the message from the inbox, so that the
+ * message can be acknowledged.
  */
 final class BrokerIntake implements IntakeCallback {
 
@@ -25,8 +25,8 @@ final class BrokerIntake implements IntakeCallback {
 	private int weight;
 
 	/**
-	 * Adds the message's heap size to {@code unstoredBytes}, until the inbox is done with
-	 * it.
+	 * Adds the message's heap size to {@code unstoredBytes}, until the inbox has stored
+	 * or refused the message.
 	 */
 	BrokerIntake(Receipt receipt, int routes, List<LongConsumer> arrivals, int weight, AtomicLong unstoredBytes) {
 		this.receipt = receipt;

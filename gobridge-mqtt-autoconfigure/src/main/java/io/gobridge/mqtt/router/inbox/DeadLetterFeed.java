@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a backlog from the inbox to the dead-letter store: dead letters that were
- * buffered in the inbox, messages that no route could get, or those of a missing route
- * when an operator asks for it. The session's thread owns its state.
+ * Moves a backlog from the inbox to the dead-letter store. The session's general feed
+ * moves the dead letters that were buffered in the inbox, and the messages that no route
+ * could get. A further feed moves the backlog of a missing route when an operator asks
+ * for it. Only the session's thread changes the state.
  */
 final class DeadLetterFeed {
 
@@ -52,14 +53,14 @@ final class DeadLetterFeed {
 
 	private final InboxReader reader;
 
-	/** Completes with the number of dead letters once nothing is left. */
+	/** Completes with the number of written dead letters, once the backlog is empty. */
 	private final CompletableFuture<Long> done = new CompletableFuture<>();
 
 	private int writing;
 
 	/**
-	 * The heap of the dead letters that are being written, each of which is a copy of its
-	 * inbox entry.
+	 * The heap bytes of the dead letters that are being written. Each dead letter is a
+	 * copy of its inbox entry.
 	 */
 	private long writingBytes;
 
@@ -228,7 +229,8 @@ final class DeadLetterFeed {
 	}
 
 	/**
-	 * Whether a stop has nothing to wait for. Unwritten dead letters stay in the inbox.
+	 * Whether a stop need not wait for this feed. Unwritten dead letters stay in the
+	 * inbox.
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	boolean isIdle() {

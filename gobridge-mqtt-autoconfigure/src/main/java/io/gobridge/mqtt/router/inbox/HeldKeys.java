@@ -23,21 +23,22 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
- * The order keys (normally topics) of one route that are <i>held</i> behind a failed
- * message. Their messages are <i>parked</i>, which leaves them only on disk, and later
- * <i>recalled</i> from the inbox in order, the keys taking turns.
+ * Tracks the held keys of one route: the order keys (normally topics) whose messages wait
+ * behind a failed message. Those messages are parked, which drops them from memory. Later
+ * they are recalled from the inbox in order, round-robin among the keys.
  * <p>
- * The failed message comes back alone, as the <i>trial</i>. The messages behind it then
- * <i>flow</i>, several at a time. A recalled message is <i>under way</i> until it has
- * {@link #passed}. A message that was left for redelivery waits for the next <i>round</i>
- * of redeliveries. A message is <i>settled</i> when the route is done with it.
+ * When a key is resumed, its failed message is recalled first and alone, for another
+ * attempt. The code calls that message the key's {@code trial}. After that attempt,
+ * {@link #flow} recalls the messages behind it, several at a time.
  * <p>
- * Guarded by the lock of the {@link RouteFeed}. Callers hold that lock, except those of a
- * {@link Hold}.
+ * One rule keeps the order: a message reaches its handler only if no older message of its
+ * key is parked, being recalled or being tried again. Otherwise it is parked too.
  * <p>
- * One rule keeps the order: a message begins only if no older message of its key is
- * parked, being recalled or being tried again. Otherwise it is parked too. Messages that
- * are left for redelivery are also parked, but their keys are not listed as held.
+ * A message that the route has left for redelivery is also parked, until the feed's next
+ * round of redeliveries. Its key is not listed as held.
+ * <p>
+ * Guarded by the lock of the {@link RouteFeed}. The caller must have that lock, except
+ * for {@link #offered()}, {@link #awaitsRoute()} and the methods of a {@link Hold}.
  */
 final class HeldKeys {
 
@@ -52,17 +53,17 @@ final class HeldKeys {
 	private final SessionLoop loop;
 
 	/**
-	 * How many messages may flow at once, on top of the route's normal limit of unsettled
-	 * messages.
+	 * The limit of {@link #flowing}. These recalled messages come on top of the route
+	 * window.
 	 */
 	private final int share;
 
 	private final Map<String, KeyBacklog> keys = new HashMap<>();
 
-	/** The keys whose messages may flow, in the order of their turns. */
+	/** The keys whose next parked message may be recalled, in round-robin order. */
 	private final Set<KeyBacklog> due = new LinkedHashSet<>();
 
-	/** The keys that wait for the next round. */
+	/** The keys that wait for the next round of redeliveries. */
 	private final Set<KeyBacklog> left = new LinkedHashSet<>();
 
 	/**
@@ -76,10 +77,17 @@ final class HeldKeys {
 	 */
 	private final Set<Long> withdrawnRecalls = new HashSet<>();
 
-	/** How many messages of all keys are under way, trials aside. */
+	/**
+	 * How many messages {@link #flow} has recalled that have neither {@link #passed} nor
+	 * been parked again. A failed message that is recalled for another attempt does not
+	 * count.
+	 */
 	private int flowing;
 
-	/** How many recalled messages were handed to the route and have not passed. */
+	/**
+	 * How many recalled messages the route has, not counting messages whose handler has
+	 * returned.
+	 */
 	private volatile int offered;
 
 	/** Whether the reader has recalls to answer. */
@@ -109,8 +117,8 @@ final class HeldKeys {
 	}
 
 	/**
-	 * How many recalled messages were handed to the route and have not passed. Safe for
-	 * any thread.
+	 * How many recalled messages the route has, not counting messages whose handler has
+	 * returned. Safe for any thread.
 	 */
 	int offered() {
 		return this.offered;
@@ -140,7 +148,8 @@ final class HeldKeys {
 	}
 
 	/**
-	 * Parks a message until the next round. Returns {@code false} after {@link #end()}.
+	 * Parks a message until the next round of redeliveries. Returns {@code false} after
+	 * {@link #end()}.
 	 */
 	boolean leave(InboxReceipt receipt) {
 		if (this.ended) {
@@ -159,8 +168,8 @@ final class HeldKeys {
 	}
 
 	/**
-	 * Lets a key continue if it waited for this parked message, which needs no further
-	 * attempt.
+	 * Called when a parked message needs no further attempt. If its key was held for this
+	 * message, the key's later messages may continue.
 	 */
 	void endWait(InboxReceipt receipt) {
 		KeyBacklog key = this.keys.get(this.route.orderKey(receipt.delivery.topic()));
@@ -177,7 +186,8 @@ final class HeldKeys {
 	}
 
 	/**
-	 * Forgets parked and recalled messages. A key that waited for one of them continues.
+	 * Forgets the chosen messages that are parked or being recalled. A key that was
+	 * waiting for such a message continues.
 	 * @param kept collects the messages that cannot be withdrawn, because the handler of
 	 * an earlier attempt is settling them
 	 */
@@ -242,7 +252,7 @@ final class HeldKeys {
 		return key;
 	}
 
-	/** Parks a message that was just read, if its key has older ones waiting. */
+	/** Parks a message that was just read, if its key has older messages waiting. */
 	boolean parks(InboxEntry entry) {
 		KeyBacklog key = keyBlocking(entry);
 		if (key != null) {
@@ -282,10 +292,10 @@ final class HeldKeys {
 	}
 
 	/**
-	 * Notes that a message has passed: it is settled, or its handler has returned without
-	 * a failure.
-	 * @param unhandled whether the message ended without a handler's outcome for this
-	 * delivery, as when it has expired
+	 * Notes that a recalled message no longer delays its key: it is settled, or its
+	 * handler has returned without a failure.
+	 * @param unhandled whether this delivery ended without a result from the handler, as
+	 * when the message has expired
 	 */
 	void passed(InboxReceipt receipt, boolean unhandled) {
 		Recall recall = receipt.recall;
@@ -306,7 +316,10 @@ final class HeldKeys {
 		}
 	}
 
-	/** Stops counting a recalled message as under way, so that its key can advance. */
+	/**
+	 * Removes a recalled message from the counts of unfinished recalls, so that its key
+	 * can advance.
+	 */
 	private void release(Recall recall, boolean unhandled) {
 		KeyBacklog key = recall.key;
 		key.returning.remove(recall.sequence);
@@ -325,8 +338,8 @@ final class HeldKeys {
 	}
 
 	/**
-	 * Takes a key's next step after a change: forgets an empty key, recalls its trial, or
-	 * lets its messages flow.
+	 * Takes a key's next step after a change: forgets an empty key, recalls its failed
+	 * message for another attempt, or queues the key for {@link #flow}.
 	 */
 	private void advance(KeyBacklog key) {
 		if (this.ended) {
@@ -349,12 +362,12 @@ final class HeldKeys {
 	}
 
 	/**
-	 * Recalls the messages that may flow.
+	 * Recalls the next parked messages of the keys in {@link #due}, round-robin.
 	 * @param room how many more unsettled messages the route may have
 	 */
 	void flow(int room) {
-		// Waits until half of the share is free and then recalls in bulk, since each
-		// request wakes the thread of the inbox.
+		// Recall nothing until at most half of the allowed recalls are unfinished. Each
+		// request wakes the thread of the inbox, so recalling in bulk is cheaper.
 		if (this.due.isEmpty() || 2 * this.flowing > this.share) {
 			return;
 		}
@@ -405,8 +418,8 @@ final class HeldKeys {
 	}
 
 	/**
-	 * Stops holding and recalling. Messages that would overtake a parked message are
-	 * still parked.
+	 * Cancels all holds, and recalls no more messages. Messages that would overtake a
+	 * parked message are still parked.
 	 */
 	void end() {
 		this.ended = true;
@@ -432,7 +445,8 @@ final class HeldKeys {
 	 * @param key the backlog of its order key
 	 * @param sequence its sequence number in the inbox
 	 * @param progress its state and attempts so far
-	 * @param isTrial whether it was held itself, and did not only wait behind another
+	 * @param isTrial whether failure handling has held this message itself; {@code false}
+	 * if it only waited behind another message
 	 */
 	record Recall(KeyBacklog key, long sequence, DeliveryProgress progress, boolean isTrial) {
 

@@ -9,10 +9,10 @@ import io.gobridge.mqtt.session.ProblemKind;
 
 /**
  * Counts the heap that one route needs to track its held messages, which wait on disk
- * behind a failed message of their order key (normally the topic). A route may use as
- * much as it leaves free for the other routes of its session. At that bound it stops
- * reading the inbox, which this class reports. Guarded by the lock of the
- * {@link RouteFeed}.
+ * behind a failed message of their order key (normally the topic). The routes of a
+ * session share one budget. A route is at its hold limit when it uses as many bytes as
+ * are still free in that budget. It then stops reading the inbox, and this class reports
+ * the problem. Guarded by the lock of the {@link RouteFeed}.
  */
 final class HoldAccount {
 
@@ -60,8 +60,8 @@ final class HoldAccount {
 
 	/**
 	 * Opens an empty account.
-	 * @param pump resumes reading the inbox. It runs periodically at the bound, since
-	 * another route may make room
+	 * @param pump resumes reading the inbox. It runs periodically while the route is at
+	 * its hold limit, since another route may make room
 	 */
 	HoldAccount(RouterContext context, String route, MemoryBudget.Share pool, Mutex lock, Runnable pump) {
 		this.context = context;
@@ -109,11 +109,12 @@ final class HoldAccount {
 
 	private void check() {
 		this.lock.run(() -> {
-			// The margin keeps the report from flapping, since each finished message
-			// makes room for one more.
+			// Keep checking until there is a margin of 25%. Each finished message makes
+			// room for one more, so without a margin the report would keep ending and
+			// beginning.
 			this.checking = this.used > 0 && this.used + this.used / 4 >= free();
-			// No report unless a key waits. Otherwise the route is only working through a
-			// backlog.
+			// Report the limit only if a key has been waiting to be resumed. Otherwise
+			// the route is only working through a backlog.
 			if (this.checking && (this.waited || this.waits > 0)) {
 				report();
 			}

@@ -16,8 +16,8 @@ import io.gobridge.mqtt.router.settlement.Settlement;
 
 /**
  * Tracks one delivery of a stored message from the inbox to a route, until the route
- * <i>settles</i> it (is done with it) or leaves it for redelivery. A redelivery gets a
- * new receipt. The state is guarded by the lock of the {@link RouteFeed}.
+ * settles it or leaves it for redelivery. A redelivery gets a new receipt. The state is
+ * guarded by the lock of the {@link RouteFeed}.
  */
 final class InboxReceipt implements Settlement {
 
@@ -43,8 +43,8 @@ final class InboxReceipt implements Settlement {
 	boolean begun;
 
 	/**
-	 * Whether the current call runs alone under {@link SuspectTurns}, because the message
-	 * may have caused a crash. Only the thread of that call uses this field.
+	 * Whether the current call had to go through {@link SuspectTurns}, because the
+	 * message may have caused a crash. Only the thread of that call uses this field.
 	 */
 	boolean runsAlone;
 

@@ -62,18 +62,19 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the routes of a session to its <i>inbox</i>, the durable queue of received
- * messages, from a start to the next stop. Each route reads its <i>backlog</i> through a
- * {@link RouteFeed}, and <i>settles</i> a message when it is done with it. A <i>sort</i>
- * reassigns the stored messages that no route reads. It relies on the <i>history</i> of
- * which routes ran when, and gives missing routes a <i>grace window</i> to appear, for
- * example from the application's route <i>providers</i>.
+ * Connects the routes of a session to its inbox, from a start to the next stop. Each
+ * route reads its backlog through a {@link RouteFeed}. {@link #sort} reassigns the stored
+ * messages that no route reads, by the {@link RouteHistory} of which routes ran when.
+ * Missing routes first get the grace window to appear, for example from the application's
+ * route providers.
  * <p>
- * Changes are made under the lock of the dispatcher. This object's monitor, taken inside
- * that lock, guards the inputs of a sort and the changes of the phase.
+ * Changes are made under the lock of the {@code InboundMessageDispatcher}. This object's
+ * monitor, taken inside that lock, guards the inputs of a sort and the changes of the
+ * phase.
  * <p>
- * An inbox that was switched off is opened too while it has a backlog. Each route then
- * uses it until it has caught up, so that order holds and the broker drops nothing.
+ * An inbox that was switched off is still opened if it has a backlog. Each route then
+ * uses the inbox until it has caught up, so that its messages stay in order and the
+ * broker drops none.
  */
 public final class InboxRouting {
 
@@ -159,7 +160,8 @@ public final class InboxRouting {
 	/**
 	 * Opens the inbox.
 	 * @param discarded counts the messages that an operator discards
-	 * @throws io.gobridge.mqtt.store.StoreException if it is in use or cannot be read
+	 * @throws io.gobridge.mqtt.store.StoreException if the inbox is in use or cannot be
+	 * read
 	 */
 	public InboxRouting(RouterContext context, Path directory, Executor executor,
 			@Nullable DeadLetterWriter deadLetters, BatchTiming batches, LogLimit limit, LongAdder discarded,
@@ -262,8 +264,8 @@ public final class InboxRouting {
 
 	/**
 	 * Whether a route gets its QoS 0 messages through the inbox. If the session no longer
-	 * stores QoS 0, the route uses the inbox until it has caught up, which keeps their
-	 * order.
+	 * stores QoS 0, the route uses the inbox until it has caught up, which keeps the
+	 * messages in order.
 	 */
 	public boolean storesQos0(RouteDispatch route) {
 		Integer own = route.route().registration().inboxMinQos();
@@ -290,10 +292,10 @@ public final class InboxRouting {
 	public void add(RouteDispatch route) {
 		RouteRegistration registration = route.route().registration();
 		List<String> filters = registration.definition().filters().stream().map(TopicFilter::value).toList();
-		// The new route replaces the leaving routes with the same filters. They are ended
-		// in the history first, since a route does not inherit the backlog of a route
-		// that ran beside it. A message that is stored for both meanwhile is still read
-		// only once.
+		// The new route replaces the routes with the same filters that are being removed.
+		// End those routes in the history first, since a route does not inherit the
+		// backlog of a route that ran at the same time. If a message is stored for both
+		// the old and the new route meanwhile, it is still read only once.
 		leaving().getOrDefault(filters, List.of()).forEach(this.inbox.history()::end);
 		List<String> formerly = registration.formerly();
 		QueueKey key = this.inbox.history()
@@ -316,8 +318,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * The routes that are being removed, by their filters. Computed once for each change
-	 * of routes, since a route begins to leave before its successor is added.
+	 * The routes that are being removed, by their filters. Computing this once for each
+	 * change of routes is enough, since a route is marked for removal before its
+	 * successor is added.
 	 */
 	private Map<List<String>, List<QueueKey>> leaving() {
 		Map<List<String>, List<QueueKey>> known = this.leaving;
@@ -333,9 +336,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Whether a route with one of these ids ran beside the backlog's route, on the same
-	 * topics. If so, a renamed route may have handled part of its backlog under a former
-	 * id.
+	 * Whether a route with one of these ids ran at the same time as the backlog's route,
+	 * on the same topics. If so, a renamed route may have handled part of its backlog
+	 * under a former id.
 	 */
 	private boolean hasPeerAmong(QueueKey backlog, List<String> ids) {
 		if (ids.isEmpty()) {
@@ -385,7 +388,10 @@ public final class InboxRouting {
 		return isOpen() && !feed(route).isEmpty();
 	}
 
-	/** Whether a removed route gets nothing more. */
+	/**
+	 * Whether a removed route gets no more messages, and has none that are still being
+	 * settled.
+	 */
 	public boolean isFinished(RouteDispatch route) {
 		return feed(route).isFinished(this.inbox.isBlocked());
 	}
@@ -413,9 +419,9 @@ public final class InboxRouting {
 			Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		this.leaving = null;
-		// Opening the inbox has recorded all earlier routes as ended. So the first sort
-		// writes the history again if a provider may still bring some of them, or the
-		// next process would not know them.
+		// The checkpoint at the opening of the inbox has recorded all earlier routes as
+		// ended. If a provider may still supply some of those routes, the first sort
+		// writes the history again. Otherwise the next process would not know them.
 		this.routesUnstored |= this.sorter == null && table.awaited().any();
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
 		feeds.values().forEach(this::recordDroppedFilters);
@@ -432,8 +438,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Completes the future early if the disk hangs. Subscribing waits for it, and should
-	 * go ahead, since the broker can keep the messages.
+	 * Completes the future early if the disk hangs. The session waits for this future
+	 * before it subscribes. It should subscribe even then, since the broker can keep the
+	 * messages.
 	 */
 	private void endIfStalled(CompletableFuture<Void> wait) {
 		if (wait.isDone() || isStalled()) {
@@ -487,7 +494,7 @@ public final class InboxRouting {
 	 * Stores a message for its routes. Once it is synced to disk, those routes no longer
 	 * hold up its acknowledgement. Routes that bypass the inbox get the message directly.
 	 * @param receipt {@code null} at QoS 0
-	 * @return how many routes have ended and have not taken it
+	 * @return how many of the routes did not accept the message, because they have ended
 	 */
 	@RunsOn({ RunsOn.Kind.WIRE, RunsOn.Kind.SESSION })
 	public int offer(List<RouteDispatch> routes, MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers) {
@@ -559,8 +566,9 @@ public final class InboxRouting {
 		if (receipt != null) {
 			receipt.expect(1);
 		}
-		// If the caller has dropped the Subscription Identifiers, the delivery must lose
-		// them too: a sort reads them from the delivery until it is on disk.
+		// If the caller has dropped the Subscription Identifiers, remove them from the
+		// delivery too. Until the message is on disk, a sort reads the identifiers from
+		// the delivery.
 		boolean unnamed = identifiers.length < delivery.subscriptionIdentifiers().size();
 		append(unnamed ? StoredDelivery.of(delivery).withoutIdentifiers() : delivery, receipt, identifiers,
 				(coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
@@ -568,7 +576,10 @@ public final class InboxRouting {
 				List.of());
 	}
 
-	/** Stores a dead letter, which is then written to its store like any backlog. */
+	/**
+	 * Buffers a dead letter in the inbox, from where a {@link DeadLetterFeed} writes it
+	 * to the dead-letter store.
+	 */
 	public CompletableFuture<Void> keep(DeadLetter record, BooleanSupplier owed) {
 		return this.letterWrites.submit(InboundMemory.weight(record.delivery()), owed, () -> {
 			LetterIntake intake = new LetterIntake(owed, new CompletableFuture<>());
@@ -733,8 +744,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * The heap of the QoS 1 and QoS 2 messages that wait for the disk. While the disk
-	 * hangs, these include the messages of connections that have ended.
+	 * The heap bytes of the QoS 1 and QoS 2 messages that are not stored yet. While the
+	 * disk hangs, these include the messages of connections that have ended.
 	 */
 	public long unstoredBytes() {
 		return this.unstoredBytes.get();

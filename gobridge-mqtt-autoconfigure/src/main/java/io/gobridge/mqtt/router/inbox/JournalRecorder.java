@@ -12,13 +12,14 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 
 /**
  * Records the handler calls of a route in the journal of the inbox. After a crash, the
- * messages that were in a handler are <i>suspects</i>, and take turns to run alone.
+ * messages that were in a handler are suspects, and run one at a time.
  */
 final class JournalRecorder implements CallRecorder {
 
 	/**
-	 * After this many crashes, a message is given up. A single crash may come from a
-	 * kill, or from a message that is no suspect.
+	 * A suspect is given up after this many crashes are counted against it. One crash is
+	 * not enough, since the process may have been killed, or crashed by a message that is
+	 * not a suspect.
 	 */
 	private static final int MAX_CRASHES = 2;
 
@@ -65,9 +66,8 @@ final class JournalRecorder implements CallRecorder {
 		for (RoutedDelivery delivery : deliveries) {
 			if (delivery.settlement() instanceof InboxReceipt receipt) {
 				stored = true;
-				// A call that tests whether an outage is over is not recorded: it may
-				// hang until somebody kills the process, which is not the message's
-				// fault.
+				// A probe during an outage is not recorded: it may hang until somebody
+				// kills the process, which is not the message's fault.
 				if (delivery.runningProbe() == 0) {
 					called(receipt);
 				}
@@ -81,8 +81,8 @@ final class JournalRecorder implements CallRecorder {
 	private void called(InboxReceipt receipt) {
 		boolean suspect = this.journal.isSuspect(receipt.entry);
 		if (suspect) {
-			// Records the end of the previous handler call first, since the wait for a
-			// turn may be long.
+			// Records the end of the previous handler call first, since the wait for
+			// other suspects may be long.
 			this.journal.flush();
 			this.turns.take(receipt, () -> lostTurn(receipt.entry),
 					() -> this.stopped.getAsBoolean() || receipt.state == InboxReceipt.State.WITHDRAWN);

@@ -14,38 +14,41 @@ import io.gobridge.mqtt.router.inbox.HeldKeys.Hold;
 import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 
 /**
- * The waiting messages of one order key (normally a topic), from the time that a failure
- * puts the key on <i>hold</i> until they have all come back. They are <i>parked</i> on
- * disk, and <i>recalled</i> in order. Guarded by the lock of the {@link RouteFeed}.
+ * The messages of one order key (normally a topic) that wait behind a failed message.
+ * They are parked on disk, and {@link HeldKeys} recalls them in order. This object exists
+ * until the route has had them all again. Guarded by the lock of the {@link RouteFeed}.
  * <p>
- * The message that caused the hold comes back alone, as the <i>trial</i>. The messages
- * behind it <i>flow</i>: several are under way at once, and one more for each that
- * finishes.
+ * The failed message is recalled first and alone, for another attempt; {@link #trial} is
+ * its sequence number meanwhile. The messages behind it are then recalled several at a
+ * time, up to {@link #credit}.
  */
 final class KeyBacklog {
 
-	/** The sequence number that stands for no message. */
+	/** The sequence number that means "no message". */
 	static final long NONE = Long.MAX_VALUE;
 
 	final String name;
 
-	/** The messages that have been recalled and have not begun. */
+	/** The messages that have been recalled, and have not reached their handler yet. */
 	final NavigableSet<Long> returning = new TreeSet<>();
 
 	/** The hold that currently blocks the key, if any. */
 	@Nullable Hold waiting;
 
-	/** The hold that has been resumed, until its message is recalled as the trial. */
+	/**
+	 * The hold on which {@link Hold#resume()} was called, while its failed message has
+	 * yet to be recalled for the next attempt.
+	 */
 	@Nullable Hold resumed;
 
-	/** The hold whose message is the current trial. */
+	/** The hold whose failed message has been recalled, and is being tried again. */
 	@Nullable Hold onTrial;
 
 	long trial = NONE;
 
 	/**
-	 * Whether a message was left for redelivery, so that nothing flows before the feed's
-	 * next round of redeliveries.
+	 * Whether the route has left a message for redelivery. That message and the messages
+	 * behind it are not recalled before the feed's next round of redeliveries.
 	 */
 	boolean awaitsRound;
 
@@ -53,8 +56,8 @@ final class KeyBacklog {
 	int underWay;
 
 	/**
-	 * How many messages may be under way. It starts at 1, so that few reads are wasted if
-	 * the key fails again.
+	 * The limit of {@link #underWay}. It starts at 1, so that few disk reads are wasted
+	 * if the key fails again, and grows with each message that finishes.
 	 */
 	int credit = 1;
 
@@ -64,8 +67,8 @@ final class KeyBacklog {
 	private final SequenceTable parked = new SequenceTable(0);
 
 	/**
-	 * The progress of the parked messages, by sequence number. Blank progress is not
-	 * kept.
+	 * The progress of the parked messages, by sequence number. A message for which
+	 * nothing has been recorded has no entry.
 	 */
 	private final Map<Long, DeliveryProgress> progress = new HashMap<>(2);
 
@@ -105,7 +108,7 @@ final class KeyBacklog {
 		return this.parked.first();
 	}
 
-	/** Counts the oldest parked message as under way, and returns its progress. */
+	/** Marks the oldest parked message as recalled, and returns its progress. */
 	DeliveryProgress takeOldest() {
 		long sequence = this.parked.first();
 		this.returning.add(sequence);
@@ -120,7 +123,10 @@ final class KeyBacklog {
 		return (progress != null) ? progress : new DeliveryProgress();
 	}
 
-	/** Forgets the chosen messages, except those whose progress the condition refuses. */
+	/**
+	 * Forgets the chosen parked messages. A message with recorded progress is forgotten
+	 * only if the condition accepts it.
+	 */
 	void removeParked(LongPredicate chosen, BiPredicate<Long, DeliveryProgress> condition) {
 		for (long sequence = this.parked.first(); sequence != NONE; sequence = this.parked.ceiling(sequence + 1)) {
 			DeliveryProgress progress = this.progress.get(sequence);
@@ -135,8 +141,9 @@ final class KeyBacklog {
 	}
 
 	boolean mayFlow() {
-		// The last condition keeps the order: after a message was parked again, nothing
-		// flows until the later messages that were already recalled are parked again too.
+		// The last condition keeps the order. If a message was parked again, later
+		// messages may already have been recalled. No more are recalled until those later
+		// messages are parked again too.
 		return mayRecall() && !this.awaitsRound && !isOldestHeld() && this.underWay < this.credit
 				&& this.returning.higher(this.parked.first()) == null;
 	}

@@ -42,12 +42,13 @@ import org.slf4j.LoggerFactory;
  * only then is the inbox record removed. So a crash in between repeats the message, and
  * never loses it.
  * <p>
- * A running handler call is <i>abandoned</i>: it is interrupted, and the route continues
- * without it. A <i>redrive</i> hands a dead letter to its route again.
+ * A running handler call is abandoned: it is interrupted, and the route continues without
+ * it.
  * <p>
- * If the report of a stuck batch names the wrong message, the batch hangs again after the
- * skip. On MySQL, a skip does not end a statement that waits for a lock, so the other
- * messages of its transaction may wait until {@code innodb_lock_wait_timeout}.
+ * The report of a stuck batch may name a message that did not cause the hang. If that
+ * message is skipped, the batch hangs again. On MySQL, a skip does not end a statement
+ * that waits for a lock, so the other messages of its transaction may wait until
+ * {@code innodb_lock_wait_timeout}.
  */
 public final class MessageSkipper {
 
@@ -56,8 +57,8 @@ public final class MessageSkipper {
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
 	/**
-	 * The longest wait for the store to record an abandoned redrive, before a handler
-	 * call that still runs is reported.
+	 * After a redrive is abandoned, a handler call that still runs is reported once the
+	 * store has recorded the abandonment, or at the latest after this delay.
 	 */
 	private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
 

@@ -36,8 +36,8 @@ final class PeriodIndex {
 	}
 
 	/**
-	 * Whether a route was registered at a tick of the history's logical clock, and never
-	 * had other filters.
+	 * Whether a route was running at the given tick of the history's logical clock, and
+	 * never had other filters.
 	 */
 	boolean isUnchangedAt(long tick, QueueKey route) {
 		List<Period> own = of(route.route());

@@ -81,7 +81,10 @@ final class Qos0Intake {
 		});
 	}
 
-	/** The heap that one message holds on its way to the disk. */
+	/**
+	 * The callback of one message. It returns the message's bytes to the heap budget once
+	 * the message is stored or dropped.
+	 */
 	private final class Charge implements Qos0Callback {
 
 		private final int bytes;

@@ -11,14 +11,15 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 
 /**
  * Records a route's handler calls in a journal in the database, so that another replica
- * knows after a crash which messages were running. Only the <i>leader</i>, the replica
- * that holds the lease, calls handlers. A commit for each call would halve the rate, so
- * the journal is written asynchronously. Calls wait only when the journal lags or the
- * lease has <i>lapsed</i>, which means that it could not be renewed.
+ * knows after a crash which messages were running. A commit for each call would halve the
+ * throughput, so the journal is written asynchronously. Calls wait only when the journal
+ * lags or the lease has lapsed.
  * <p>
- * A message that kills its process would then leave no trace, and kill each replica in
- * turn. So after a crash, the first calls for the backlog wait until they are recorded.
- * If the fatal message is not among them, the next leader begins that much closer to it.
+ * With asynchronous writes alone, a message that kills its process would leave no trace,
+ * and would kill one replica after the other. So after a crash, the first calls for the
+ * old backlog wait until they are recorded in the database. If the fatal message is not
+ * among those calls, the next leader starts that much closer to it, so that some leader
+ * records it in the end.
  */
 final class ReplicaRecorder implements CallRecorder {
 
@@ -31,7 +32,8 @@ final class ReplicaRecorder implements CallRecorder {
 	private final BooleanSupplier stopped;
 
 	/**
-	 * How many more calls for messages from before a crash wait until they are recorded.
+	 * How many more calls have to wait until the database has recorded them. This counts
+	 * only calls for messages that were stored before a crash.
 	 */
 	private final AtomicInteger careful = new AtomicInteger(RECORDED_AFTER_CRASH);
 
@@ -42,8 +44,8 @@ final class ReplicaRecorder implements CallRecorder {
 	}
 
 	/**
-	 * Creates the recorder of a route, which is of this class only if the journal is in a
-	 * database.
+	 * Creates the recorder of a route: a {@link JournalRecorder}, which is wrapped in
+	 * this class if the journal is in a database.
 	 */
 	static CallRecorder of(ProgressJournal journal, BooleanSupplier stopped) {
 		CallRecorder recorder = new JournalRecorder(journal, SuspectTurns.OF_PROCESS, stopped);

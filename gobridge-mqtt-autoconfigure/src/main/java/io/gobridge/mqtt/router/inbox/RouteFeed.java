@@ -45,14 +45,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds one route from the <i>inbox</i>, the durable queue of received messages, as a
- * broker would: in order, and within a <i>window</i> of unsettled deliveries. The route
- * <i>settles</i> a message when it is done with it. A message that it <i>leaves</i>
- * unhandled is delivered again in the next <i>round</i>, after a delay.
+ * Feeds one route from the inbox, as a broker would: in order, and with no more unsettled
+ * deliveries than the route window allows. Messages that the route leaves unhandled are
+ * delivered again together after a delay, in a round of redeliveries.
  * <p>
- * With {@code route.isolate-failures}, a failed message <i>holds</i> only its order key
- * (normally the topic), whose messages do not stay in the window. {@link HeldKeys}
- * <i>parks</i> them on disk, and <i>recalls</i> them later.
+ * With {@code route.isolate-failures}, a failed message blocks only its order key
+ * (normally the topic). The messages of that key do not stay in the window:
+ * {@link HeldKeys} parks them on disk, and recalls them later.
  */
 final class RouteFeed {
 
@@ -93,7 +92,7 @@ final class RouteFeed {
 
 	private final HeldKeys held;
 
-	/** How many recalled messages may be under way, on top of the window. */
+	/** How many recalled messages may be unfinished at a time, on top of the window. */
 	private final int recallShare;
 
 	/**
@@ -102,7 +101,10 @@ final class RouteFeed {
 	 */
 	private final Map<Long, InboxReceipt> unsettled = new LinkedHashMap<>();
 
-	/** The order keys of the messages that were left in this round, and not parked. */
+	/**
+	 * The order keys of the messages that were left for the next round of redeliveries,
+	 * and that stay in memory instead of being parked.
+	 */
 	private final Set<Object> heldBack = new HashSet<>();
 
 	private final Backoff rounds = new Backoff(FIRST_ROUND, AcknowledgmentTracker.REDELIVERY_SPACING);
@@ -117,7 +119,7 @@ final class RouteFeed {
 	 */
 	private @Nullable Long acknowledgementsDue;
 
-	/** Whether the window, or the bookkeeping of held messages, is at its bound. */
+	/** Whether the window is full, or the route is at its hold limit. */
 	private volatile boolean full;
 
 	private volatile long round;
@@ -275,8 +277,9 @@ final class RouteFeed {
 	}
 
 	/**
-	 * Lets the key's next parked messages follow when a handler returns without settling,
-	 * since it may wait for more messages before it acknowledges.
+	 * Called when a handler returns without settling its message. The key's next parked
+	 * messages may then be recalled, since the handler may be waiting for more messages
+	 * before it acknowledges.
 	 */
 	void handlerReturned(InboxReceipt receipt) {
 		if (this.held.offered() > 0) {
@@ -345,7 +348,8 @@ final class RouteFeed {
 
 	/**
 	 * The receipt that a settlement applies to, or {@code null} while the message is
-	 * parked. A handler may have kept the acknowledgment of an earlier attempt.
+	 * parked. It can differ from the given receipt, since a handler may acknowledge an
+	 * earlier attempt late.
 	 */
 	private @Nullable InboxReceipt current(InboxReceipt receipt) {
 		if (receipt.state != State.REPLACED || receipt.progress.state().isOpen()) {
@@ -356,8 +360,9 @@ final class RouteFeed {
 	}
 
 	/**
-	 * Applies a decision that the handler of an earlier attempt made while the message
-	 * was parked. If its dead letter is still being written, the message waits for that.
+	 * Settles the message or leaves it for redelivery, as the handler of an earlier
+	 * attempt decided while the message was parked. If the message's dead letter is still
+	 * being written, the message waits for that write.
 	 */
 	private void followEarlierDecision(InboxReceipt receipt) {
 		receipt.state = State.CLAIMED;
@@ -414,8 +419,8 @@ final class RouteFeed {
 
 	/**
 	 * Marks the later messages of a key, so that they cannot overtake a message that was
-	 * left. {@link #heldBack} is not enough, since the rest of a batch may be checked
-	 * only after the next round has cleared it.
+	 * left for redelivery. {@link #heldBack} is not enough, since the rest of a batch may
+	 * be checked only after the next round has cleared it.
 	 */
 	private void holdBackClaimed(InboxReceipt left, Object orderKey) {
 		boolean behind = false;
@@ -426,7 +431,7 @@ final class RouteFeed {
 		}
 	}
 
-	/** Delivers again, in order, everything that no handler is working on. */
+	/** Delivers again, in order, all unsettled messages that no handler is working on. */
 	private void nextRound() {
 		long begun;
 		this.lock.lock();
@@ -470,8 +475,8 @@ final class RouteFeed {
 
 	/**
 	 * Begins to end the feed of a removed route. Unless the route is paused or at its
-	 * limit of held messages, it gets one more window, so that a route that keeps up
-	 * leaves no backlog.
+	 * limit of held messages, it still gets up to one window of messages. A route that
+	 * was keeping up then leaves no backlog.
 	 */
 	void finish() {
 		this.lock.run(() -> {
@@ -489,13 +494,16 @@ final class RouteFeed {
 				+ this.context.settings().unmatchedGrace().toNanos());
 		stop();
 		if (this.context.settings().inbox().enabled() || this.dispatch.route().hasBacklog()) {
-			// Ends the old version's waits for an outage, and leaves those messages to
-			// the inbox.
+			// Ends the old version's waits for an outage to pass. The waiting messages
+			// stay in the inbox for the next version.
 			this.dispatch.route().remove();
 		}
 	}
 
-	/** Whether a removed route gets nothing more, and has written its dead letters. */
+	/**
+	 * Whether a removed route gets no more messages, and has none that are still being
+	 * settled, as by the write of a dead letter.
+	 */
 	boolean isFinished(boolean blocked) {
 		return this.lock.get(() -> getsNothingMore(blocked) && !isSettling());
 	}
@@ -544,13 +552,16 @@ final class RouteFeed {
 		}
 	}
 
-	/** Whether the route was unregistered or edited, even if the table still has it. */
+	/**
+	 * Whether the route was unregistered or edited, even if the route table still lists
+	 * it.
+	 */
 	boolean isLeaving() {
 		Route route = this.dispatch.route();
 		return route.isRemoved() || route.isReplaced() || route.registration().state() == RouteState.STOPPED;
 	}
 
-	/** No further handler begins; the backlog stays in the inbox. */
+	/** Lets no further handler call begin. The backlog stays in the inbox. */
 	void stop() {
 		this.lock.run(() -> {
 			this.stopping = true;
@@ -572,7 +583,8 @@ final class RouteFeed {
 	 * caller to remove. Call it on the thread of the inbox, so that no message is on its
 	 * way from the disk. Never blocks.
 	 * @param chosen accepts the sequence numbers of the messages
-	 * @param evenRunning whether to take those in a handler too, and abandon their calls
+	 * @param evenRunning whether to take messages that are in a handler too, and abandon
+	 * their calls
 	 */
 	Withdrawal withdraw(LongPredicate chosen, boolean evenRunning) {
 		Withdrawal result = new Withdrawal(new HashSet<>(), new ArrayList<>());

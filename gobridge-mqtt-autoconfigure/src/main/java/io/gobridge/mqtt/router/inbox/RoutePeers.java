@@ -17,13 +17,12 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the <i>peers</i> of an inbox backlog, whose <i>owner</i> is the route for which
- * it was stored. Peers are the other routes that ran at the same time as the owner on the
- * same topics, or took over from such a route. They have their own copies of the
- * messages, and may have handled them. A route that never ran together with the owner or
- * an earlier owner has no copies.
+ * Finds the peers of an inbox backlog: the other routes that have their own copies of its
+ * messages, and may have handled them. The backlog's owner is the route for which it was
+ * stored. A peer ran at the same time as the owner or an earlier owner, on the same
+ * topics, or has taken over the backlog of such a route.
  * <p>
- * Time is counted in <i>ticks</i>, the logical clock of the {@link RouteHistory}.
+ * Time is counted in ticks, the logical clock of the {@link RouteHistory}.
  */
 final class RoutePeers {
 
@@ -45,8 +44,8 @@ final class RoutePeers {
 	private final long lastWithAllFilters;
 
 	/**
-	 * The periods of other routes on the backlog's topics. Computed lazily, since a
-	 * backlog whose route returns does not need them.
+	 * The periods of other routes on the backlog's topics. Computed lazily, since they
+	 * are not needed if the backlog's own route is registered again.
 	 */
 	private @Nullable List<Subscriber> others;
 
@@ -86,7 +85,9 @@ final class RoutePeers {
 		return peers;
 	}
 
-	/** The routes that ran beside the owner on any of its topics. */
+	/**
+	 * The routes that ran at the same time as the owner, on any of the backlog's topics.
+	 */
 	List<Period> onAnyTopic() {
 		long last = lastTick(this.owner.stream());
 		return others().stream().map(Subscriber::period).filter((other) -> ranBeside(other, last)).toList();
@@ -98,8 +99,8 @@ final class RoutePeers {
 	}
 
 	/**
-	 * Whether a route is a peer whose filters have not changed since it last ran beside
-	 * the owner. Only the time up to {@link #lastWithAllFilters()} counts.
+	 * Whether a route is a peer whose filters have not changed since it last ran together
+	 * with the owner. Only the time up to {@link #lastWithAllFilters()} counts.
 	 */
 	boolean isUnchangedPeer(QueueKey route) {
 		List<Period> periods = this.history.of(route.route());
@@ -138,7 +139,10 @@ final class RoutePeers {
 		return period.filters().equals(this.backlog.filters()) || intersect(this.filters, parse(period.filters()));
 	}
 
-	/** Whether a route was registered together with an owner, not later than a tick. */
+	/**
+	 * Whether another route ran at the same time as the owner or an earlier owner, and
+	 * was registered no later than the tick {@code last}.
+	 */
 	private boolean ranBeside(Period other, long last) {
 		if (other.isTakeover() || other.first() > last) {
 			return false;

@@ -12,8 +12,9 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * Lets the messages that were in a handler at a crash run one at a time, so that the next
- * crash has one cause. A call that lasts too long loses its turn to a waiting call.
+ * Lets the suspects, the messages that were in a handler at a crash, run one at a time,
+ * so that the next crash can be attributed to one message. If a call lasts too long, its
+ * turn ends and the next suspect begins, although the call still runs.
  */
 final class SuspectTurns {
 
@@ -42,8 +43,9 @@ final class SuspectTurns {
 	}
 
 	/**
-	 * Waits for the turn.
-	 * @param lost runs if this turn times out, on the thread that takes the next turn
+	 * Waits until no other suspect is running, or until the running suspect's turn has
+	 * timed out.
+	 * @param lost runs if this call's turn times out, on the thread of the next suspect
 	 * @throws CancellationException if the session stops or the message is withdrawn
 	 * first
 	 */
@@ -77,7 +79,7 @@ final class SuspectTurns {
 	}
 
 	/**
-	 * Gives the turn back, unless it was lost.
+	 * Lets the next suspect run, unless this call's turn has already timed out.
 	 * @param ended runs in any case, under the lock, so that neither the next turn nor
 	 * the {@code lost} callback can overlap it
 	 */
