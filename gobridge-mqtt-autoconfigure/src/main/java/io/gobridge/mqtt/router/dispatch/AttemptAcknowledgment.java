@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The acknowledgment that a handler gets for one attempt at a message. The acknowledgment
- * of any attempt can <i>settle</i> the message: acknowledge it, reject it or have it
- * redelivered. A reported failure applies only to its own attempt, so that a late report
- * cannot fail the next attempt.
+ * of any attempt can acknowledge the message, reject it or have it redelivered. A
+ * reported failure applies only to its own attempt, so that a late report cannot fail the
+ * next attempt.
  * <p>
  * The monitor guards the fields, and no other lock is taken under it.
  */
@@ -22,7 +22,10 @@ final class AttemptAcknowledgment implements SourcedAcknowledgment {
 
 	private final RoutedDelivery delivery;
 
-	/** A failure that the handler has not thrown: it was reported, or is a rollback. */
+	/**
+	 * The failure of an attempt in which the handler did not throw: the handler has
+	 * called {@link #fail}, or its acknowledgement was rolled back.
+	 */
 	private @Nullable Throwable failure;
 
 	/**

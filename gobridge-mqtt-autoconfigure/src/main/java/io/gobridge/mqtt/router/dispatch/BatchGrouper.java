@@ -8,9 +8,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Reorders messages by their <i>group</i>, a label such as the tenant that the
- * application's interceptors give each message. A batch has only one group, so
- * interleaved groups would otherwise make small batches.
+ * Reorders messages by their group, a label such as the tenant that the application's
+ * interceptors give each message. A batch has only one group, so interleaved groups would
+ * otherwise make small batches.
  */
 final class BatchGrouper {
 
@@ -18,9 +18,9 @@ final class BatchGrouper {
 	}
 
 	/**
-	 * Orders messages into runs of one group. Each message joins the first run of its
-	 * group that does not overtake an earlier message with the same order key, which is
-	 * normally the topic.
+	 * Reorders messages into runs, which are consecutive messages of one group. Each
+	 * message joins the first run of its group in which it does not overtake an earlier
+	 * message with the same order key.
 	 */
 	static List<RoutedDelivery> arrange(List<RoutedDelivery> deliveries) {
 		List<List<RoutedDelivery>> runs = new ArrayList<>();

@@ -4,8 +4,8 @@ import java.util.List;
 
 /**
  * Records which messages of a route are in its handler, so that the next process knows
- * them after a crash. Those messages are <i>suspects</i>, since one of them may have
- * caused the crash. Called on the threads of handlers.
+ * them after a crash. Those messages are suspects, since one of them may have caused the
+ * crash. Called on the threads of handlers.
  */
 public interface CallRecorder {
 
@@ -24,7 +24,10 @@ public interface CallRecorder {
 		return false;
 	}
 
-	/** Whether {@link #called} may have to wait for other suspects with this message. */
+	/**
+	 * Whether {@link #called} may block for this message while another suspect is in a
+	 * handler.
+	 */
 	default boolean waitsForSuspects(RoutedDelivery delivery) {
 		return false;
 	}

@@ -13,9 +13,11 @@ import io.gobridge.mqtt.transaction.UnreadableFailure;
 
 /**
  * One call that a {@link CallRunner} makes, from its entry in the crash journal to its
- * outcome. If the lane has to wait for the handler's future, it blocks its thread. A lane
- * that takes turns gives up its thread and its turn instead, and another thread reports
- * the outcome.
+ * outcome.
+ * <p>
+ * A lane normally blocks its thread to wait for the handler's future. A lane that is
+ * limited by {@code LaneTurns} releases its thread and its turn instead, and another
+ * thread reports the outcome.
  */
 final class CallRun {
 
@@ -32,10 +34,16 @@ final class CallRun {
 	/** The worker that makes the call. */
 	private Worker worker = Worker.current();
 
-	/** Lets the next suspect follow, if this call has queued as one. */
+	/**
+	 * Set if this call has joined the queue of suspects. Completed when the call begins,
+	 * so that the next suspect can move up.
+	 */
 	private @Nullable CompletableFuture<Void> begun;
 
-	/** Work that belongs to the call, and that the lane awaits without a thread. */
+	/**
+	 * A future that is part of the call and was still incomplete in {@link #await}. The
+	 * lane waits for it without blocking a thread.
+	 */
 	private @Nullable CompletableFuture<?> unfinished;
 
 	CallRun(CallRunner runner, List<RoutedDelivery> deliveries, CallRecorder journal, CallScope scope,
@@ -47,7 +55,10 @@ final class CallRun {
 		this.outcome = outcome;
 	}
 
-	/** Like {@link #call}, for work that uses up the lane's turn. */
+	/**
+	 * Like {@link #call}, but counts as the lane's handler call of this turn. Lanes that
+	 * wait for a turn then run before this lane's next message.
+	 */
 	void callHandler(boolean awaits, CallRunner.Work work) {
 		this.worker.markServed();
 		call(awaits, work);
@@ -60,8 +71,9 @@ final class CallRun {
 	void call(boolean awaits, CallRunner.Work work) {
 		if (this.runner.route().takesTurns() && this.deliveries.size() == 1
 				&& this.journal.waitsForSuspects(this.deliveries.get(0))) {
-			// The suspects of a crash run one at a time. Only the next one blocks for
-			// that, or they would hold all turns.
+			// The suspects of a crash run one at a time. Only the first suspect in the
+			// queue blocks a thread while it waits. If all did, they would use up the
+			// turns that other lanes need.
 			this.begun = new CompletableFuture<>();
 			CompletableFuture<Void> first = this.runner.life().queueSuspect(this.begun);
 			if (!first.isDone()) {
@@ -78,7 +90,8 @@ final class CallRun {
 			end(null, new CancellationException("The session stopped before the handler was called"));
 			return;
 		}
-		// The other suspects wait for this one, so it goes ahead of ordinary lanes.
+		// The other suspects wait for this call, so its lane gets the priority of a probe
+		// when it asks for a turn.
 		this.deliveries.get(0).lane().expectProbe();
 		if (!Worker.postponesForTurn(() -> callAsNextSuspect(awaits, work))) {
 			this.worker = Worker.current();
@@ -144,7 +157,8 @@ final class CallRun {
 		}
 		CompletionStage<?> abandonable = running.returned(stage);
 		if (abandonable != null && stage == this.unfinished) {
-			// It completes a moment later, and the lane's next message must not pass it.
+			// The abandonable stage completes just after the original stage. The lane
+			// waits for the later of the two, so that its next message cannot overtake.
 			this.unfinished = abandonable.toCompletableFuture();
 		}
 		return abandonable;
@@ -159,8 +173,9 @@ final class CallRun {
 
 	/**
 	 * Makes the lane wait for a future, as a part of the call.
-	 * @return whether the future has succeeded. Otherwise the lane waits after the work
-	 * has returned, which then has to return a stage
+	 * @return {@code true} if the future has succeeded. {@code false} if the lane cannot
+	 * block, and will wait after {@link CallRunner.Work#run} has returned. That method
+	 * must then return a stage
 	 */
 	boolean await(CompletableFuture<?> future) throws Exception {
 		boolean done = awaitOnThread(future);

@@ -34,11 +34,15 @@ import io.gobridge.mqtt.transaction.RollbackWatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes every call to the handler of one route. From the outside in, a call is recorded
- * in the crash journal ({@link CallRecorder}), prepared so that an operator can abandon
- * it if it hangs, watched for ignored publishes, observed and intercepted. A durable
- * publish is <i>ignored</i> if the handler does not use its result, so the attempt has to
- * wait until the publish is stored.
+ * Makes every call to the handler of one route. Each call passes through these layers,
+ * outermost first:
+ * <ul>
+ * <li>It is recorded in the crash journal ({@link CallRecorder}).
+ * <li>It is registered so that an operator can abandon it if it hangs.
+ * <li>Its durable publishes are collected. If the handler ignores the result of such a
+ * publish, the attempt waits until the publish is stored.
+ * <li>It is observed, and runs inside the interceptors.
+ * </ul>
  * <p>
  * A method that takes an {@link Outcome} must be the last thing that a step of a
  * {@link Worker} does. The outcome is reported exactly once: on the same thread, or on
@@ -239,9 +243,11 @@ public final class CallRunner {
 	}
 
 	/**
-	 * Runs a {@link SharedTransaction} as one call. Each message joins the call just
-	 * before the handler gets it, and has its own observation in {@link #callShared}.
-	 * @param outcome its stage completes when the ignored durable publishes are stored
+	 * Runs a {@link SharedTransaction} as one call. Each message is attached to the call
+	 * just before the handler gets it, and has its own observation in
+	 * {@link #callShared}.
+	 * @param outcome gets a stage that completes once the durable publishes whose results
+	 * the handler has ignored are stored
 	 */
 	void share(List<RoutedDelivery> deliveries, Work transaction, CallScope scope, Outcome outcome) {
 		AtomicReference<@Nullable CompletionStage<?>> published = new AtomicReference<>();
@@ -345,8 +351,8 @@ public final class CallRunner {
 	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work) throws Exception {
 		// After a socket timeout, pools().call() waits for the SQL statements that still
-		// run in the database. That call encloses the interceptors, whose transactions
-		// may time out too.
+		// run in the database. It encloses the interceptors too, since their transactions
+		// may also time out.
 		return this.context.ports().pools().call(this.route.id(), () -> betweenInterceptors(deliveries, work));
 	}
 
@@ -391,7 +397,11 @@ public final class CallRunner {
 		return stage;
 	}
 
-	/** Whether a failed call may have handled a message, which is then not repeated. */
+	/**
+	 * Whether a call may have handled a message although it threw, so that the message is
+	 * not retried. That is so for a partly handled batch, and after a manual
+	 * acknowledgement.
+	 */
 	private boolean maySettleDespite(Exception failure, HandlerCall call) {
 		return (failure instanceof MqttBatchException batch && batch.index() > 0 && this.transactional == null)
 				|| call.first().isAcknowledged();

@@ -8,7 +8,10 @@ public interface CallScope extends AutoCloseable {
 	CallScope NONE = () -> {
 	};
 
-	/** The call continues without its thread, and another thread closes the scope. */
+	/**
+	 * Called when the call releases its thread to wait for a future. Another thread
+	 * closes the scope later.
+	 */
 	default void leaveThread() {
 	}
 

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides and carries out what follows when a delivery of one route is not handled.
- * <p>
- * The <i>inbox</i> stores received messages durably until they are handled. In an
- * <i>outage</i>, a dependency of the handler is unavailable.
  */
 public interface FailureHandling extends Recovery {
 
@@ -38,7 +35,7 @@ public interface FailureHandling extends Recovery {
 	 * Ends a delivery as {@link #leave} does, without calling the handler, if the route
 	 * is being stopped or removed during an outage. Otherwise each queued message would
 	 * delay the stop with an attempt that fails.
-	 * @return whether the message was turned away
+	 * @return whether the caller must skip the handler
 	 */
 	boolean turnsAway(RoutedDelivery delivery);
 

@@ -11,8 +11,8 @@ public sealed interface FailureVerdict {
 	 * The handler is called again after a delay.
 	 *
 	 * @param delay the delay by the route's settings
-	 * @param remaining what remains of the delay for a message that waits on disk, and
-	 * has already waited behind other failed messages
+	 * @param remaining the delay for a message that waits on disk. The time that the
+	 * message has already waited behind other failed messages is deducted
 	 */
 	record Retry(Duration delay, Duration remaining) implements FailureVerdict {
 	}

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The answers of the application's interceptors about one message: whether they accept
- * it, and its <i>group</i>, a label such as the tenant that all messages of a batch must
- * share. Also runs the message's attempts between their callbacks.
+ * it, and which group they give it. A group is a label, such as the tenant, that all
+ * messages of a batch must share. This class also calls the interceptors before and after
+ * each attempt.
  */
 final class Interception {
 

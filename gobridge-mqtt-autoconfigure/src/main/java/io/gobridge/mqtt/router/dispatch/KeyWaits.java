@@ -11,12 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells dispatch and operators which order keys and lanes of one route wait because of
- * failures. The messages of a <i>held</i> key wait in the inbox while other keys
- * continue. An outage is <i>inferred</i> if most keys fail with an exception that is not
- * known to mean an outage.
- * <p>
- * Messages with the same <i>order key</i>, normally the topic, are handled in order. A
- * <i>lane</i> is a queue whose messages a route handles one at a time.
+ * failures. The messages of a held key wait in the inbox while other keys continue.
  */
 public interface KeyWaits {
 

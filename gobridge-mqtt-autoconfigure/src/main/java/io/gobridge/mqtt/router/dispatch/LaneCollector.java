@@ -9,9 +9,9 @@ import io.gobridge.mqtt.router.lane.LaneTask;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Collects the messages of a lane, a queue whose tasks run one at a time, to handle them
- * together in one batch or transaction. The collector can queue itself in the lane as a
- * task, to run after the tasks that already wait there.
+ * Collects the messages of a lane, to handle them together in one batch or transaction.
+ * The collector can queue itself in the lane as a task, to run after the tasks that
+ * already wait there.
  */
 abstract class LaneCollector implements LaneTask {
 

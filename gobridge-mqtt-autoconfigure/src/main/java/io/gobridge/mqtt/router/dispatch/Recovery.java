@@ -7,17 +7,13 @@ import io.gobridge.mqtt.message.SettlementResult;
 
 /**
  * Reacts to the outcome of a handler's call, for example by retrying the delivery.
- * <p>
- * A <i>lane</i> is a queue whose messages a route handles one at a time. Messages with
- * the same <i>order key</i>, normally the topic, are handled in order. In an
- * <i>outage</i>, a dependency of the handler is unavailable.
  */
 public interface Recovery {
 
 	/**
 	 * Called when a handler has thrown. The retries run next on the calling thread, so
-	 * that the lane keeps its order. In an outage the whole lane waits for the message,
-	 * or only its order key with {@code route.isolate-failures}.
+	 * that the lane keeps its order. In an outage the whole lane waits for the message.
+	 * With {@code route.isolate-failures}, only the message's order key waits.
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);
@@ -25,7 +21,7 @@ public interface Recovery {
 	/**
 	 * Called when the stage that a handler returned has failed. The lane has moved on, so
 	 * the retries run on another thread.
-	 * @param place what {@link #nextPlace()} returned when the handler returned
+	 * @param place the stage's sequence number, from {@link #nextPlace()}
 	 * @param ended runs after the last retry
 	 */
 	void failedLater(RoutedDelivery delivery, long place, Throwable failure, Runnable ended);

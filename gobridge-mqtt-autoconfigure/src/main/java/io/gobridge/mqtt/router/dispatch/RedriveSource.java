@@ -24,10 +24,9 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a dead letter (a <i>redrive</i>) or a stored retry through a route again, taking
- * the broker's place as the source of the message. Settling (acknowledging) the message
- * only completes a future. The message gets one attempt, and its store decides what
- * follows a failure.
+ * Sends a dead letter or a stored retry through a route again. It replaces the broker as
+ * the source of the message, so settling the message only completes a future. The message
+ * gets one attempt, and its store decides what follows a failure.
  */
 public final class RedriveSource implements Settlement, Recovery {
 
@@ -60,7 +59,8 @@ public final class RedriveSource implements Settlement, Recovery {
 
 	/**
 	 * Redrives a dead letter to the matching routes.
-	 * @param route the id of the one route that may have it, or {@code null}
+	 * @param route the id of the only route that may get the message, or {@code null} for
+	 * all matching routes
 	 * @param matching the routes that run and whose filters match
 	 * @return completes when all routes that got the message have succeeded
 	 */
@@ -109,7 +109,8 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	/**
-	 * Says at which step a redrive has failed, unless it was the handler.
+	 * Wraps a failure of conversion, validation or de-duplication in an exception that
+	 * names that step. The handler's own exception is not wrapped.
 	 * @return the failure to report
 	 */
 	public static Throwable explain(Throwable thrown) {
@@ -202,17 +203,17 @@ public final class RedriveSource implements Settlement, Recovery {
 					"The session is exclusive or replicated, and another instance leads it: ask that one"));
 			return;
 		}
-		// The journal that finds the cause of a crash does not record this handler call.
-		// Flushing it records the end of the previous call, so that a crash now is not
-		// blamed on the previous message.
+		// The crash journal does not record a redrive or a stored retry. The flush
+		// records the end of the previous call, so that a crash in this call does not
+		// make the previous message a suspect.
 		this.runner.recorder().flush();
 		delivery.handle();
 	}
 
 	/**
-	 * Fails the redelivery. A {@link RedriveException} from the handler gets the reason
-	 * {@code REJECTED}. The text of any other reason counts as written by this library,
-	 * and is shown even to users who may not see application data.
+	 * Fails the redelivery. A {@link RedriveException} that the handler has thrown gets
+	 * the reason {@code REJECTED}. With any other reason, its text would be trusted as
+	 * this library's own, and shown even to users who may not see application data.
 	 */
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {

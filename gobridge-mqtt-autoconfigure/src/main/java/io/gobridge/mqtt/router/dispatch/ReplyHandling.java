@@ -11,15 +11,16 @@ public interface ReplyHandling {
 	/**
 	 * Sends the replies in a handler's result.
 	 * @param running the handler call, if an operator can abandon it
-	 * @return completes when the requests may be acknowledged, or {@code null} if there
-	 * are no replies. It fails only if the session has stopped, the call was abandoned,
-	 * the route ends during an outage, or a stream of replies fails
+	 * @return {@code null} if there are no replies, otherwise a future that completes
+	 * when the requests may be acknowledged. The future fails only if the session has
+	 * stopped, the call was abandoned, the route ends during an outage, or a stream of
+	 * replies fails
 	 */
 	@Nullable CompletableFuture<Void> send(@Nullable Object result, HandlerCall call, @Nullable AbandonableCall running);
 
 	/**
-	 * Tells a lane how long to wait, so that it produces no further replies while earlier
-	 * ones wait for memory.
+	 * Returns a future for which the lane waits, so that the handler produces no further
+	 * replies while earlier replies wait for memory.
 	 * @return completes when no reply waits for memory, or as soon as {@code call}
 	 * completes, so that the acknowledgement is not delayed. It never fails
 	 */

@@ -26,13 +26,12 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 
 /**
  * One database transaction in which the handler is called for several messages. They come
- * from one <i>lane</i>, a queue that is handled in order, and the application's
- * interceptors have put them in the same group, such as a tenant. To interceptors, the
- * journal that records calls for crash recovery, and an operator who skips a message, the
- * transaction is one call, like a batch.
+ * from one lane, and the application's interceptors have put them in the same group, such
+ * as a tenant. Like a batch, the transaction is a single call for the interceptors, for
+ * the crash journal, and for an operator who skips a message.
  * <p>
- * A failure here counts against no message. The messages that the handler got are
- * repeated, each in its own transaction, and only those attempts count.
+ * A failed shared transaction uses up no retry of any message. The messages that the
+ * handler got are repeated, each in its own transaction, and only those attempts count.
  */
 final class SharedTransaction implements TransactionalHandler.Caller {
 
@@ -45,8 +44,9 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	private final TransactionalHandler handler;
 
 	/**
-	 * The messages offered to this transaction. The first has already begun, and each
-	 * later message begins in {@link #admits}.
+	 * The messages offered to this transaction. The first has already passed
+	 * {@link RoutedDelivery#begins}, and {@link #admits} calls that for each later
+	 * message.
 	 */
 	private final List<RoutedDelivery> deliveries;
 
@@ -85,7 +85,10 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	 */
 	private volatile int refused = -1;
 
-	/** Rolls the transaction back. {@link #stuck} takes it, so it runs at most once. */
+	/**
+	 * Rolls the transaction back. {@link #stuck} clears this reference, so it runs at
+	 * most once.
+	 */
 	private final AtomicReference<@Nullable Runnable> rollBack = new AtomicReference<>();
 
 	SharedTransaction(CallRunner runner, FailureHandling failures, TransactionalHandler handler,
@@ -174,9 +177,9 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * Rolls back when the handler is stuck on any message but the first. Through a second
-	 * database connection, it may wait for a lock that this transaction took for an
-	 * earlier message, which the database does not see as a deadlock. The messages are
+	 * Rolls back when the handler is stuck on any message but the first. The handler may
+	 * be waiting, on a second database connection, for a lock that this transaction took
+	 * for an earlier message. The database cannot detect that deadlock. The messages are
 	 * repeated once the handler has returned.
 	 */
 	private void stuck() {
@@ -291,8 +294,8 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	 * The acknowledgment within a shared transaction, whose methods have no effect. A
 	 * handler that rejects its message or asks for redelivery only causes a rollback, and
 	 * decides again when the message is repeated alone. Acting at once would be wrong:
-	 * another message may be the cause, and a redelivery would include the earlier
-	 * messages of the topic.
+	 * another message of the transaction may have caused the handler's decision, and a
+	 * redelivery would include the earlier messages of the topic.
 	 */
 	private enum Postponed implements Acknowledgment {
 

@@ -11,8 +11,8 @@ import io.gobridge.mqtt.router.lane.Lane;
 import io.gobridge.mqtt.router.lane.Worker;
 
 /**
- * Groups the messages that already wait in a <i>lane</i>, a queue whose tasks run one at
- * a time, so that they share database transactions.
+ * Groups the messages that already wait in a lane, so that they share database
+ * transactions.
  * <p>
  * Each task of the lane runs at most one transaction, and the remaining messages wait
  * here for the next task. So a pause, an outage or a stop takes effect between two

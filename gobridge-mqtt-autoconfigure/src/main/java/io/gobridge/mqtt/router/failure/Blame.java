@@ -16,23 +16,22 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether an <i>inferred outage</i>, in which most order keys of a route fail,
- * is really caused by bad messages.
+ * Finds out whether an inferred outage is really caused by bad messages. Not thread-safe.
  * <p>
- * A <i>test</i> gives up a few messages of one key. If the next message then succeeds at
- * once, the cause of their failures is <i>blamed</i>: messages that fail with it no
- * longer wait for an outage to end. An operator can also give up the messages of a cause.
- * A <i>run</i> is the messages of one key that were given up in a row. Not thread-safe.
- * <p>
- * Messages with the same <i>order key</i>, normally the topic, are handled in order. A
- * message that is <i>given up</i> becomes a dead letter or is dropped.
+ * As a <i>test</i>, the route gives up a few messages of one order key. If the key's next
+ * message then succeeds at once, the cause of their failures is blamed: messages that
+ * fail with that cause no longer wait for an outage to end. An operator can also give up
+ * the messages of a cause.
  */
 final class Blame {
 
-	/** How long a cause stays blamed after it has last prevented a needless wait. */
+	/** How long a cause stays blamed, unless {@link #renew} extends that time. */
 	private static final Duration MEMORY = Duration.ofHours(1);
 
-	/** How many messages in a row a test or a blamed cause may give up. */
+	/**
+	 * How many messages of one key may be given up in a row, in a test or because their
+	 * cause is blamed.
+	 */
 	private final int runLimit;
 
 	private final long interval;
@@ -50,7 +49,8 @@ final class Blame {
 	private @Nullable ParkedMessages tested;
 
 	/**
-	 * How many of the messages that waited when the test began have not been given up.
+	 * How many messages the tested key has left, of those that waited when the test
+	 * began.
 	 */
 	private long left;
 
@@ -58,8 +58,8 @@ final class Blame {
 	private int budget;
 
 	/**
-	 * Whether the latest test chooses the key that was tested most, as every second test
-	 * does.
+	 * Whether the latest test chooses the most tested key. Tests alternate between the
+	 * most and the least tested key.
 	 */
 	private boolean continues = true;
 
@@ -78,9 +78,10 @@ final class Blame {
 	 */
 	Exemption exempt(String key, FailureHistory message, Instant arrival) {
 		boolean shortRun = this.runs.of(key).length() < this.runLimit;
-		// In a short run, the time that a message was queued is deducted from its retry
-		// delays. A long run may be an outage of this one topic, and then only the full
-		// delays limit how fast its messages are given up.
+		// If only a few messages of the key were given up in a row, the time that this
+		// message was queued is deducted from its retry delays. Many failures in a row
+		// may be an outage of this one topic, so the full delays then apply, to limit how
+		// fast its messages are given up.
 		this.runs.failed(key, message, arrival, this.clock.now(), message.ownFault || shortRun);
 		FailureCause cause = message.cause;
 		if (cause == null) {
@@ -111,8 +112,8 @@ final class Blame {
 	/**
 	 * Chooses a key to test, when a message begins to wait for an inferred outage. A test
 	 * normally waits until the failures have lasted for the interval. It comes earlier if
-	 * this message's key has recovered before by giving up a message with the same cause,
-	 * since in a backlog all keys may reach a bad message together.
+	 * this message's key has recovered before by giving up a message with the same cause.
+	 * That suggests a backlog in which all keys have reached a bad message together.
 	 * @param failing for how many nanoseconds the oldest waiting message has failed
 	 * @return the gate of the key to test, if a test is due
 	 */
@@ -127,8 +128,9 @@ final class Blame {
 		if (!ripe || this.budget <= 0) {
 			return Optional.empty();
 		}
-		// Alternates between the most and the least tested key. Long runs need several
-		// tests, but a device with only bad messages must not get every test.
+		// Alternates between the most and the least tested key. A long series of bad
+		// messages needs several tests of one key, but a device with only bad messages
+		// must not get every test.
 		int order = this.continues ? -1 : 1;
 		Optional<KeyGate> chosen = closed.filter((gate) -> gate.messages.waiting() > 1)
 			.min(Comparator
@@ -174,9 +176,11 @@ final class Blame {
 	}
 
 	/**
-	 * Extends the blame of a cause that has prevented a needless wait. If any failure
-	 * extended it, occasional bad messages would keep it blamed forever, and the next
-	 * outage at the same line of code would cost messages of every key.
+	 * Keeps a cause blamed for longer. This needs new proof: a message with the cause was
+	 * given up instead of waiting for an outage, and the key's next message has
+	 * succeeded. If every failure counted, occasional bad messages would keep the cause
+	 * blamed forever. A real outage at the same line of code would then give up messages
+	 * of every key.
 	 */
 	private void renew(@Nullable FailureCause spared) {
 		if (spared != null) {

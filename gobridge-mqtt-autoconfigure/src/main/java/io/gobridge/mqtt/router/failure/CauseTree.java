@@ -16,15 +16,18 @@ import io.gobridge.mqtt.router.lane.Route;
 
 /**
  * Groups the waiters of a {@link ProbeScheduler} by how alike their failures are. The
- * engine cannot know which routes share a dependency. But the longer the common beginning
- * of two {@link #pathOf paths}, the likelier that is. The tree decides only the order of
- * probes. Not thread-safe.
+ * engine cannot know which routes share a dependency, so it guesses: the longer the
+ * common prefix of two {@link #pathOf paths}, the likelier they have the same dependency.
+ * The tree decides only the order of probes. Not thread-safe.
  *
  * @param <T> the type of the waiters
  */
 final class CauseTree<T> {
 
-	/** Bounds the memory. Pools and clients name themselves early in their messages. */
+	/**
+	 * How many words of an exception's message are used, to bound the memory. The name of
+	 * the failing pool or client normally comes early in the message.
+	 */
 	private static final int MAX_WORDS = 16;
 
 	private static final int MAX_TOPIC_LEVELS = 4;
@@ -34,15 +37,17 @@ final class CauseTree<T> {
 	private static final Pattern SEPARATORS = Pattern.compile("[\\s/]+");
 
 	/**
-	 * The branches by their hash, and the leaves by their waiter, in their turns' order.
+	 * The child nodes, in the order in which they get a probe. The key of a branch is its
+	 * hash, and the key of a leaf is its waiter.
 	 */
 	private final Map<Object, CauseTree<T>> children = new LinkedHashMap<>(2);
 
 	private @Nullable T leaf;
 
 	/**
-	 * Describes a failure as hashes: of the kind of route, the interceptors' group, the
-	 * exception's classes, the words of its message, and the levels of the topic.
+	 * Returns the path of a failure in the tree. Its elements are hashes of, in this
+	 * order: whether the route is limited by {@code LaneTurns}, the interceptors' group,
+	 * the exception's classes, each word of its message, and each level of the topic.
 	 */
 	static int[] pathOf(RoutedDelivery delivery, Throwable failure) {
 		Stream<Object> kind = Stream.of(delivery.route().takesTurns(), delivery.group(),
@@ -75,7 +80,8 @@ final class CauseTree<T> {
 	}
 
 	/**
-	 * Removes a waiter, and puts its branches behind their siblings.
+	 * Removes a waiter. Each branch on its path moves behind its siblings, so that other
+	 * causes get the next probes.
 	 * @return whether the tree had it
 	 */
 	boolean remove(int[] path, T waiter) {
@@ -112,14 +118,17 @@ final class CauseTree<T> {
 	}
 
 	/**
-	 * Finds the suitable waiter that is nearest to a path. Among equally near waiters, as
-	 * for an empty path, the branches take turns.
+	 * Finds the suitable waiter whose path has the longest common prefix with this path.
+	 * Ties, as with an empty path, are broken round-robin among the branches.
 	 */
 	@Nullable T nearest(int[] path, Predicate<T> suitable) {
 		return nearest(path, 0, suitable);
 	}
 
-	/** The same among the routes that take no turns, without visiting the others. */
+	/**
+	 * Like {@link #nearest}, but searches only the routes that are not limited by
+	 * {@code LaneTurns}.
+	 */
 	@Nullable T nearestUnlimited(int[] path, Predicate<T> suitable) {
 		CauseTree<T> branch = this.children.get(UNLIMITED);
 		return (branch != null) ? branch.nearest(path, 1, suitable) : null;

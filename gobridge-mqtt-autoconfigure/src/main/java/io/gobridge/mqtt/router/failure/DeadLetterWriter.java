@@ -29,15 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the dead letters of a session. A record that the store refuses is cut down to
- * what it accepts. If that does not help, the whole record goes to the reserve store,
- * which is the embedded store. If there is none, or it refuses too, the message is left
- * to the broker.
+ * Writes the dead letters of a session. If the store refuses a record, the record is
+ * shortened and written again. If that does not help, the whole record goes to the
+ * reserve store, which is the embedded store. If there is none, or it refuses too, the
+ * message is left to the broker.
  * <p>
- * If the session has an <i>inbox</i>, its durable queue of received messages, a record is
- * durable there first, and the inbox writes it to the store. So a store that is full or
- * down holds up neither a route nor the acknowledgements. A record that the inbox cannot
- * take goes to whichever of the two has room first.
+ * If the session has an inbox, a record is first made durable in the inbox, which later
+ * writes it to the store. So a store that is full or down delays neither a route nor the
+ * acknowledgements. A record that the inbox cannot accept for now goes to the inbox or
+ * the store, whichever has room first.
  * <p>
  * Its monitor guards its fields, and no store or callback is called under it.
  */
@@ -53,7 +53,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	private static final Duration AVOIDED = Duration.ofMinutes(1);
 
-	/** How long a record waits for the inbox before each attempt at the store. */
+	/**
+	 * How long a record waits for the inbox before its first attempt at the store. The
+	 * later waits are longer.
+	 */
 	private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
 
 	private final DeadLetterStore store;
@@ -93,8 +96,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	/**
 	 * Resets the writer when the session starts.
-	 * @param buffer the inbox, where records wait on their way to the store, except those
-	 * of QoS 0 messages that bypass it
+	 * @param buffer the inbox, where records wait on their way to the store. The records
+	 * of QoS 0 messages that bypass the inbox do not wait there
 	 */
 	public synchronized void start(@Nullable Buffer buffer) {
 		start();
@@ -108,8 +111,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	/**
-	 * The tracker of the unsent replies whose handler will not be called again, and which
-	 * a stop would therefore lose. Each start creates a new tracker.
+	 * Tracks the unsent replies that a stop would lose, because their handler will not be
+	 * called again. Each start creates a new tracker.
 	 */
 	synchronized OnlyCopyTracker onlyCopies() {
 		return this.onlyCopies;
@@ -150,8 +153,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 
 	/**
 	 * Writes a record to the inbox, and tries the store whenever the inbox takes too
-	 * long. Waiting for a full inbox could last forever, since the failed message frees
-	 * its own space there only once this record is written. Trying both at once would
+	 * long. Waiting for a full inbox could last forever, since the failed message
+	 * occupies space in the inbox until this record is written. Trying both at once would
 	 * write the record twice.
 	 */
 	private CompletableFuture<DeadLetterMetadata> writeBuffered(Buffer buffer, DeadLetter record, BooleanSupplier owed,
@@ -201,8 +204,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	/**
-	 * Notes on a dead letter how the handler call has ended that was still running when
-	 * an operator skipped the message. Never blocks.
+	 * Adds a note to the dead letter of a message that an operator has skipped, saying
+	 * how its abandoned handler call has ended. Never blocks.
 	 */
 	public void noteLateEnd(String id, String text) {
 		FailedRedrive note = new FailedRedrive(this.context.clock().now(), text, null, null, false);

@@ -9,19 +9,22 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that {@link FailureRules} may know about a failed call of a handler. It does not
- * refer to the exception, since an exception's methods are the application's code, which
- * must not run under a lock.
+ * The input of {@link FailureRules}: the facts about one failed handler call. This record
+ * does not refer to the exception, since an exception's methods are the application's
+ * code, which must not run under a lock.
  *
  * @param number the number of the attempt, from 1
- * @param probes how many of its attempts only tested whether an outage was over, while
- * the message waited in memory
+ * @param probes how many of the message's attempts were probes, made while it waited in
+ * memory
  * @param requested the answer of the route's failure handler, or {@code DEFAULT}
  * @param key {@code null} unless the failure holds up only the message's order key
  */
 record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecision requested, @Nullable Key key) {
 
-	/** Nothing else matters about such an attempt, and no failure handler is asked. */
+	/**
+	 * An attempt that a stop may have interrupted. Its verdict needs no other facts, and
+	 * no failure handler is asked.
+	 */
 	static final FailedAttempt INTERRUPTED = new FailedAttempt(0, 0, EnumSet.of(Fact.INTERRUPTED),
 			MqttFailureDecision.DEFAULT, null);
 

@@ -25,22 +25,20 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The attempts of one delivery after its first failure: decide, wait, call again. It
- * waits in one of three places:
+ * Drives one delivery after its first failure: it gets a verdict, waits, and calls the
+ * handler again. The delivery waits in one of three places:
  * <ul>
- * <li>At a {@link KeyGate}, if failures are isolated. This object ends there, and only
- * its history reaches the next delivery of the message.
+ * <li>At a {@link KeyGate}, with {@code route.isolate-failures}. This object is then
+ * discarded, and only its {@link FailureHistory} reaches the next delivery of the
+ * message.
  * <li>Otherwise in its lane, for a retry.
- * <li>At a {@link LaneGate}, for its turn to <i>probe</i>, which is to call the handler
- * to see whether an outage is over. The gate resumes it on another thread.
+ * <li>At a {@link LaneGate} during an outage, until the message may probe. The gate
+ * resumes the delivery on another thread.
  * </ul>
- * A stop ends each of these waits, and the message is left to its source, the broker or
- * the inbox.
+ * A stop ends each of these waits, and the message is left to the broker or the inbox.
  * <p>
- * A <i>lane</i> is a queue whose messages a route handles one at a time. If failures are
- * <i>isolated</i>, only the messages with the same order key (normally the topic) wait. A
- * <i>failed future</i> is a message whose handler has returned a future that failed
- * later. A <i>settled</i> message has its final outcome, such as an acknowledgement.
+ * An asynchronous failure is that of a future which the handler has returned. The lane
+ * has moved on by then, so several messages of one lane can fail together.
  */
 final class FailedDelivery {
 
@@ -74,14 +72,16 @@ final class FailedDelivery {
 	private Outcome outcome = Outcome.ENDED;
 
 	/**
-	 * Whether the outage timeout starts only with the next failure, because a failed
-	 * future may first be held behind other messages.
+	 * Whether the outage timeout starts only with the next failure. That is so after an
+	 * asynchronous failure, since the message may first queue at the gate behind other
+	 * failed messages.
 	 */
 	private boolean awaitsTurn;
 
 	/**
-	 * The outage timeout and the probe delays. For a failed future, they start only with
-	 * its first turn, or all queued futures would time out at once.
+	 * The outage timeout and the probe delays. After an asynchronous failure they start
+	 * only when the gate first resumes the message, or all messages at the gate would
+	 * time out at once.
 	 */
 	private Outages.@Nullable Wait wait;
 
@@ -104,8 +104,8 @@ final class FailedDelivery {
 	 * {@link LaneGate} if it has to wait there.
 	 */
 	void begin(boolean onLane) {
-		// A failed future may be held behind other failed futures, which must not use up
-		// its outage timeout.
+		// After an asynchronous failure, the message may queue behind other failed
+		// messages. That time must not count towards its outage timeout.
 		this.awaitsTurn = !onLane && this.history.attempts == 0;
 		this.blockedLane = onLane;
 		proceed(false, (outcome) -> {
@@ -153,8 +153,9 @@ final class FailedDelivery {
 			failedAfterSettling();
 		}
 		else {
-			// On its first turn, a failed future is treated as waiting for an outage, and
-			// so gets a probe: the outage may have ended while it was queued.
+			// When the gate first resumes a message after an asynchronous failure, the
+			// message is treated as waiting for an outage. So it gets a probe, since the
+			// outage may have ended while it was queued.
 			decide(this.policy.stoppedInProbe, hasTurn);
 		}
 	}
@@ -217,7 +218,10 @@ final class FailedDelivery {
 		return new FailedAttempt(this.attempt, this.delivery.probes(), facts, requested, key);
 	}
 
-	/** Calls the handler as a probe, unless the message has to wait or to end. */
+	/**
+	 * Calls the handler as a probe, unless the message has to keep waiting or its
+	 * delivery ends.
+	 */
 	private void awaitOutage(boolean hasTurn) {
 		this.delivery.waits();
 		Outcome instead = insteadOfProbe(hasTurn);
@@ -278,7 +282,10 @@ final class FailedDelivery {
 		return this.wait;
 	}
 
-	/** Holds the message's key for the delay, or waits it out in the lane. */
+	/**
+	 * Waits for the retry delay. With isolated failures only the message's key waits, and
+	 * otherwise the message waits in its lane.
+	 */
 	private void awaitRetry(FailureVerdict.Retry verdict) {
 		Duration delay = verdict.delay();
 		if (this.history.counted(this.delivery.probes()) == 1) {
@@ -331,7 +338,8 @@ final class FailedDelivery {
 	}
 
 	/**
-	 * Ends the message or has it wait for the outage, unless it may probe now.
+	 * Decides whether the message may probe now. If not, ends its delivery or makes it
+	 * wait for the outage to end.
 	 * @return {@code null} if the handler is to be called now
 	 */
 	private @Nullable Outcome insteadOfProbe(boolean due) {
@@ -363,15 +371,15 @@ final class FailedDelivery {
 	}
 
 	boolean mayProbe() {
-		// A failed future always gets its first turn, since only then is its failure
-		// judged and reported.
+		// If there is no wait yet, this is an asynchronous failure that has not been
+		// judged or reported. It is always resumed, so that both happen.
 		return this.wait == null
 				|| !(this.delivery.route().isPaused() || this.wait.postponement(this.failure).getAsBoolean());
 	}
 
 	Duration nextDelay() {
-		// Futures fail in any order, so the first delay gives older messages time to
-		// reach the gate.
+		// Futures fail in any order. The first delay gives older messages time to reach
+		// the gate, so that the oldest probes first.
 		return (this.wait != null) ? this.wait.nextDelay() : Outages.FIRST_DELAY;
 	}
 

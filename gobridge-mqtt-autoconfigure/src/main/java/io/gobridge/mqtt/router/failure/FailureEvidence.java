@@ -7,16 +7,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides by the majority of a route's order keys whether a failure means an outage. If
- * most keys fail, an outage is <i>inferred</i>. A key that uses up its retries while
- * other keys succeed is <i>broken</i>, and its further failures do not count. A key that
- * succeeds while other keys fail is <i>served</i>.
+ * Infers an outage if most order keys of a route fail. A key that uses up its retries
+ * while other keys succeed is broken, and its further failures do not count. A key that
+ * succeeds while other keys fail is called <i>served</i>.
  * <p>
  * Outcomes are ordered by sequence numbers, since a clock may give several the same time.
  * Not thread-safe.
- * <p>
- * Messages with the same <i>order key</i>, normally the topic, are handled in order. In
- * an <i>outage</i>, a dependency of the handler is unavailable.
  */
 final class FailureEvidence {
 
@@ -36,15 +32,18 @@ final class FailureEvidence {
 	private final KeyLog waiting = new KeyLog();
 
 	/**
-	 * The keys that do not wait, and have not succeeded since they failed. A broken key
-	 * keeps the sequence number of the failure that broke it, or known bad devices would
-	 * add up to an outage.
+	 * The keys that do not wait, and have not succeeded since they failed. The later
+	 * failures of a broken key do not update its entry. Otherwise a few known bad devices
+	 * would look like an outage.
 	 */
 	private final KeyLog failures = new KeyLog();
 
 	private final KeyLog successes = new KeyLog();
 
-	/** The keys with a message that has begun to fail since the last success. */
+	/**
+	 * The keys in which a message has had its first failure since the route's last
+	 * success.
+	 */
 	private final Set<String> failedInARow = new HashSet<>();
 
 	/** The broken keys, whose messages normally get no retries. */
@@ -105,17 +104,17 @@ final class FailureEvidence {
 			// successes no longer mark a key as served.
 			this.servedSince = this.sequence;
 		}
-		// Only a message's first failure counts, since the retries of bad messages fall
-		// due together.
+		// Only a message's first failure counts. The retries of bad messages fall due
+		// together, and would look like many keys that fail in a row.
 		if (first && message.exemption == Blame.Exemption.NONE && this.failedInARow.size() < UNDELAYED_KEYS) {
 			this.failedInARow.add(KeyLog.id(key));
 		}
 	}
 
 	/**
-	 * Whether failing keys are the majority in some period from before the message's
-	 * first failure until now. The period may be of any length, since keys that send
-	 * rarely show an outage only one after the other.
+	 * Whether failing keys are the majority in any period that begins before the
+	 * message's first failure and ends now. The period may be of any length, since keys
+	 * that send rarely meet an outage one by one, over a long time.
 	 */
 	boolean isOutage(FailureHistory message) {
 		int failing = this.waiting.size();
@@ -152,8 +151,8 @@ final class FailureEvidence {
 		}
 		if (!isBroken(key)) {
 			this.failures.remove(key);
-			// Forgets the key's last success, or the lucky calls of a long outage would
-			// add up to a majority.
+			// Forgets the key's last success. Otherwise the occasional successes during a
+			// long outage would add up to a majority.
 			this.successes.remove(key);
 			this.waiting.put(key, this.sequence);
 		}
@@ -167,8 +166,8 @@ final class FailureEvidence {
 	}
 
 	/**
-	 * Ends the outage if it has lost its majority. The keys that waited count as failing
-	 * until their next attempt, which is then due.
+	 * Ends the inferred outage if the failing keys are no longer the majority. The keys
+	 * that waited then get an attempt at once, and count as failing until then.
 	 * @param anyway whether to end the outage even if most keys still fail
 	 * @return whether it has ended just now
 	 */
@@ -196,8 +195,8 @@ final class FailureEvidence {
 	}
 
 	/**
-	 * Whether so many keys have failed in a row that keys which are not served have to
-	 * wait for their first attempt.
+	 * Whether so many keys have failed in a row that further keys have to wait for their
+	 * first attempt. Served keys are exempt.
 	 */
 	boolean delays() {
 		return this.failedInARow.size() >= UNDELAYED_KEYS;

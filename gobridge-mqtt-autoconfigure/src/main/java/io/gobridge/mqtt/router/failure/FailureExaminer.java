@@ -58,9 +58,9 @@ public final class FailureExaminer {
 	}
 
 	/**
-	 * Returns a new set with the facts that an exception shows.
-	 * @param requested the failure handler's answer. Any but {@code DEFAULT} needs no
-	 * facts
+	 * Classifies an exception, and returns the facts in a new set.
+	 * @param requested the failure handler's answer. Unless it is {@code DEFAULT}, the
+	 * verdict needs no facts, and the set is empty
 	 */
 	Set<Fact> factsOf(Throwable failure, MqttFailureDecision requested, boolean inOutage) {
 		Set<Fact> facts = EnumSet.noneOf(Fact.class);

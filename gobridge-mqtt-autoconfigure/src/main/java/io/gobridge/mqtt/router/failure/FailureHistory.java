@@ -8,16 +8,12 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of one message's failures. It stays in memory while the message is
- * <i>held</i>, which means waiting on disk, so it refers to neither the message nor an
- * exception. Attempts run one after the other, and each sees the changes of the previous
- * attempt. It changes while {@link FailureRules} judges an attempt, and otherwise only
- * through its own methods.
+ * The record of one message's failures. It stays in memory while the message waits on
+ * disk, so it refers to neither the message nor an exception.
  * <p>
- * An outage is either <i>recognized</i> by its exception, or <i>inferred</i> because most
- * order keys of the route fail. An order key is normally the topic. To <i>test</i> an
- * inferred outage, {@link Blame} gives up a few messages. If the next message succeeds,
- * the cause of their failures is <i>blamed</i> on bad messages.
+ * It needs no lock, since a message's attempts run one after the other, and each sees the
+ * changes of the previous attempt. Other classes write its fields only while
+ * {@link FailureRules} judges an attempt.
  */
 final class FailureHistory {
 
@@ -25,8 +21,8 @@ final class FailureHistory {
 	int attempts;
 
 	/**
-	 * How many attempts use up no retry because of an outage, in addition to those that
-	 * {@link RoutedDelivery#probes} counts.
+	 * How many attempts do not count as retries because of an outage. The probes that
+	 * {@link RoutedDelivery#probes} counts are not included.
 	 */
 	int uncounted;
 
@@ -59,8 +55,8 @@ final class FailureHistory {
 	FailureRuns.@Nullable Run ahead;
 
 	/**
-	 * The time that the message has already waited, as behind another message. It is
-	 * deducted from the retry delays.
+	 * The time that the message has already waited, for example behind earlier messages
+	 * of its key. It is deducted from the retry delays.
 	 */
 	Duration overlap = Duration.ZERO;
 
@@ -113,8 +109,8 @@ final class FailureHistory {
 	}
 
 	/**
-	 * Whether the message would have waited for an inferred outage, but for a test, a
-	 * blamed cause or an operator.
+	 * Whether the message was exempted from waiting for an inferred outage: for a test by
+	 * {@link Blame}, because its cause is blamed, or at an operator's request.
 	 */
 	boolean wouldHaveWaited() {
 		return this.spared || this.exemption == Blame.Exemption.TESTED || this.exemption == Blame.Exemption.GIVEN_UP;

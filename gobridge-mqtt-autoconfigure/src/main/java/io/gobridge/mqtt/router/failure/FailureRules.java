@@ -15,9 +15,9 @@ import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * Judges the failed attempts of one route. {@link #judge} has the order of the rules,
- * which take no lock and never wait. {@link FailedDelivery} collects the facts, and
- * carries out the verdict.
+ * Judges the failed attempts of one route. {@link #judge} shows the order in which the
+ * rules apply. The rules take no lock and never wait. {@link FailedDelivery} collects the
+ * facts, and carries out the verdict.
  * <p>
  * If failures are isolated, the rules also compare the message's order key with the
  * route's other keys. They then read and change the {@link KeyOutcomes}, so the caller
@@ -68,7 +68,10 @@ final class FailureRules {
 				? new Retry(next.delay(), history.shorten(next.delay())) : next;
 	}
 
-	/** The application's failure handler has the last word, but gets no extra retry. */
+	/**
+	 * Follows the answer of the application's failure handler. An answer of {@code RETRY}
+	 * is followed only while the route's retries last.
+	 */
 	private FailureVerdict byFailureHandler(FailedAttempt attempt, FailureHistory history) {
 		if (attempt.requested() != MqttFailureDecision.RETRY) {
 			return new GiveUp(attempt.requested());
@@ -84,18 +87,18 @@ final class FailureRules {
 			return new GiveUp(MqttFailureDecision.DEAD_LETTER);
 		}
 		if (!attempt.has(Fact.RETRYABLE)) {
-			// A message that cannot be handled now cannot be handled later either.
+			// The exception is not retryable, so a stored retry would fail too.
 			return (this.end.end() == MqttFailureDecision.RETRY_LATER) ? new GiveUp(MqttFailureDecision.DEAD_LETTER)
 					: this.end;
 		}
-		// The messages of a flood would be dropped after their retries, and would fill
-		// the inbox until then.
+		// No retry if the hourly limit would drop the message afterwards anyway. A flood
+		// of such messages would fill the inbox while they wait.
 		return (hasRetryLeft(attempt, history) && !attempt.has(Fact.FLOOD)) ? retry(attempt, history) : this.end;
 	}
 
 	/**
-	 * A lock conflict is retried beyond the last retry, since contention now and then
-	 * uses up any number of retries.
+	 * A lock conflict is retried beyond the last retry, since heavy contention can use up
+	 * any number of retries although the message is fine.
 	 */
 	private boolean outlastsRetries(FailedAttempt attempt) {
 		return attempt.has(Fact.LOCK_CONFLICT) && attempt.has(Fact.RETRYABLE) && this.retry.maxRetries() > 0
@@ -111,7 +114,8 @@ final class FailureRules {
 		boolean slow = record(attempt, key, history);
 		inferOutage(history, proposed, slow);
 		if (history.inferred) {
-			// The message gets back the retries that it used before the outage showed.
+			// The message gets back the retries that it used before the outage was
+			// inferred.
 			history.uncounted += history.counted(attempt.probes()) - 1;
 			history.restartTimeout();
 		}
@@ -132,7 +136,8 @@ final class FailureRules {
 
 	/**
 	 * Adds a failure to the outcomes of its key.
-	 * @return whether the call was slow, alone or with other failures of its lane
+	 * @return whether the failure counts as slow: this call took long, or the lane's
+	 * failed calls together have taken long
 	 */
 	private boolean record(FailedAttempt attempt, Key key, FailureHistory history) {
 		boolean recognized = attempt.has(Fact.OUTAGE);
@@ -152,8 +157,8 @@ final class FailureRules {
 			this.keys.branches.failed(key.name(), Duration.ofNanos(this.keys.rests.callLength(key.lane())));
 		}
 		// A failure counts towards an outage even if its cause is blamed on bad messages.
-		// Otherwise, in a real outage with that cause, a busy key could give up its whole
-		// backlog before other keys show the outage.
+		// Otherwise a real outage with that cause could go unnoticed until a busy key has
+		// given up its whole backlog.
 		this.keys.evidence.failed(key.name(), history, recognized || history.cause != null);
 		if (recognized) {
 			history.firstFailureTime = this.clock.nanoTime();
@@ -165,9 +170,10 @@ final class FailureRules {
 	}
 
 	/**
-	 * A message that fails quickly first uses up its retries, since an apparent outage
-	 * often ends before they do. After a slow failure it waits at once, since its last
-	 * retry may be minutes away.
+	 * Decides whether the message waits for an inferred outage. A message that fails
+	 * quickly first uses up its retries, since an apparent outage often ends before then.
+	 * After a slow failure the message waits at once, since its last retry may be minutes
+	 * away.
 	 */
 	private void inferOutage(FailureHistory history, FailureVerdict proposed, boolean slow) {
 		boolean exempt = history.exemption != Exemption.NONE;
@@ -197,8 +203,9 @@ final class FailureRules {
 					|| (history.cause != null && this.keys.evidence.isFailing());
 			return (proposed instanceof Retry && !keepsRetries) ? withoutRetry : proposed;
 		}
-		// An exempt message does not mark its key as broken. Blame may be wrong, and the
-		// failures of a broken key no longer count towards an outage.
+		// A message that Blame has exempted from waiting does not mark its key as broken.
+		// The exemption may be a mistake, and a broken key's failures would no longer
+		// count towards an outage.
 		if (proposed instanceof GiveUp && !conflict && attempt.has(Fact.RETRYABLE)
 				&& history.exemption == Exemption.NONE) {
 			this.keys.evidence.retriesUsedUp(key, history);

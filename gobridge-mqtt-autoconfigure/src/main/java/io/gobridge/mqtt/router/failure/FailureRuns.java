@@ -11,13 +11,11 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks each order key's <i>run</i>: its messages that were given up in a row. The time
- * that a message waited behind a run is deducted from its own retry delays, or a topic
- * that carries one bad device among many would fall ever further behind. Times are
- * wall-clock times, like a message's arrival. Not thread-safe.
+ * Tracks each order key's {@link Run}: its messages that were given up in a row. The time
+ * that a message waited behind a run is deducted from its own retry delays. Otherwise a
+ * topic that many devices share would fall ever further behind because of one bad device.
  * <p>
- * Messages with the same <i>order key</i>, normally the topic, are handled in order.
- * {@link Blame} <i>tests</i> a suspected outage by giving up a few messages of one key.
+ * Times are wall-clock times, like a message's arrival. Not thread-safe.
  */
 final class FailureRuns {
 
@@ -62,11 +60,11 @@ final class FailureRuns {
 	}
 
 	/**
-	 * Ends the run of a key. Giving up the run has <i>cured</i> the key if the message
-	 * that waited behind it succeeds at its first attempt, which shows that the messages
-	 * were bad and no dependency was down.
-	 * @return the causes of the messages that a test of {@link Blame} gave up, if that
-	 * has cured the key. The runs of all keys then start again
+	 * Ends the run of a key, since one of its messages has succeeded. If that message
+	 * waited behind the run and succeeded at its first attempt, no dependency was down,
+	 * and the run consisted of bad messages.
+	 * @return the causes of the messages that {@link Blame} gave up as a test, if they
+	 * have just proved to be bad. The runs of all keys then start again
 	 */
 	List<FailureCause> succeeded(String key, FailureHistory message, Instant arrival) {
 		Run run = this.runs.isEmpty() ? Run.NONE : of(key);
@@ -83,7 +81,7 @@ final class FailureRuns {
 
 	/**
 	 * The messages of a key that were given up since its last success. A failure that no
-	 * dependency can have caused extends the run's time, but not its length.
+	 * dependency can have caused moves {@code end}, but does not add to {@code length}.
 	 *
 	 * @param spared the cause of a message that did not wait for an outage to end,
 	 * because that cause is known to lie in bad messages

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds to the failure of a full dead-letter store which topic fills it. The store is
- * asked, since its records may be from earlier processes. Thread-safe.
+ * Finds the topic that has filled the dead-letter store, and adds it to the report of the
+ * failed write. The store itself is queried, since its records may be from earlier
+ * processes. Thread-safe.
  */
 final class FullStoreDiagnosis {
 
@@ -48,8 +49,8 @@ final class FullStoreDiagnosis {
 	}
 
 	/**
-	 * Adds the largest topic to the failure of a full store. Other failures are returned
-	 * at once. The future never fails.
+	 * If the failure means that the store is full, adds the topic with the most dead
+	 * letters to it. Other failures are returned at once. The future never fails.
 	 */
 	CompletableFuture<WriteFailure> explain(WriteFailure failure) {
 		if (!failure.isFull() && !DatabaseFailures.isFull(failure.cause())) {

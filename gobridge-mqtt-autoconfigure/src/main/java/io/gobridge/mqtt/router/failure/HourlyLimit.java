@@ -20,17 +20,22 @@ import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which failed messages of one route {@code dead-letter.hourly-limit-per-topic}
- * drops. Thread-safe.
+ * Applies {@code dead-letter.hourly-limit-per-topic} to one route, by deciding which
+ * failed messages are dropped. Thread-safe.
  * <p>
- * A flood of bad messages from one device and a bug that hits the whole fleet begin
- * alike, so a drop needs evidence that the route still works. The route must have handled
- * a message since a topic last began to fail, and among the topics of the last hour, the
- * failing topics must have no {@link FailureEvidence majority}. A topic beyond its limit
- * counts as failing, whatever its last outcome.
+ * A flood of bad messages from one device and a bug that hits the whole fleet look alike
+ * at first. So a message is dropped only if two conditions show that the route still
+ * works:
+ * <ul>
+ * <li>The route has handled a message since the last time that a further topic began to
+ * fail.
+ * <li>Among the topics of the last hour, the failing topics are not a
+ * {@link FailureEvidence majority}. A topic beyond its limit counts as failing, whatever
+ * its last outcome.
+ * </ul>
  * <p>
- * Only a cause that has exceeded the limit by itself is dropped, so that a good message
- * within a flood survives a passing failure.
+ * A message is dropped only if the failures with its own cause exceed the limit. So a
+ * good message within a flood is not lost to a temporary failure with another cause.
  * <p>
  * The counts begin again at a restart, takeover or failover. Failed publishes and replies
  * are not counted.
@@ -120,8 +125,8 @@ final class HourlyLimit {
 
 	/**
 	 * Identifies a cause without the exception's text, which may differ for each message.
-	 * The whole chain of exceptions counts, since one wrapper at one line can stand for
-	 * bad data as well as for a timeout.
+	 * The whole chain of exceptions counts, since the same exception at the same line can
+	 * wrap both bad data and a timeout.
 	 */
 	private static String causeOf(DeadLetterCode code, @Nullable Throwable failure) {
 		return (code == DeadLetterCode.HANDLER_FAILED && failure != null)
@@ -156,7 +161,8 @@ final class HourlyLimit {
 	}
 
 	/**
-	 * Makes the topic of a message the most recent, and forgets those that are too old.
+	 * Marks the topic of a message as the most recently seen, and forgets the topics that
+	 * are too old.
 	 */
 	private Topic touch(MqttDelivery message) {
 		String id = KeyLog.id(message.topic());
@@ -177,8 +183,9 @@ final class HourlyLimit {
 	private static final class Topic {
 
 		/**
-		 * How many messages would have become dead letters, by the start of the hour in
-		 * which they arrived, and by cause. So a backlog is judged like live traffic.
+		 * How many messages were due to become dead letters, by the start of their hour
+		 * and by cause. The hour is that of their arrival, so that a backlog is judged
+		 * like live traffic.
 		 */
 		private final NavigableMap<Instant, Map<String, Long>> counts = new TreeMap<>();
 

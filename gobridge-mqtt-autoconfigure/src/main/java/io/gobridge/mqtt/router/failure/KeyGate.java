@@ -40,7 +40,10 @@ final class KeyGate {
 	 */
 	final @Nullable FailureCause failureCause;
 
-	/** Whether its key has met a failure that a dependency may have caused. */
+	/**
+	 * Whether the key's failure is a sign of an outage, because a dependency may have
+	 * caused it.
+	 */
 	final boolean isEvidence;
 
 	private final @Nullable String exception;
@@ -48,8 +51,8 @@ final class KeyGate {
 	private final int attempts;
 
 	/**
-	 * Whether another attempt is useless for now, because a message that the handler has
-	 * published still waits in the outbox and would only be stored twice.
+	 * Whether another attempt is useless for now, because the handler's last publish
+	 * still waits in the outbox. Another attempt would only store a second copy.
 	 */
 	BooleanSupplier postponed = () -> false;
 

@@ -7,9 +7,9 @@ import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * How the order keys of a route with isolated failures have fared. {@link FailureRules}
- * judges each failure by these records, and adds it to them. Not thread-safe: the lock of
- * the {@link RouteScheduler} guards it.
+ * The recent successes and failures of the order keys of a route with isolated failures.
+ * {@link FailureRules} judges each failure by these records, and adds it to them. Not
+ * thread-safe: the lock of the {@link RouteScheduler} guards it.
  */
 final class KeyOutcomes {
 
@@ -41,7 +41,8 @@ final class KeyOutcomes {
 	/**
 	 * Notes a success, and returns whether keys with the same topic prefix were being
 	 * delayed for slow failures.
-	 * @param lane finds the index of the key's lane, which few successes need
+	 * @param lane computes the index of the key's lane. It is lazy, since the index is
+	 * rarely needed
 	 * @param inOutage whether any key waits for an outage to end
 	 */
 	boolean succeeded(String key, IntSupplier lane, boolean inOutage) {

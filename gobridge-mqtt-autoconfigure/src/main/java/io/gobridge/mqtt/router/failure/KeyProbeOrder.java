@@ -16,17 +16,16 @@ import io.gobridge.mqtt.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses which waiting order key (normally a topic) of a route <i>probes</i> next, and
- * when. A probe is a handler call that shows whether an outage is over, and one key
- * probes at a time. An <i>untried</i> key waits for its first attempt. Keys share
- * <i>lanes</i>, which run one handler call at a time.
+ * Chooses which waiting order key of a route probes next, and when. Only one key probes
+ * at a time. Not thread-safe.
  * <p>
- * The application's interceptors may put keys into <i>groups</i>, such as tenants. Groups
- * take turns, and within each group the <i>branches</i> (topic prefixes) do, so that a
- * small tenant's recovery is found beside a large tenant's outage. Not thread-safe.
+ * The application's interceptors may put keys into groups, such as tenants. Probes rotate
+ * among the groups, and within each group among the branches of the topic tree, which are
+ * topic prefixes. So a small tenant's recovery is found even during a large tenant's
+ * outage.
  * <p>
- * Nothing but its group and branch tells a key's tenant before its first call. They
- * decide only the order, so a misleading one delays a key but never excludes it.
+ * Group and branch are only guesses at which keys share a dependency. They decide only
+ * the order, so a wrong guess delays a key but never excludes it.
  */
 final class KeyProbeOrder {
 
@@ -37,8 +36,8 @@ final class KeyProbeOrder {
 	static final int SPREAD = 4;
 
 	/**
-	 * How long a success shows that some keys still work, and how long a probe may delay
-	 * the next probe.
+	 * How long a success counts as a sign that some keys still work. Also the longest
+	 * time for which a running probe blocks the next probe.
 	 */
 	private static final Duration MEMORY = Duration.ofMinutes(1);
 
@@ -49,8 +48,7 @@ final class KeyProbeOrder {
 	private static final int PAUSE_FACTOR = 10;
 
 	/**
-	 * With more branches than this, their order of turns is forgotten, to bound the
-	 * memory.
+	 * If {@link #turns} has more branches than this, it is cleared to bound the memory.
 	 */
 	private static final int MAX_BRANCHES = 16_384;
 
@@ -60,14 +58,17 @@ final class KeyProbeOrder {
 	private final Set<KeyGate> waiting = new LinkedHashSet<>();
 
 	/**
-	 * The keys to try next when other keys recover. They are sorted once for each probe,
-	 * and not for each recovery.
+	 * The keys to try next when other keys recover. The set is kept until the next probe,
+	 * so that the keys need not be sorted for each recovery.
 	 */
 	private final Set<KeyGate> spread = new LinkedHashSet<>();
 
 	private final Backoff delays = new Backoff(Outages.FIRST_DELAY, Outages.LONGEST_DELAY);
 
-	/** The number of the last failure in each branch, unless a success has followed. */
+	/**
+	 * The sequence number of the last failure in each branch, unless a success has
+	 * followed. The branch with the lowest number probes next.
+	 */
 	private final Map<Integer, Long> turns = new HashMap<>();
 
 	private long failures;
@@ -81,8 +82,8 @@ final class KeyProbeOrder {
 	private long probeLength;
 
 	/**
-	 * When the next probe is due by the back-off that all failed keys share while no key
-	 * succeeds.
+	 * When the next probe is due. While no key succeeds, all failed keys share this one
+	 * back-off.
 	 */
 	private long sharedDue;
 
@@ -94,7 +95,9 @@ final class KeyProbeOrder {
 	private boolean untriedProbes;
 
 	/**
-	 * Keeps the frequent recoveries of an unrelated route from cancelling the back-off.
+	 * Whether the last probe skipped its back-off because another route had recovered.
+	 * The next probe then may not, or an unrelated route that recovers often would cancel
+	 * the back-off.
 	 */
 	private boolean probedEarly;
 
@@ -109,7 +112,7 @@ final class KeyProbeOrder {
 			.toArray();
 	}
 
-	/** Resets the back-off and the turns when an outage begins. */
+	/** Resets the back-off and the order of the branches when an outage begins. */
 	void reset() {
 		long now = this.nanoTime.getAsLong();
 		this.delays.reset();
@@ -123,8 +126,8 @@ final class KeyProbeOrder {
 
 	void add(KeyGate gate) {
 		if (this.probe == null && gate.callLength > this.probeLength) {
-			// A failed first attempt blocks the lane as long as a probe does, so it earns
-			// the same pause.
+			// A failed first attempt blocks the lane as long as a probe does, so the same
+			// pause follows it.
 			this.probeLength = gate.callLength;
 			this.probeEnded = gate.begun;
 		}
@@ -189,7 +192,10 @@ final class KeyProbeOrder {
 		return take(this.spread.stream().limit(SPREAD));
 	}
 
-	/** Gives the next turns to the branches of a key that has succeeded. */
+	/**
+	 * Moves the branches of a key that has succeeded to the front, so that their keys
+	 * probe next.
+	 */
 	void served(Object group, String key) {
 		for (int branch : branches(group, key)) {
 			this.turns.remove(branch);
@@ -201,9 +207,9 @@ final class KeyProbeOrder {
 	}
 
 	/**
-	 * Removes keys from the waiting set, and returns them in the order of their turns.
-	 * The order matters, since failures of the first keys may make the remaining keys
-	 * wait again.
+	 * Removes keys from the waiting set, and returns them sorted by
+	 * {@link #compareTurns}. The order matters, since failures of the first keys may make
+	 * the remaining keys wait again.
 	 */
 	private List<KeyGate> take(Stream<KeyGate> gates) {
 		List<KeyGate> taken = gates.sorted(this::compareTurns).toList();
@@ -246,8 +252,9 @@ final class KeyProbeOrder {
 	}
 
 	/**
-	 * Alternates between untried and failed keys. Among failed keys, the key that has
-	 * waited longest alternates with a key of the branch whose turn it is.
+	 * Alternates between untried and failed keys. Among the failed keys, it alternates
+	 * again: between the key that has waited longest, and the choice of
+	 * {@link #nextInTurn}.
 	 */
 	private KeyGate choose(List<KeyGate> due) {
 		List<KeyGate> untried = due.stream().filter((gate) -> gate.cause == Cause.UNTRIED).toList();
@@ -261,8 +268,8 @@ final class KeyProbeOrder {
 	}
 
 	/**
-	 * Chooses from the branch whose turn it is: the key with the fewest failures, and on
-	 * a tie the newest.
+	 * Chooses a key from the branch whose last failure is oldest. Within that branch, the
+	 * key with the fewest failures wins, and then the newest key.
 	 */
 	private KeyGate nextInTurn(List<KeyGate> gates) {
 		Comparator<KeyGate> byTurn = this::compareTurns;
@@ -272,8 +279,8 @@ final class KeyProbeOrder {
 
 	/**
 	 * The keys that may probe now.
-	 * @param afterRecovery whether another route has recovered, so that keys in a
-	 * recognized outage need not wait for their back-off
+	 * @param afterRecovery whether another route has recovered, so that keys whose
+	 * exception means an outage need not wait for their back-off
 	 */
 	Stream<KeyGate> due(boolean afterRecovery) {
 		boolean early = afterRecovery && !this.probedEarly;
@@ -290,7 +297,8 @@ final class KeyProbeOrder {
 
 	/**
 	 * The pause between probes while other keys succeed. It grows with the probe's
-	 * duration, since a probe blocks their lane, perhaps for a long timeout.
+	 * duration, since a probe blocks a lane that those keys use too, perhaps for a long
+	 * timeout.
 	 */
 	private long pauseWhileServing() {
 		long pause = Math.min(PAUSE_FACTOR * this.probeLength, Outages.LONGEST_DELAY.toNanos());

@@ -12,15 +12,13 @@ import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds up a <i>lane</i>, a queue of messages that are handled in order, while its failed
- * messages or replies wait in memory for an outage to end. Messages wait here if they
- * cannot wait on disk: {@code route.isolate-failures} is off, or the inbox does not have
- * them.
+ * Blocks a lane while its failed messages or replies wait in memory for an outage to end.
+ * Messages wait here if they cannot wait on disk: {@code route.isolate-failures} is off,
+ * or the inbox does not have them.
  * <p>
- * Many returned futures can fail at once. So only the oldest message <i>probes</i>: it
- * calls the handler again when the {@link ProbeScheduler} gives it a turn. The other
- * messages follow one at a time. Replies need no turn, since the publisher sends them
- * again.
+ * Many returned futures can fail at once. So only the oldest message probes, when the
+ * {@link ProbeScheduler} allows it. The other messages follow one at a time. Replies do
+ * not use the scheduler, since the publisher sends them again.
  */
 final class LaneGate implements ProbeScheduler.Waiter {
 
@@ -49,11 +47,16 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	 */
 	private boolean busy;
 
-	/** The turn of the running probe, which is ended when the probe has an outcome. */
+	/**
+	 * The scheduler's permit for the running probe. It is ended when the probe has an
+	 * outcome.
+	 */
 	private ProbeScheduler.@Nullable Turn turn;
 
 	/**
-	 * Keeps the frequent recoveries of an unrelated route from cancelling the back-off.
+	 * Whether the last probe skipped its back-off because another waiter had recovered.
+	 * The next probe then may not, or an unrelated route that recovers often would cancel
+	 * the back-off.
 	 */
 	private volatile boolean probedEarly;
 
@@ -64,8 +67,8 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	}
 
 	/**
-	 * Adds a failed message, and returns whether the gate was idle, so that the caller
-	 * has to ask for a turn.
+	 * Adds a failed message, and returns whether the gate was idle, in which case the
+	 * caller has to call {@link #awaitTurn}.
 	 */
 	boolean add(FailedDelivery entry) {
 		this.entries.add(entry);
@@ -114,7 +117,10 @@ final class LaneGate implements ProbeScheduler.Waiter {
 		this.scheduler.probes.schedule(this, entry.cause(), entry.nextDelay());
 	}
 
-	/** Probes on the calling thread, unless the lane takes turns. */
+	/**
+	 * Probes on the calling thread. A lane that is limited by {@code LaneTurns} probes on
+	 * another thread, once it may run.
+	 */
 	@Override
 	public void resume(ProbeScheduler.Turn turn) {
 		this.turn = turn;
@@ -168,7 +174,7 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	/** The state of a failed message after its latest attempts. */
 	enum Outcome {
 
-		/** The message has to wait for another turn to probe. */
+		/** The message has to wait for its next probe. */
 		WAITS,
 
 		/** The handler has succeeded. */

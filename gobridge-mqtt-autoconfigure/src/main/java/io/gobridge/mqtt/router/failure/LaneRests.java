@@ -6,11 +6,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Times the calls of each lane, so that order keys that fail slowly get at most half of
- * the lane's time while other keys wait. Each slow failure adds its duration to a
- * <i>rest</i>, in which the lane's slow keys get no call. Not thread-safe.
- * <p>
- * A <i>lane</i> is a queue whose messages a route handles one at a time. Messages with
- * the same <i>order key</i>, normally the topic, are handled in order.
+ * the lane's time while other keys wait. After slow failures, the lane's slow keys rest,
+ * which means that they get no call. Each slow failure makes the rest longer by its own
+ * duration. Not thread-safe.
  */
 final class LaneRests {
 
@@ -42,8 +40,8 @@ final class LaneRests {
 	}
 
 	/**
-	 * The time since the lane's latest call began. For a failed future, that may be a
-	 * later call than its own.
+	 * The time since the lane's latest call began. When a handler's future fails, the
+	 * latest call may already be that of a later message.
 	 */
 	long callLength(int lane) {
 		return this.nanoTime.getAsLong() - this.callsBegun[lane];
@@ -75,8 +73,8 @@ final class LaneRests {
 	}
 
 	/**
-	 * Whether the lane's slow keys have to rest. A rest begins only once it has added up
-	 * to over a second, since the messages of resting keys have to be read from disk
+	 * Whether the lane's slow keys have to rest. They rest only while more than a second
+	 * of rest remains, since the messages of resting keys have to be read from disk
 	 * again.
 	 */
 	boolean isResting(int lane) {

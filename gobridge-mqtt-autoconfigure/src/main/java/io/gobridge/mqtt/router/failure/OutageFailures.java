@@ -40,8 +40,9 @@ final class OutageFailures {
 	}
 
 	/**
-	 * Returns the converter's exception of a failed conversion, which is not among its
-	 * causes, and otherwise the failure itself. A converter may depend on a database too.
+	 * For a failed conversion, returns the converter's own exception, which is not in the
+	 * chain of causes. It can mean an outage, since a converter may use a database too.
+	 * Any other failure is returned unchanged.
 	 */
 	private static Throwable reasonOf(Throwable failure) {
 		Throwable reason = (Futures.unwrap(failure) instanceof MqttConversionException conversion) ? conversion.reason()

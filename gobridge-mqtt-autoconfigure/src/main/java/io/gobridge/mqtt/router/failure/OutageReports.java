@@ -25,7 +25,10 @@ public final class OutageReports {
 
 	private static final String SUMMARY = "";
 
-	/** Lets more routes meet the outage before the log first counts them. */
+	/**
+	 * The delay before the first log line of the summary, so that its count includes the
+	 * routes that fail a little later.
+	 */
 	private static final Duration FIRST_LINE = Duration.ofSeconds(5);
 
 	private static final Logger logger = LoggerFactory.getLogger(OutageReports.class);
@@ -58,7 +61,8 @@ public final class OutageReports {
 
 	/**
 	 * Reports that a route waits, or updates its report.
-	 * @param mayShare whether the summary may stand for this route
+	 * @param mayShare whether the route may be counted in the shared problem, instead of
+	 * getting its own
 	 */
 	void begin(String route, boolean mayShare, Report report) {
 		this.lock.run(() -> {

@@ -28,20 +28,18 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether one route waits out an <i>outage</i>, in which a dependency is
- * unavailable, and for how long. The {@link RouteScheduler} does the waiting. A
- * <i>probe</i> is a handler call that shows whether the outage is over.
- * <p>
- * After a batch has failed, its first message probes alone. Messages whose futures have
- * failed probe one at a time, oldest first, and the timeout of each begins with its turn.
- * After a failed publish, the next probe waits until the publishing session is connected.
- * When one route recovers, the session's other waiting routes probe at once. The timeout
- * of a stored retry begins again if the clock steps forward.
- * <p>
- * The <i>inbox</i> stores received messages durably until they are <i>settled</i>, which
- * is handled or given up. A <i>lane</i> is a queue whose messages a route handles one at
- * a time. Messages with the same <i>order key</i>, normally the topic, are handled in
- * order.
+ * Decides whether one route waits out an outage, and for how long. The
+ * {@link RouteScheduler} does the waiting. These rules apply:
+ * <ul>
+ * <li>After a batch has failed, its first message probes alone.
+ * <li>Messages whose futures have failed probe one at a time, oldest first. The timeout
+ * of each begins only when it is first in line.
+ * <li>After a failed publish, the next probe waits until the publishing session is
+ * connected.
+ * <li>When one route recovers, the waiting routes with the most similar failures probe at
+ * once.
+ * <li>The timeout of a stored retry begins again if the clock steps forward.
+ * </ul>
  */
 public final class Outages {
 
@@ -77,7 +75,7 @@ public final class Outages {
 
 	/**
 	 * When unsettled messages first failed, by fingerprint. Without an inbox, each new
-	 * connection delivers them anew.
+	 * connection redelivers them, which must not restart their timeout.
 	 */
 	private final Map<ByteBuffer, Long> firstFailures = new ConcurrentHashMap<>();
 
@@ -239,8 +237,8 @@ public final class Outages {
 		}
 
 		/**
-		 * Whether a failure may be treated as an outage. A removed route has to finish,
-		 * so it may do that only if the message can go back to the broker or inbox.
+		 * Whether a failure may be treated as an outage. A removed route cannot wait, so
+		 * there it is an outage only if the message can go back to the broker or inbox.
 		 */
 		private boolean mayWait() {
 			return !isRouteGone() || mustLeave();

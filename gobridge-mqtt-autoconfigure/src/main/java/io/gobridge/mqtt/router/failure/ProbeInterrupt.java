@@ -32,7 +32,10 @@ final class ProbeInterrupt implements CallScope {
 
 	private boolean closed;
 
-	/** Makes the calling thread the target of the interrupt, until the call leaves it. */
+	/**
+	 * Makes the calling thread the target of the interrupt, until {@link #leaveThread} or
+	 * {@link #close}.
+	 */
 	ProbeInterrupt(HandlerLife life, Runnable afterCall) {
 		this.afterCall = afterCall;
 		this.life = life;

@@ -22,18 +22,19 @@ import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Schedules a session's <i>probes</i>, the handler calls that show whether an outage is
- * over, from a start to the next stop. A <i>waiter</i> is a queue of messages that an
- * outage holds up. Waiters take turns, so that neither threads nor probes grow with their
- * number. The timer checks all waiters, and only while there are any.
+ * Schedules the probes of a session, from a start to the next stop. Each {@link Waiter}
+ * has to get a {@link Turn} before it probes, so the number of threads and probes does
+ * not grow with the number of waiters. One timer checks all waiters, and runs only while
+ * there are any.
  * <p>
- * Causes take turns, so a small outage does not queue behind a large one. Each success
- * starts two more probes at once, of the {@link CauseTree nearest causes}, so the end of
- * an outage spreads quickly.
+ * Probes rotate among the causes of failure, so a small outage does not queue behind a
+ * large outage. Each successful probe starts two more at once, for the waiters with the
+ * {@link CauseTree most similar causes}. So all waiters soon notice the end of an outage.
  * <p>
- * Probes go ahead of other lanes that wait for {@link LaneTurns}, and may hang. So
- * scheduled probes take at most a quarter of the session's busy lanes, and a spreading
- * recovery widens to another quarter. It can continue in up to half of them.
+ * Probes have priority over other lanes in {@link LaneTurns}, and may hang. So scheduled
+ * probes use at most a quarter of the lanes that the session may run at once. The probes
+ * that a success starts are counted separately: the first of the two may use up to half
+ * of those lanes, and the second up to a quarter.
  */
 public final class ProbeScheduler {
 
@@ -62,25 +63,30 @@ public final class ProbeScheduler {
 
 	private final Mutex lock = new Mutex();
 
-	/** The waiting turns. Guarded by the lock, like the next four fields. */
+	/**
+	 * The waiters' requests for a probe. Guarded by the lock, like the next four fields.
+	 */
 	private final CauseTree<Turn> waiting = new CauseTree<>();
 
-	/** The probes that count against the limit, oldest first. */
+	/** The probes that count against {@link #MAX_RUNNING}, oldest first. */
 	private final Set<Turn> running = new LinkedHashSet<>();
 
-	/** The probes that count against the session's busy lanes. */
+	/** The running probes of lanes that are limited by {@link LaneTurns}. */
 	private final Set<Turn> limited = new LinkedHashSet<>();
 
 	private int stalledTicks;
 
 	private boolean watching;
 
-	/** Waits that end without a probe, and so need no turn. */
+	/**
+	 * The waits that end without a probe, and so are resumed regardless of the limits on
+	 * probes.
+	 */
 	private final Queue<Turn> ending = new ConcurrentLinkedQueue<>();
 
 	/**
 	 * Creates the scheduler of a session.
-	 * @param busyLanes how many of the session's limited lanes may run at once
+	 * @param busyLanes how many of the session's lanes {@link LaneTurns} lets run at once
 	 */
 	public ProbeScheduler(Executor executor, HandlerLife life, IntSupplier busyLanes) {
 		this.busyLanes = busyLanes;
@@ -108,7 +114,8 @@ public final class ProbeScheduler {
 
 	/** Starts further probes, since an outage with this cause has ended for a waiter. */
 	void recovered(int[] cause) {
-		// The first probe continues the recovery, and the second widens it.
+		// The first probe replaces the probe that has succeeded. The second adds to the
+		// number of running probes, so it has a lower limit.
 		for (int room : new int[] { lanesDividedBy(2), lanesDividedBy(4) }) {
 			Turn next = this.lock.<@Nullable Turn>get(() -> take(cause, true, room));
 			if (next != null) {
@@ -204,9 +211,11 @@ public final class ProbeScheduler {
 	}
 
 	/**
-	 * Takes the turn that is nearest to a cause.
+	 * Removes and returns the request whose cause is most similar to the given cause,
+	 * among those that may probe now.
 	 * @param early whether the probe follows a recovery, and so need not be due
-	 * @param room how many such probes of limited lanes may run
+	 * @param room how many probes of this kind, early or scheduled, may run in lanes that
+	 * are limited by {@link LaneTurns}
 	 */
 	private @Nullable Turn take(int[] cause, boolean early, int room) {
 		boolean full = this.limited.stream().filter((other) -> other.early == early).count() >= room;
@@ -244,8 +253,8 @@ public final class ProbeScheduler {
 	}
 
 	/**
-	 * Messages that wait for a turn to probe: one of a route's queues, or all of its
-	 * topics that wait on disk.
+	 * Messages that wait for permission to probe: those of one lane, or those of all keys
+	 * of a route that wait on disk.
 	 */
 	interface Waiter {
 
@@ -260,14 +269,16 @@ public final class ProbeScheduler {
 		boolean mayProbe(boolean early);
 
 		/**
-		 * Probes or ends the wait, on a thread that may block. The waiter must end the
-		 * turn afterwards.
+		 * Probes or ends the wait, on a thread that may block. The waiter must call
+		 * {@link Turn#end} afterwards.
 		 */
 		void resume(Turn turn);
 
 	}
 
-	/** One wait, and the probe that follows it. */
+	/**
+	 * A waiter's request for one probe. Once granted, it is the permit for that probe.
+	 */
 	final class Turn {
 
 		private final Waiter waiter;
@@ -277,7 +288,10 @@ public final class ProbeScheduler {
 		/** The ticks until the probe is due, counted down by the timer. */
 		private long ticks;
 
-		/** The ticks until a probe that hangs stops counting as a busy lane. */
+		/**
+		 * The ticks until a probe that hangs is removed from {@code limited}, to make
+		 * room for another.
+		 */
 		private long ticksInLane = LaneTurns.LONGEST_CALL.dividedBy(TICK);
 
 		private volatile boolean due;
@@ -285,7 +299,7 @@ public final class ProbeScheduler {
 		/** Whether another waiter's recovery may start the probe. */
 		private volatile boolean ready;
 
-		/** Whether such a recovery has started it. */
+		/** Whether another waiter's recovery has started the probe. */
 		boolean early;
 
 		private Turn(Waiter waiter, int[] cause, long ticks) {

@@ -19,10 +19,12 @@ import io.gobridge.mqtt.topic.TopicNames;
 
 /**
  * Counts on how many connections a route has left a message unacknowledged for the broker
- * to redeliver, so that a message that fails forever is given up. In memory: a restart
- * starts from zero. A message is identified by what it carries, as a broker may give it
- * another packet identifier; messages with the same content count as one. Costs nothing
- * as long as no message is left.
+ * to redeliver, so that a message that fails forever is given up. The counts are in
+ * memory, so a restart resets them.
+ * <p>
+ * A message is identified by its content, since a broker may give it another packet
+ * identifier. Messages with equal content therefore share a count. The counter costs
+ * nothing while no message is left to the broker.
  */
 public final class RedeliveryCounter {
 

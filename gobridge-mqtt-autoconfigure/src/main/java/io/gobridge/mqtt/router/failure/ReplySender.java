@@ -49,9 +49,8 @@ import io.gobridge.mqtt.session.OutboundPublish;
  * Sends the replies of one route. A failed reply is retried on its own and then kept as
  * an outbound dead letter; the failure never reaches the handler's failure policy.
  * <p>
- * A <i>request</i> is the message that a reply answers. It may have come through the
- * <i>inbox</i>, which stores received messages durably. In an <i>outage</i>, such as a
- * lost connection, a reply may wait without using up its retries.
+ * The request is the message that a reply answers. In an outage, such as a lost
+ * connection, a reply may wait without using up its retries.
  */
 public final class ReplySender implements ReplyHandling {
 
@@ -132,8 +131,8 @@ public final class ReplySender implements ReplyHandling {
 			return null;
 		}
 		if (this.outages.waits()) {
-			// If this handler call was testing whether an outage is over, that test ends
-			// now. The replies may still have to wait for an outage of their own.
+			// If this handler call was a probe, the probe ends now. The replies may still
+			// have to wait for an outage of their own.
 			call.received().forEach(RoutedDelivery::endProbe);
 		}
 		boolean stored = call.received()
@@ -255,8 +254,8 @@ public final class ReplySender implements ReplyHandling {
 		}
 
 		/**
-		 * Whether the handler will not get the request again, so that this reply is the
-		 * only copy.
+		 * Whether the handler will not get the request again, so that this reply cannot
+		 * be produced a second time.
 		 */
 		boolean onlyCopy() {
 			return this.lastCall || this.manual.stream().anyMatch(RoutedDelivery::isAcknowledged);
@@ -500,8 +499,8 @@ public final class ReplySender implements ReplyHandling {
 				return (payload instanceof byte[] bytes) ? bytes : payload.toString().getBytes(StandardCharsets.UTF_8);
 			}
 			catch (RuntimeException | StackOverflowError ex) {
-				// Cycles and lazy associations break toString() as they broke the
-				// converter.
+				// A cycle or a lazy association, which has made the converter fail, can
+				// make toString() fail too.
 				return payload.getClass().getName().getBytes(StandardCharsets.UTF_8);
 			}
 		}
@@ -519,8 +518,9 @@ public final class ReplySender implements ReplyHandling {
 				giveUp(letter, failure, "is dropped. Set dead-letter.store to keep it", "was dropped");
 				return;
 			}
-			// Unless the request is at-most-once, the write is retried until the stores
-			// close, since a redelivery of the request would repeat the handler.
+			// The write is retried until the stores close, since giving up would have the
+			// request redelivered and handled again. For a QoS 0 request that has
+			// bypassed the inbox, there is only one attempt.
 			CompletableFuture<DeadLetterMetadata> written = isAtMostOnce()
 					? writes.writeOnce(() -> letter, this.context)
 					: writes.writeUntilClosed(letter, ReplySender.this.onlyCopies, this.context);

@@ -27,16 +27,15 @@ import org.jspecify.annotations.Nullable;
  * Writes dead letters or stored retries, whose messages may be acknowledged only once the
  * record is stored.
  * <p>
- * A store that fails may work again, so a write is retried at growing intervals as long
- * as the broker waits for the acknowledgement. Otherwise only the end of the connection
- * would bring the message again.
+ * A failed write is retried at growing intervals, as long as the broker waits for the
+ * acknowledgement. Without these retries the message would be stuck, since the broker
+ * redelivers it only on a new connection.
  * <p>
  * The session is degraded from the first failure until the store takes a record. Since
  * there may be no other record for a long time, a successful {@link #probe} also ends
  * that state once no write is being retried.
  * <p>
- * A dead letter may first wait in the <i>inbox</i>, the session's durable queue of
- * received messages.
+ * A dead letter may first wait in the inbox.
  */
 public abstract class RetryingWriter {
 
@@ -60,11 +59,13 @@ public abstract class RetryingWriter {
 
 	/**
 	 * The writes that are being retried. While there are any, a probe proves nothing: a
-	 * full database may answer it, and still refuse them.
+	 * full database may answer the probe, and still refuse the writes.
 	 */
 	private final Set<Write> retried = ConcurrentHashMap.newKeySet();
 
-	/** The store has failed in a way that may pass, and no write has succeeded since. */
+	/**
+	 * Whether the store has had a temporary failure, and no write has succeeded since.
+	 */
 	private volatile boolean failing;
 
 	RetryingWriter(RouterContext context) {
@@ -72,7 +73,10 @@ public abstract class RetryingWriter {
 		this.queue = new StoreWriteQueue(context.settings().memory()::copyLimit);
 	}
 
-	/** Makes one attempt, which ends in one of the outcomes of {@link Write}. */
+	/**
+	 * Makes one attempt, which must end with {@link Write#complete}, {@link Write#retry}
+	 * or {@link Write#giveUp}.
+	 */
 	abstract void attempt(Write write);
 
 	/** Completes if the store works. */
@@ -89,7 +93,7 @@ public abstract class RetryingWriter {
 		return false;
 	}
 
-	/** Whether the last write has failed in a way that may pass. */
+	/** Whether the last write has ended with a temporary failure. */
 	public boolean isFailing() {
 		return this.failing;
 	}
@@ -163,7 +167,8 @@ public abstract class RetryingWriter {
 		catch (RuntimeException ex) {
 			return CompletableFuture.failedFuture(ex);
 		}
-		// A large record counts as several, which bounds the bytes too.
+		// A large record takes several permits, so that the semaphore also limits the
+		// bytes.
 		int permits = (int) Math.min(QOS0_AT_A_TIME, 1 + InboundMemory.weight(record.delivery())
 				/ (this.context.settings().memory().bufferLimit() / QOS0_AT_A_TIME));
 		if (!this.qos0.tryAcquire(permits)) {

@@ -26,8 +26,8 @@ final class RouteOutageReport {
 	private @Nullable Inferred inferred;
 
 	/**
-	 * The last long call of this outage, kept until a healthy key is seen to have waited
-	 * behind it.
+	 * The last failed call of this outage that blocked its lane for long. It is reported
+	 * only once a healthy key turns out to have waited behind it.
 	 */
 	private @Nullable LongCall longCall;
 
@@ -56,15 +56,16 @@ final class RouteOutageReport {
 				+ ((this.route.registration().deduplicates() && TransactionRefusals.contains(failure))
 						? " " + TransactionRefusals.REMEDY : "");
 		String text = OutageFailures.text(failure);
-		// An inferred outage needs its own report, from which an operator can give it up.
+		// An inferred outage is never part of the summary, since an operator needs its
+		// own report to give up its messages.
 		boolean mayShare = inferred == null && this.route.registration().isDynamic();
 		return () -> this.reports.begin(this.route.id(), mayShare,
 				new OutageReports.Report(reason, exception, remedy + this.delayRemedy, text));
 	}
 
 	/**
-	 * Notes the cause of an inferred outage, and returns the one for which most keys
-	 * wait.
+	 * Notes the cause of an inferred outage, and returns the outage to show. Of several
+	 * causes, operators see the cause for which most keys wait.
 	 */
 	Inferred infer(Inferred latest, ToLongFunction<FailureCause> waitingKeys) {
 		Inferred known = this.inferred;

@@ -35,17 +35,10 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the order keys and lanes of one route wait after failures. Messages with the same
- * <i>order key</i>, normally the topic, are handled in order. A <i>lane</i> is a queue
- * whose messages a route handles one at a time. Each waiting key or lane has a
- * {@link KeyGate} or {@link LaneGate}, which opens after a delay, with a turn of the
- * {@link ProbeScheduler}, or because another key has succeeded. The session is degraded
- * while a gate waits out an outage.
- * <p>
- * A <i>probe</i> is a handler call that shows whether an outage is over. An outage is
- * <i>recognized</i> by its exception, or <i>inferred</i> because most keys fail. An
- * <i>untried</i> key waits for its first attempt, and an <i>own fault</i> is a failure
- * that no dependency can have caused.
+ * Makes the order keys and lanes of one route wait after failures. Each waiting key or
+ * lane has a {@link KeyGate} or {@link LaneGate}, which opens after a delay, when the
+ * {@link ProbeScheduler} allows a probe, or because another key has succeeded. The
+ * session is degraded while a gate waits out an outage.
  * <p>
  * One lock guards the gates and the {@link KeyOutcomes}, and is taken before the locks of
  * the route's inbox feed and the lanes. The scheduler never sleeps, and no handler,
@@ -152,8 +145,9 @@ public final class RouteScheduler implements KeyWaits {
 		String key = key(delivery);
 		FailureHistory history = FailureHistory.of(delivery);
 		return change(() -> {
-			// A probe, or a message that has waited for a recognized outage, is not held
-			// again: KeyProbeOrder has already chosen its time.
+			// A probe is not held again. Nor is a message that has waited because its
+			// exception means an outage. In both cases, KeyProbeOrder has already decided
+			// that the message runs now.
 			if (isProbe(key) || (history.outageFailures > 0 && !history.inferred)) {
 				return false;
 			}
@@ -222,8 +216,8 @@ public final class RouteScheduler implements KeyWaits {
 
 	/**
 	 * Releases the untried keys if a probe has failed without a sign of an outage, and no
-	 * other key shows a failure. Normally a success releases them, but a backlog of bad
-	 * messages has no success.
+	 * other waiting key has had a failure that a dependency may have caused. Normally a
+	 * success releases them, but a backlog of bad messages may never have a success.
 	 */
 	private void releaseUntried(String key) {
 		if (isProbe(key)
@@ -519,8 +513,9 @@ public final class RouteScheduler implements KeyWaits {
 	/**
 	 * Parks a message in the inbox behind a new gate for its key, which replaces an
 	 * opened gate.
-	 * @return an earlier gate if that is still closed, since the futures of a key may
-	 * fail together; {@code null} if the message cannot be parked
+	 * @return the new gate, or the key's existing gate if that is still closed, as when
+	 * several futures of a key fail together. {@code null} if the message cannot be
+	 * parked
 	 */
 	private @Nullable KeyGate close(RoutedDelivery delivery, Cause cause, FailureHistory history,
 			@Nullable String exception) {
@@ -535,8 +530,8 @@ public final class RouteScheduler implements KeyWaits {
 		KeyGate gate = new KeyGate(messages, delivery.group(), cause, history, exception);
 		gate.since = (last != null) ? last.since : this.clock.now();
 		gate.begun = this.clock.nanoTime();
-		// A key that is known to fail slowly ranks lower, so that keys without any
-		// outcome are tried first.
+		// An untried key that is known to fail slowly counts one failure, so that keys
+		// without any outcome are tried first.
 		gate.outageFailures += (cause == Cause.UNTRIED && this.keys.rests.isSlow(gate.owner())) ? 1 : 0;
 		gate.callLength = (exception != null) ? this.keys.rests.callLength(laneIndex(delivery)) : 0;
 		if (gate.isForOutage()) {
@@ -545,8 +540,8 @@ public final class RouteScheduler implements KeyWaits {
 			}
 			this.order.add(gate);
 		}
-		// The old gate goes only after the new gate is counted, or the outage could end
-		// between the two.
+		// The old gate is removed only after the new gate is counted. Otherwise
+		// keysInOutage could drop to 0 in between, which would end the outage.
 		if (last != null) {
 			remove(last);
 		}
@@ -649,7 +644,10 @@ public final class RouteScheduler implements KeyWaits {
 			});
 		}
 
-		/** Ends the current turn if the gate's key is the one that probes. */
+		/**
+		 * Ends the running probe if it is that of the gate's key, which makes room for
+		 * another probe.
+		 */
 		void end(@Nullable KeyGate gate) {
 			if (RouteScheduler.this.order.isProbe(gate)) {
 				RouteScheduler.this.order.probeEnded();

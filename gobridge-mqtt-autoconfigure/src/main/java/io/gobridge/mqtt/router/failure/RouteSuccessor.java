@@ -16,8 +16,8 @@ public final class RouteSuccessor {
 
 	/**
 	 * Returns the id of the route that lists {@code id} among its former ids
-	 * ({@code formerly}). Returns {@code id} itself if a route still has it, or unless
-	 * exactly one route lists it.
+	 * ({@code formerly}). Returns {@code id} itself if a route still has that id, or if
+	 * no route or several routes list it.
 	 * @param matching the routes that subscribe to the topic of the message
 	 */
 	public static @Nullable String of(@Nullable String id, List<RouteDispatch> matching) {

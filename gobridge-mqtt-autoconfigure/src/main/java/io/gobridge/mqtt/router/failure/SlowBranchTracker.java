@@ -27,8 +27,8 @@ final class SlowBranchTracker {
 	private final Map<String, Branch> branches = new HashMap<>();
 
 	/**
-	 * Charges a call to all branches of its key, after a first attempt has met an outage
-	 * or failed slowly.
+	 * Adds a failed call's duration to all branches of its key. Called when a first
+	 * attempt has met an outage or failed slowly.
 	 */
 	void failed(String key, Duration call) {
 		List<String> prefixes = prefixes(key);

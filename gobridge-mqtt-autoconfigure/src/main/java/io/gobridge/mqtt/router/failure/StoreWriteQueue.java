@@ -13,9 +13,9 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 
 /**
- * Limits the bytes handed to a store at a time. A store copies what it gets and keeps it
- * until it is written; a write that waits here needs no copy, and can be cancelled once
- * its message has gone back to the broker.
+ * Limits the bytes handed to a store at a time. A store copies each record, and keeps the
+ * copy until it is written. A write that waits here needs no copy, and can be cancelled
+ * once its message has gone back to the broker.
  */
 public final class StoreWriteQueue {
 
@@ -77,7 +77,8 @@ public final class StoreWriteQueue {
 	private void finished(Write write) {
 		this.lock.run(() -> {
 			this.inFlight -= write.bytes;
-			// One loop instead of recursion, for stores that complete at once.
+			// If drain() is running, its loop starts the next write. Calling it again
+			// would recurse deeply with a store that completes writes at once.
 			if (!this.draining) {
 				drain();
 			}

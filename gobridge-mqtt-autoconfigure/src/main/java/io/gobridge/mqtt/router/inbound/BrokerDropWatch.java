@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
  * were not delivered. {@link SkippedMessages} fetches the messages that the broker still
  * has, and this class reports the rest as dropped.
  * <p>
- * A <i>check</i> confirms the gaps in {@link IdentifierGaps}: it waits until all received
- * messages are acknowledged, and then for two PINGREQ round trips. Checks run on the
- * session's thread, one at a time.
+ * Before a gap in {@link IdentifierGaps} counts, a check confirms it. The check waits
+ * until all received messages are acknowledged, and then for two PINGREQ round trips.
+ * Checks run on the session's thread, one at a time.
  * <p>
  * These drops are not reported:
  * <ul>
@@ -89,8 +89,9 @@ final class BrokerDropWatch {
 	 * Creates the watch of a connection. Returns {@code null} if there is nothing to
 	 * count or fetch, and where Mosquitto also skips identifiers for other reasons: over
 	 * MQTT 3.1.1, and with a Maximum Packet Size.
-	 * @param counts whether the user has said that the broker is Mosquitto. A guess is
-	 * enough for a reconnect, but not for the report of a loss
+	 * @param counts whether the user has said that the broker is Mosquitto. Only then are
+	 * drops counted. If the CONNACK merely looks like Mosquitto's, skipped messages are
+	 * fetched, but no loss is reported
 	 */
 	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
 			Losses losses, boolean counts) {

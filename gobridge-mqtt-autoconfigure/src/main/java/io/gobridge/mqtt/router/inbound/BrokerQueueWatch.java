@@ -32,12 +32,13 @@ import org.slf4j.LoggerFactory;
  * exceed its own queue.
  * <p>
  * Few brokers disclose their window, so this watches the queues on our side: that of each
- * lane, and that of the connection as a whole. A <i>lane</i> is a queue whose messages a
- * route handles one at a time. With an <i>inbox</i>, messages are acknowledged once they
- * are on disk, so the queue in front of the disk is watched instead of the lanes.
+ * lane, and that of the connection as a whole. With an inbox, messages are acknowledged
+ * once they are on disk, so the queue in front of the disk is watched instead of the
+ * lanes.
  * <p>
- * A window in which the number of messages still reaches new highs is not full. So there
- * is no warning in that case, until half of the window is used.
+ * While the number of unacknowledged messages keeps reaching new highs, the broker's
+ * window cannot be full. So there is no warning in that case, unless over half of our
+ * Receive Maximum is used.
  * <p>
  * The session's thread owns the state, and publishes the warning to any thread.
  */
@@ -152,7 +153,8 @@ public final class BrokerQueueWatch {
 
 	/**
 	 * Checks the queues, and schedules the next check.
-	 * @param previous since when each lane, or the connection, has had a queue
+	 * @param previous the queues that the previous check found, with the time at which
+	 * each began. The key is a lane or the connection
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void update(AcknowledgmentTracker connection, Map<Object, Long> previous) {

@@ -7,35 +7,39 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
  * show dropped messages. See docs/adr/0024-gaps-count-what-mosquitto-drops.md.
  * Thread-safe.
  * <p>
- * Gaps are measured from a <em>base</em>: an identifier after which none was sent on an
- * earlier connection. A <em>repeat</em> is a PUBLISH with DUP. A <em>check</em> waits
- * until all arrivals are acknowledged, to see whether the missing messages were only
- * queued.
+ * Gaps are measured from {@link #base}, an identifier such that no earlier connection can
+ * have received a later identifier. A repeat is a PUBLISH with DUP set. A check waits
+ * until all received messages are acknowledged, to see whether the missing messages were
+ * only queued.
  * <p>
  * A false report is worse than none, so the other causes of a gap are ruled out:
  * <ul>
  * <li>Mosquitto 2.0.11 lets a new message overtake queued ones after it has exceeded the
- * window. The check brings those out, since acknowledgements make Mosquitto send its
- * oldest queued messages.
+ * window. The overtaken messages arrive during the check, since acknowledgements make
+ * Mosquitto send its oldest queued messages.
  * <li>Another replica may have received the messages, or a restarted broker may have
  * returned to earlier identifiers. So no gap is measured across connections.
  * <li>An earlier connection may have acknowledged out of order, or received a message
  * that overtook others. This connection then begins with repeats, and counting waits
- * until a check has found the queue empty. Fewer repeats than our window prove nothing,
- * since the earlier connection may have had a smaller one. It is only assumed to have had
- * Mosquitto's default, or our window if that is smaller.
- * <li>If the first message overtook others, a step back looks like a long step forward.
- * So a step of more than half the range is treated like a repeat. A wider window raises
- * that bound to its own size, since a first message overtakes only after a whole window
- * has expired.
+ * until a check has found the queue empty. Counting need not wait if there are fewer
+ * repeats than both Mosquitto's default window and our window. Our window alone is no
+ * safe bound, since the earlier connection may have had a smaller window.
+ * <li>Identifiers wrap, so if the first message overtook others, their lower identifiers
+ * look like a long jump forward. So the base is given up after a jump of more than half
+ * the range of identifiers. If our window is wider than that, the window is the bound,
+ * since a first message overtakes only after a whole window of messages has expired.
  * </ul>
  * <p>
- * These rules can fail. Mosquitto 2.0 does not refill the place of an expired message at
- * once, so a check can miss the queue behind a window that has expired. The persistence
- * plugins of 2.1 restore messages without DUP. With {@code queue_qos0_messages}, an
- * acknowledgement may release only messages that have no identifier. With
- * {@code max_queued_messages} between 1 and 999, packets are discarded earlier than
- * {@link SkippedMessages} expects.
+ * These rules can fail:
+ * <ul>
+ * <li>When a message expires, Mosquitto 2.0 does not send the next queued message at
+ * once. So a check can miss queued messages if a whole window has expired.
+ * <li>The persistence plugins of 2.1 restore messages without DUP.
+ * <li>With {@code queue_qos0_messages}, an acknowledgement may release only messages that
+ * have no identifier.
+ * <li>With {@code max_queued_messages} between 1 and 999, packets are discarded earlier
+ * than {@link SkippedMessages} expects.
+ * </ul>
  */
 final class IdentifierGaps {
 
@@ -68,7 +72,10 @@ final class IdentifierGaps {
 	 */
 	private int missing;
 
-	/** Whether a check is under way that no arrival has refuted. */
+	/**
+	 * Whether a check is under way and still valid. It becomes invalid if one of the
+	 * missing messages arrives, or if the base changes.
+	 */
 	private boolean checking;
 
 	private int checkedReach;
@@ -145,8 +152,8 @@ final class IdentifierGaps {
 			this.reach = distance;
 		}
 		else {
-			// A newer message has overtaken this message, so more messages of its gap may
-			// still be queued.
+			// This message was missing, and was only overtaken by a newer message. Other
+			// missing messages may still be queued too.
 			this.missing--;
 			this.checking &= distance > this.checkedReach;
 		}
@@ -210,7 +217,10 @@ final class IdentifierGaps {
 		/** Nothing has arrived. The first message is the base, unless it is a repeat. */
 		NEW,
 
-		/** Only a few repeats have arrived. A message right behind them is the base. */
+		/**
+		 * Only a few repeats have arrived. A new message with the next identifier becomes
+		 * the base.
+		 */
 		REPEATING,
 
 		/** There is no base until the broker's queue has been empty. */

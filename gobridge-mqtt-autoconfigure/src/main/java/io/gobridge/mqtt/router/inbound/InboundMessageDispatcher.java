@@ -38,16 +38,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands each delivery to the <i>lanes</i> of its routes, the queues in front of their
- * handlers, either directly or through the durable <i>inbox</i>. A delivery without a
- * route waits: for the <i>grace window</i>, or longer if it is <i>covered</i>, which
- * means that a filter that is still wanted matches it. A route that is registered later
- * gets the waiting deliveries in order, before newer deliveries. A route is
- * <i>awaited</i> while the application's route providers may still register it.
+ * Hands each delivery to the lanes of its routes, either directly or through the inbox. A
+ * delivery without a route waits for the grace window, or longer if a wanted filter
+ * matches it. A route that is registered later gets the waiting deliveries in order,
+ * before newer deliveries. A route is <i>awaited</i> while the application's route
+ * providers may still register it.
  * <p>
- * A broker may send one copy of a message for each matching subscription. Until it is
- * known whether this broker does, {@link NamingEvidence} <i>holds</i> a message
- * unacknowledged if it lacks some of their Subscription Identifiers.
+ * If several subscriptions match a message, a broker may send a copy for each, or one
+ * copy that lacks some of their Subscription Identifiers. Until {@link NamingEvidence}
+ * knows which this broker does, it keeps a message with missing identifiers
+ * unacknowledged.
  * <p>
  * A look-up in the immutable {@link RouteTable} needs no lock. One lock guards the
  * routes, the waiting deliveries and the grace window.
@@ -178,8 +178,8 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Changes the routes. Deliveries that wait for one of the new routes go to it before
-	 * anything that comes from now on.
+	 * Changes the routes. A new route gets the deliveries that have waited for it before
+	 * any new arrival.
 	 * @param routes all routes of the session
 	 * @param plan the subscriptions of these routes
 	 */
@@ -236,7 +236,10 @@ final class InboundMessageDispatcher {
 		});
 	}
 
-	/** Whether a route has left the table and has nothing left to handle. */
+	/**
+	 * Whether a route was removed from the routing table and has no message left to
+	 * handle.
+	 */
 	boolean isDrained(RouteRegistration route) {
 		return this.lock.get(() -> !this.suspended && this.routes.isDrained(route));
 	}
@@ -305,7 +308,10 @@ final class InboundMessageDispatcher {
 		}
 	}
 
-	/** Reads the state of the deliveries that no running route takes. */
+	/**
+	 * Runs a query, under the lock, on the deliveries that wait because their route is
+	 * missing or paused.
+	 */
 	<T> T unmatched(Function<UnmatchedDeliveries, T> query) {
 		return this.lock.get(() -> query.apply(this.unmatched));
 	}
@@ -348,9 +354,9 @@ final class InboundMessageDispatcher {
 
 	/**
 	 * Hands the waiting messages to the routes that want them.
-	 * @param toPaused whether paused routes get theirs too. That is needed when a message
-	 * goes to both a running and a paused route, or it would overtake the paused route's
-	 * older messages
+	 * @param toPaused whether paused routes get their messages too. That is needed when a
+	 * message goes to both a running and a paused route, or it would overtake the paused
+	 * route's older messages
 	 */
 	private void handOver(RouteTable to, boolean toPaused) {
 		for (PendingBuffer.Entry entry : this.unmatched.takeIf((entry) -> !takers(to, entry, toPaused).isEmpty())) {
@@ -364,10 +370,10 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * The routes that get a message now. While routes are awaited, a QoS 1 or 2 message
-	 * goes to no route if it matches a subscription that has no route yet, and no inbox
-	 * can keep it. Otherwise the running routes would acknowledge it, and the awaited
-	 * route would miss it.
+	 * The routes that get a message now. The list is empty if a QoS 1 or 2 message
+	 * matches a subscription whose route may still be awaited, and no inbox can keep the
+	 * message for that route. Otherwise the running routes would acknowledge the message,
+	 * and the awaited route would miss it.
 	 */
 	private List<RouteDispatch> wanting(RouteTable by, PendingBuffer.Entry entry) {
 		boolean waits = by.awaited().any() && entry.receipt != null && inboxFor(entry) == null
@@ -386,8 +392,9 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Whether a message is not covered, and matches a filter that an edit has removed
-	 * from one of these routes. It can then wait only in the lanes of its routes.
+	 * Whether a message matches no wanted filter, but does match a filter that an edit
+	 * has removed from one of these routes. Such a message cannot wait here for a paused
+	 * route, and has to wait in that route's lanes.
 	 */
 	private boolean isOfDroppedFilter(String topic, List<RouteDispatch> routes) {
 		return !this.coverage.covers(topic) && routes.stream()
@@ -412,8 +419,8 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Whether the table alone cannot name a packet's routes, because routes are awaited
-	 * or overlapping subscriptions may bring several copies.
+	 * Whether a look-up in the table is not enough to find a packet's routes, because
+	 * routes are awaited or overlapping subscriptions may bring several copies.
 	 */
 	private boolean needsRecipients(RouteTable table, String topic) {
 		List<TopicFilter> overlapping = this.coverage.overlappingOn(topic);
@@ -467,8 +474,8 @@ final class InboundMessageDispatcher {
 
 	/**
 	 * Refuses a message that arrives while the connection or the session ends. A QoS 0
-	 * message would not come again, so it is stored for the routes that get it through
-	 * the inbox.
+	 * message would not come again, so it is stored instead for those of its routes that
+	 * keep QoS 0 messages in the inbox.
 	 */
 	void storeOrRefuse(MqttDelivery delivery, int[] identifiers) {
 		InboxRouting inbox = this.routes.inbox();
@@ -509,8 +516,8 @@ final class InboundMessageDispatcher {
 				everyFilterIsNamed();
 			}
 			Recipients to = recipients(new PendingBuffer.Entry(delivery, receipt, identifiers));
-			// A message for only paused routes waits here, unless it goes through the
-			// inbox, which keeps their backlog anyway.
+			// If all routes of a message are paused, the message waits here. It need not
+			// if it goes through the inbox, which keeps the backlog of paused routes.
 			boolean paused = !to.routes().isEmpty() && to.awaited().isEmpty() && inboxOf(to.routes(), receipt) == null
 					&& this.table.running(to.routes()).isEmpty() && !isOfDroppedFilter(delivery.topic(), to.routes());
 			if (to.waits() || paused) {
@@ -610,7 +617,8 @@ final class InboundMessageDispatcher {
 					this.session, TopicNames.printable(first.delivery.topic()),
 					first.missed.stream().map((missed) -> "'" + missed.filter() + "'").toList());
 		}
-		// The order is: held messages, messages that waited for a route, new arrivals.
+		// The messages that NamingEvidence has kept are delivered first, then the
+		// messages that waited for a route, and then new arrivals.
 		held.forEach((message) -> deliverLate(next, message));
 		swap(next);
 	}
@@ -674,8 +682,8 @@ final class InboundMessageDispatcher {
 
 	/**
 	 * Handles a delivery that some routes have refused, because they were removed or
-	 * stopped since the look-up. If other routes have taken it, the refusing routes count
-	 * as done. Otherwise it is routed again, or left to the broker.
+	 * stopped since the look-up. If other routes have accepted it, the refusing routes
+	 * count as having settled it. Otherwise it is routed again, or left to the broker.
 	 */
 	private void refused(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers, int gone, int all) {
 		if (gone < all) {

@@ -19,10 +19,10 @@ import io.gobridge.mqtt.session.ReasonCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the packets of one connection: filters out retransmissions and messages over the
- * memory limit, and has the rest tracked and dispatched.
+ * Receives the packets of one connection. It filters out retransmissions and messages
+ * over the memory limit, and passes the rest to the tracker and the dispatcher.
  * <p>
- * A <i>reply</i> answers a request that the application has sent.
+ * A reply here is the answer to a request that the application has sent.
  */
 final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
@@ -71,10 +71,10 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	}
 
 	/**
-	 * Takes packets even beyond our Receive Maximum: HiveMQ CE exceeds it by a few
-	 * messages under load, and several times when it resumes a session with a backlog.
-	 * Acknowledging and dropping a surplus that a route wants would lose it; a surplus
-	 * beyond our limits stays unacknowledged for redelivery.
+	 * Accepts packets even beyond our Receive Maximum. HiveMQ CE exceeds that by a few
+	 * messages under load, and several times over when it resumes a session with a
+	 * backlog. Acknowledging and dropping such packets would lose them. Packets beyond
+	 * our own limits stay unacknowledged, so that the broker redelivers them.
 	 */
 	@Override
 	@RunsOn(RunsOn.Kind.WIRE)
@@ -96,8 +96,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	private void take(MqttDelivery received, int packetId, int[] named) {
 		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
 		// Ignores the Subscription Identifiers if RabbitMQ has turned the topic's dots
-		// into slashes: it sends one copy, and omits the identifier of a filter with
-		// dots.
+		// into slashes: RabbitMQ sends only one copy, which lacks the identifier of any
+		// filter with dots.
 		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
 		if (ArrivalLog.isEnabled()) {
 			ArrivalLog.arrived(delivery,

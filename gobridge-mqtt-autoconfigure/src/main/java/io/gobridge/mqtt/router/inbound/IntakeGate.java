@@ -7,10 +7,10 @@ import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.PoisonMessage;
 
 /**
- * Once this gate is closed, it refuses the QoS 1 and QoS 2 messages of its connection. It
- * also tells whether the reader thread is still passing a message on. A message that
- * slipped through unnoticed could be stored too late for its acknowledgement, and would
- * be handled twice.
+ * Refuses the QoS 1 and QoS 2 messages of one connection once it is closed. It also tells
+ * the closing thread whether the reader thread is still passing on a message that got
+ * through. Such a message could otherwise be stored too late to be acknowledged, and
+ * would be handled twice.
  */
 final class IntakeGate implements InboundFlow.OfEpoch {
 

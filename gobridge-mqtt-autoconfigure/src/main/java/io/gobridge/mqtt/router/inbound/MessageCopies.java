@@ -23,12 +23,13 @@ import org.jspecify.annotations.Nullable;
  * subscription, so that a route gets only the first. Two packets are copies if they have
  * the same content and different Subscription Identifiers.
  * <p>
- * Equal messages cannot be told apart, but none is lost: a route gets as many as any one
- * subscription has delivered. That holds only while the subscriptions exist side by side,
- * so their messages are forgotten when a subscription changes. Forgetting can at worst
- * duplicate a message. Guarded by the lock of the dispatcher.
+ * Two messages with equal content cannot be told apart. Still none is lost, since a route
+ * gets as many of them as any single subscription has delivered. That reasoning needs all
+ * subscriptions to exist the whole time, so a subscription's messages are forgotten when
+ * it changes. Forgetting can at worst duplicate a message. Guarded by the lock of the
+ * dispatcher.
  * <p>
- * A copy that a route does not need is acknowledged only if the earlier copy is.
+ * A redundant copy is acknowledged only if the earlier copy is acknowledged.
  */
 final class MessageCopies {
 
@@ -63,8 +64,9 @@ final class MessageCopies {
 	 */
 	Original arrived(MqttDelivery packet, int[] identifiers, List<TopicFilter> subscriptions) {
 		long copies = subscriptions.stream().filter((filter) -> !this.unsubscribed.contains(filter)).count();
-		// No copy is expected if the packet names no subscription or all of them. Nor
-		// with shared subscriptions, which each bring different messages to this client.
+		// No copy is expected if the packet carries no Subscription Identifier, or those
+		// of all subscriptions. Nor is a copy expected with shared subscriptions, which
+		// each bring different messages to this client.
 		if (identifiers.length == 0 || identifiers.length >= copies
 				|| subscriptions.stream().anyMatch(TopicFilter::isShared)) {
 			return new Original();
@@ -150,7 +152,7 @@ final class MessageCopies {
 	/** A message as it was published, and the routes that have a copy of it. */
 	static final class Original {
 
-		/** Stands for all routes, since no route has an empty id. */
+		/** The key in {@link #served} that means all routes. No route has an empty id. */
 		private static final String EVERY_ROUTE = "";
 
 		private final Set<Integer> named = new HashSet<>(4);

@@ -94,8 +94,8 @@ final class MissedRetained {
 		this.granted.put(filter, wanted);
 		Set<String> served = Objects.requireNonNullElse(this.served.put(filter, Set.copyOf(ids)), Set.of());
 		Set<String> earlier = this.earlierRoutes.apply(filter);
-		// If no earlier route is known, the retained messages may have waited for the new
-		// route, so nothing is logged.
+		// Nothing is logged if the filter had no known earlier route. The retained
+		// messages may then have waited for the new route, which has missed nothing.
 		if (!withoutRetained || (served.isEmpty() && earlier.isEmpty()) || wanted.filter().isShared()
 				|| wanted.retained() == RetainHandling.DO_NOT_SEND) {
 			return;

@@ -32,8 +32,9 @@ record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<Q
 		int qos = packet.delivery.qos();
 		CompletableFuture<Boolean> earlier = message.add(packet.receipt);
 		if (wanting.isEmpty() && awaited.isEmpty()) {
-			// One copy waits on behalf of all copies, so it loses the Subscription
-			// Identifiers that would tie it to one subscription.
+			// Only one copy waits for a route, and the other copies are redundant. So its
+			// Subscription Identifiers are removed, which would limit it to the routes of
+			// one subscription.
 			int[] identifiers = message.hasCopies() ? new int[0] : packet.identifiers;
 			PendingBuffer.Entry unnamed = new PendingBuffer.Entry(packet.delivery, packet.receipt, identifiers);
 			unnamed.earlierCopies = earlier;

@@ -135,8 +135,8 @@ public final class RouteLagWatch {
 
 	/**
 	 * When the route's oldest message arrived. {@link RouteActivity} omits QoS 0 messages
-	 * that are not stored in the inbox. So the running messages are checked too, each of
-	 * which is the oldest of its queue.
+	 * that are not stored in the inbox. So the running messages are checked too, since
+	 * each is the oldest of its lane.
 	 */
 	private static @Nullable Instant oldest(Route route, RouteActivity activity) {
 		Instant oldest = activity.oldest();
@@ -163,8 +163,8 @@ public final class RouteLagWatch {
 	}
 
 	private void report(List<Lag> lagging) {
-		// A route keeps its own report while it lags, since the end of a report announces
-		// a recovery.
+		// A route that has its own report keeps it while it lags. Moving the route to the
+		// shared report would end its own, which would announce a recovery.
 		List<Lag> named = lagging.stream()
 			.sorted(Comparator.comparing((Lag lag) -> !this.degradations.has(ProblemKind.ROUTE_LAG, lag.route().id()))
 				.thenComparing(Lag::age, Comparator.reverseOrder()))

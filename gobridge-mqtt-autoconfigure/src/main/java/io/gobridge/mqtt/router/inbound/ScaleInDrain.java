@@ -15,11 +15,11 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the intake of an instance that is about to be removed, until it is resumed or
- * restarted. The session unsubscribes, since a broker may keep giving an absent member of
- * a shared subscription its share. Its routes stay, and receive what the broker has
- * queued. One lock guards every change; the connection's reader thread reads the request
- * without it.
+ * Drains an instance that is about to be removed, until it is resumed or restarted. The
+ * session unsubscribes, since a broker may keep queueing messages of a shared
+ * subscription for a member that has disconnected. The routes stay, and receive the
+ * messages that the broker has already queued. One lock guards every change; the
+ * connection's reader thread reads the request without it.
  */
 public final class ScaleInDrain {
 
@@ -102,8 +102,9 @@ public final class ScaleInDrain {
 	}
 
 	/**
-	 * Notes a message of any QoS. Replies are ignored: they are no sign of a queue, and
-	 * continue as long as the application sends requests.
+	 * Notes a message of any QoS. Replies are ignored: they do not show that the broker
+	 * has queued messages, and they keep coming as long as the application sends
+	 * requests.
 	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void arrived(MqttDelivery delivery) {

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the messages that Mosquitto counts as sent, but has never written. It discards
- * a packet if {@code max_queued_messages} others wait for the socket, which a large
- * Receive Maximum allows. The message stays in the session, and comes only on the next
- * connection.
+ * Fetches the messages that Mosquitto counts as sent, but has never written. Mosquitto
+ * discards a packet if {@code max_queued_messages} other packets wait for the socket,
+ * which can happen with a large Receive Maximum. The message stays in the session, and
+ * comes only on the next connection.
  * <p>
  * Such a message leaves a gap in the packet identifiers, as a dropped one does. Only a
  * reconnect tells the two apart. See docs/adr/0025-a-wide-window-takes-bursts.md.
@@ -44,7 +44,10 @@ final class SkippedMessages {
 	/** The skipped identifiers whose messages the broker may still have. */
 	private final BitSet skipped = new BitSet();
 
-	/** How many messages count as dropped, unless a later connection brings them. */
+	/**
+	 * How many messages are missing. They are reported as dropped unless a later
+	 * connection brings them.
+	 */
 	private int doubtfulDrops;
 
 	private boolean reconnectRequested;

@@ -13,8 +13,8 @@ import org.slf4j.event.Level;
 
 /**
  * Logs how many unhandled messages a stopping session leaves in its durable inbox and at
- * the broker. Every deployment under load leaves some, so it warns only if the next
- * process may not simply continue.
+ * the broker. Every deployment under load leaves some, so the line is a warning only if
+ * the next process may be unable to handle them.
  */
 final class StopBacklogLog {
 

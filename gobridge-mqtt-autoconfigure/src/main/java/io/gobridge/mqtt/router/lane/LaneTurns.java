@@ -23,28 +23,33 @@ import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * Limits how many lanes of an application run at once, by handing out <i>turns</i>. The
- * session with the fewest turns gets the next one, and equal sessions rotate. A session
- * without any turn gets one even beyond the limit.
+ * Limits how many lanes of an application run at once, like a semaphore whose permits are
+ * {@link Turn}s. The session that has the fewest turns gets the next turn, and ties are
+ * broken round-robin. A session without any turn gets one even beyond the limit.
  * <p>
  * Safe for any thread. It starts no thread and never waits, and no callback runs under
  * its lock.
  * <p>
- * A turn stops counting after a minute. Time spent waiting for the journal or the lease
- * is not part of that minute, since further lanes would only wait in the same place.
+ * After a minute, a turn stops counting against the limit. Time spent waiting for the
+ * journal or the lease is not part of that minute, since further lanes would only wait in
+ * the same place.
  */
 public final class LaneTurns {
 
-	/** The same as Tomcat's number of threads. */
+	/** The default limit, which is the same as Tomcat's default number of threads. */
 	static final int DEFAULT_LIMIT = 200;
 
 	/**
-	 * How many {@link Rank#ENDING} turns a session gets beyond the limit. Such work is
-	 * brief, but thousands of lanes may have it at once.
+	 * How many spare turns a session can get. Those exceed the limit, and are only for
+	 * {@link Rank#ENDING} work. Such work is brief, but thousands of lanes may have it at
+	 * once.
 	 */
 	static final int SPARE_TURNS = 16;
 
-	/** A call that takes longer stops counting, since it may wait for another route. */
+	/**
+	 * A handler call that takes longer stops counting against the limit, since it may be
+	 * waiting for another route that needs a turn.
+	 */
 	public static final Duration LONGEST_CALL = Duration.ofMinutes(1);
 
 	/** A lane that waits this long for a turn causes a warning. */
@@ -64,10 +69,13 @@ public final class LaneTurns {
 	/** The sessions that have waiting lanes, starting with the one served longest ago. */
 	private final Set<Share> rotation = new LinkedHashSet<>();
 
-	/** The turns that count, spare turns included. */
+	/** The turns that are granted and not yet released, spare turns included. */
 	private final Set<Turn> granted = new HashSet<>();
 
-	/** The concurrency of a session's widest route, where that exceeds the default. */
+	/**
+	 * The highest concurrency among each session's routes, if that exceeds the default
+	 * limit.
+	 */
 	private final Map<Share, Integer> wideRoutes = new HashMap<>();
 
 	private int limit;
@@ -160,7 +168,10 @@ public final class LaneTurns {
 		}
 	}
 
-	/** Returns the warning if it is due, which is once until no lane waits any more. */
+	/**
+	 * Returns the warning if lanes have waited too long. It is returned only once, until
+	 * a moment at which no lane waits.
+	 */
 	private @Nullable Runnable takeWarning() {
 		if (this.warned || !isWaitTooLong()) {
 			return null;
@@ -178,7 +189,10 @@ public final class LaneTurns {
 				+ "docs/provided-routes.md#thousands-of-routes", lanes, most.getKey(), most.getValue());
 	}
 
-	/** Whether short waits have filled a minute, or one lane has waited long. */
+	/**
+	 * Whether there have been waiting lanes for a minute without a break, or one lane has
+	 * waited for {@link #LONG_WAIT}.
+	 */
 	private boolean isWaitTooLong() {
 		return (this.waitingSince != null && hasPassed(LONGEST_CALL, this.waitingSince)) || this.rotation.stream()
 			.flatMap((share) -> share.waiting.stream())
@@ -192,7 +206,10 @@ public final class LaneTurns {
 	/** The order in which the requests of one session are served. */
 	enum Rank {
 
-		/** Ends a wait or a route. It gets a spare turn if no other turn is free. */
+		/**
+		 * Work that continues after a wait, or that finishes a route at a stop or an
+		 * edit. It gets a spare turn if no other turn is free.
+		 */
 		ENDING,
 
 		/** Finds out whether an outage is over. */
@@ -227,7 +244,8 @@ public final class LaneTurns {
 		}
 
 		/**
-		 * How many turns the session can have: an equal share, or all that others leave.
+		 * How many turns the session can have at once: an equal share of the limit, or
+		 * all turns that other sessions do not use, whichever is more.
 		 */
 		public int allowance() {
 			return LaneTurns.this.lock
@@ -236,9 +254,9 @@ public final class LaneTurns {
 		}
 
 		/**
-		 * Returns an executor whose tasks each take a turn. It has a share of its own, so
-		 * that its tasks never wait for the session's lanes, which may be waiting for
-		 * them.
+		 * Returns an executor whose tasks each need a turn. The executor counts as a
+		 * separate session, since the session's lanes may be waiting for its tasks, and
+		 * must not block them.
 		 */
 		public Executor beside(Executor threads) {
 			Share own = newShare(this.session);
@@ -254,7 +272,8 @@ public final class LaneTurns {
 		}
 
 		/**
-		 * Keeps the default limit at or above the lanes of the session's widest route.
+		 * Raises the default limit to the highest concurrency among the session's routes,
+		 * if that is higher. A configured limit is not changed.
 		 */
 		public void widestRoute(int lanes) {
 			if (!LaneTurns.this.configured) {
@@ -300,7 +319,7 @@ public final class LaneTurns {
 
 	}
 
-	/** One worker's right to run, from its request to its end. */
+	/** A permit for one worker to run, from its request until it is given back. */
 	final class Turn {
 
 		private final Share share;
@@ -311,7 +330,7 @@ public final class LaneTurns {
 
 		private Rank rank = Rank.ORDINARY;
 
-		/** The place among the requests, or 0 before the first request. */
+		/** The sequence number of the turn's request, or 0 if it is not requested yet. */
 		private long number;
 
 		private boolean spare;
@@ -339,13 +358,19 @@ public final class LaneTurns {
 			});
 		}
 
-		/** Begins the time after which the turn stops counting. */
+		/**
+		 * Restarts the {@link #LONGEST_CALL} timeout, after which the turn stops counting
+		 * against the limit.
+		 */
 		void restartClock() {
 			this.since = LaneTurns.this.clock.nanoTime();
 			this.timed = true;
 		}
 
-		/** Lets the turn count for however long it takes, until the clock restarts. */
+		/**
+		 * Suspends the {@link #LONGEST_CALL} timeout until {@link #restartClock}, so that
+		 * the turn keeps counting against the limit.
+		 */
 		void stopClock() {
 			this.timed = false;
 		}

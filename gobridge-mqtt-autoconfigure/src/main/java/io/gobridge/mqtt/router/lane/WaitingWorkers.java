@@ -36,15 +36,16 @@ final class WaitingWorkers {
 
 	/**
 	 * Gives a worker a thread once it has a turn.
-	 * @param endsWait whether a spare turn is enough for its first step
+	 * @param endsWait whether the worker continues after a wait, and so may get a spare
+	 * turn beyond the limit
 	 */
 	void start(Worker worker, boolean endsWait) {
 		Turn turn = this.share.newTurn((granted) -> {
 			this.requests.remove(granted);
 			this.threads.execute(() -> worker.work(granted));
 		});
-		// The turn is listed before the rank is read, so that it misses no change of
-		// rank.
+		// The turn is added before the flags are read, so that a concurrent expectProbe()
+		// or finish() either sees the turn or is seen here.
 		this.requests.add(turn);
 		turn.request((endsWait || this.ending) ? Rank.ENDING : this.probeDue ? Rank.PROBE : Rank.ORDINARY);
 	}
@@ -77,7 +78,10 @@ final class WaitingWorkers {
 		this.probeDue = false;
 	}
 
-	/** Lets the lane do its remaining work with spare turns. */
+	/**
+	 * Lets the lane do its remaining work with spare turns, which exceed the limit, so
+	 * that a stop or an edit does not wait for other lanes.
+	 */
 	void finish() {
 		this.ending = true;
 		this.requests.forEach((turn) -> turn.request(Rank.ENDING));
@@ -87,7 +91,7 @@ final class WaitingWorkers {
 		return turn.counts() || this.ending;
 	}
 
-	/** Also ends the waits for futures. */
+	/** Like {@link #finish}, and also ends the waits for futures. */
 	void stop() {
 		this.stopped = true;
 		finish();

@@ -14,16 +14,16 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.ElasticPool;
 
 /**
- * A thread that runs the work of a {@link Lane}, a queue whose tasks run one at a time. A
- * task may continue in further <i>steps</i>, which the worker keeps on a stack. A call of
- * application code is always the last action of a step, so all remaining work is on that
- * stack. A successor thread can therefore take over from a thread that hangs in a call.
+ * A thread that runs the work of a {@link Lane}. A task may continue in further steps,
+ * which are {@code Runnable}s that the worker keeps on a stack. A call of application
+ * code is always the last action of a step, so all remaining work is on that stack. A
+ * successor thread can therefore take over from a thread that hangs in a call.
  * <p>
- * In a lane that takes {@link LaneTurns turns}, a worker does not block to wait for a
+ * In a lane that is limited by {@link LaneTurns}, a worker does not block to wait for a
  * future or a turn. It ends, and a successor continues with its steps.
  * <p>
- * Only the worker's thread uses the steps. They pass to the successor while that thread
- * is in a call.
+ * Only the worker's thread uses the steps. Another thread may hand them to a successor
+ * only while the worker's thread is in a call of application code.
  */
 public final class Worker {
 
@@ -43,7 +43,8 @@ public final class Worker {
 	private LaneTurns.@Nullable Turn turn;
 
 	/**
-	 * Whether the lane has had a call in this turn, and so lets waiting lanes go next.
+	 * Whether the lane has called its handler during the current turn. If so, it gives
+	 * the turn back before its next task if other lanes wait.
 	 */
 	private boolean served;
 
@@ -100,9 +101,11 @@ public final class Worker {
 	}
 
 	/**
-	 * Gives up the thread and the turn until a stage completes or the lane stops. Only as
-	 * the last action of a step, in a lane that takes turns.
-	 * @param step runs first afterwards, perhaps with a spare turn
+	 * Releases the thread and the turn until a stage completes or the lane stops. Call
+	 * this only as the last action of a step, and only in a lane that is limited by
+	 * {@link LaneTurns}.
+	 * @param step runs first after the wait, perhaps with a spare turn; see
+	 * {@link #postponesForTurn}
 	 */
 	public void suspend(CompletionStage<?> until, Runnable step) {
 		this.steps.push(step);
@@ -110,7 +113,9 @@ public final class Worker {
 	}
 
 	/**
-	 * Postpones a step that calls a handler, if the calling worker's turn does not count.
+	 * Postpones a step that calls a handler until the lane has a new turn, if the current
+	 * turn allows no handler call. That is so for a spare turn, and for a turn that has
+	 * timed out, unless the lane is finishing.
 	 * @return whether the step runs later; the caller then has to return at once
 	 */
 	public static boolean postponesForTurn(Runnable step) {
@@ -128,8 +133,8 @@ public final class Worker {
 	}
 
 	/**
-	 * Notes that the lane gets its call of this turn. Collecting a batch is no call, so
-	 * it does not end the turn.
+	 * Notes that the lane calls its handler during the current turn. Collecting a batch
+	 * does not count as a call, so the lane keeps its turn for that.
 	 */
 	public void markServed() {
 		if (this.turn != null) {
@@ -139,8 +144,8 @@ public final class Worker {
 	}
 
 	/**
-	 * Runs a write to the journal, which may wait for the disk or the lease. That time
-	 * does not make a long call, since further lanes would only wait in the same place.
+	 * Runs a write to the journal, which may wait for the disk or the lease. The turn
+	 * cannot time out meanwhile, since further lanes would only wait in the same place.
 	 */
 	public void untimed(Runnable write) {
 		if (this.turn == null) {
@@ -166,9 +171,10 @@ public final class Worker {
 		if (granted != null) {
 			granted.restartClock();
 			if (granted.isContended()) {
-				// This thread's last call may have just freed a pooled connection. If the
-				// next call takes it before the woken waiter runs, that waiter has to
-				// queue again behind all lanes.
+				// This thread's last call may have just returned a pooled connection, and
+				// so woken a thread that waits for one. Yielding lets that thread take
+				// the connection. Otherwise the next call could take it, and the woken
+				// thread would have to queue again behind all lanes.
 				Thread.yield();
 			}
 		}
@@ -183,7 +189,8 @@ public final class Worker {
 		finally {
 			CURRENT.set(outer);
 			if (!this.relieved && granted != null) {
-				// The lane that gets the turn also gets this thread.
+				// Frees this thread before the turn is given back, so that the lane that
+				// gets the turn can reuse the thread.
 				ElasticPool.endWith(this::leave);
 			}
 			else if (!this.relieved) {

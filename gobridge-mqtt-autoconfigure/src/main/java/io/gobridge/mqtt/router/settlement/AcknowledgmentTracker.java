@@ -35,10 +35,9 @@ import org.slf4j.LoggerFactory;
  * Tracks and writes the acknowledgements that one connection owes the broker. Each
  * connection gets its own tracker, so nothing has to be cleared.
  * <p>
- * Each packet waits in a {@link SettlementLine}. It is either <i>settled</i>, when its
- * routes are done, and then acknowledged; or it is <i>left to the broker</i>,
- * unacknowledged, for redelivery on the next connection. The <i>window</i> is the Receive
- * Maximum.
+ * Each packet waits in a {@link SettlementLine}. When its routes are done, it is settled
+ * and then acknowledged. Otherwise it is left to the broker, which redelivers it on the
+ * next connection. The size of the window is our Receive Maximum.
  * <p>
  * Messages pass without a lock. The monitor only orders the changes of {@code intake}.
  */
@@ -46,7 +45,7 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * The least time between reconnects for redelivery, so that a failing handler causes
-	 * no storm.
+	 * no storm of reconnects.
 	 */
 	public static final Duration REDELIVERY_SPACING = Duration.ofSeconds(30);
 
@@ -153,8 +152,8 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * Adds a QoS 2 packet. After a reconnect the broker resends it under the same packet
-	 * identifier (MQTT 5, section 4.4). While its handler runs, or once it has run, only
-	 * the PUBREC is owed again.
+	 * identifier (MQTT 5, section 4.4). If its handler is running or has run, the resent
+	 * packet gets only a PUBREC, and is not handled again.
 	 * @param handler gets the packet that has to be handled, if any: now, or when the
 	 * earlier copy is left to the broker
 	 */
@@ -287,12 +286,15 @@ public final class AcknowledgmentTracker {
 		}
 	}
 
-	/** How many packets were turned away, which {@link #unsettled()} does not count. */
+	/**
+	 * How many packets {@link #refuse} has counted. {@link #unsettled()} does not include
+	 * them.
+	 */
 	public int refused() {
 		return this.refused.get();
 	}
 
-	/** How many places of the window are taken. */
+	/** How many packets count against the window. */
 	public int windowUsed() {
 		return unsettled() + refused();
 	}
@@ -378,7 +380,7 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * Samples the traffic. A QoS 2 message occupies the broker's window until its PUBCOMP
-	 * (MQTT 5, section 4.9), and a refused one until the connection ends.
+	 * (MQTT 5, section 4.9), and a refused message until the connection ends.
 	 */
 	public InboundActivity activity() {
 		int refused = (this.intake != Intake.OPEN) ? this.receiveMaximum : 0;
@@ -461,7 +463,7 @@ public final class AcknowledgmentTracker {
 	/**
 	 * Returns a test for whether a packet that has just arrived may have filled the
 	 * broker's own window, which can be smaller than ours. The signs are that no packet
-	 * has followed, and that handlers hold other packets.
+	 * has followed, and that handlers are still working on other packets.
 	 */
 	public BooleanSupplier watchLastInWindow(Receipt last) {
 		BooleanSupplier silent = this.monitor.watchSilence();
@@ -475,7 +477,8 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * Whether our Receive Maximum is used up, or was at the previous call and has filled
-	 * up again since. Under load, acknowledgements keep opening it for a moment.
+	 * up again since. The second case matters under load, when each acknowledgement makes
+	 * room for a moment.
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	public boolean pollFull() {
@@ -502,7 +505,8 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * The state of the window at the last {@link #pollFull()}, and whether an arrival has
-	 * filled it again. Arrivals pay for that check only in the state {@code FULL}.
+	 * filled it again. An arrival checks that only in the state {@code FULL}, to keep the
+	 * normal path cheap.
 	 */
 	private enum Window {
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class AnsweredRequests {
 
 	/**
-	 * The answered requests by packet identifier, which bounds the map. After their
-	 * connection has closed, they keep no payload.
+	 * The answered requests by packet identifier, so the map has at most 65,535 entries.
+	 * After its connection has closed, an entry keeps only a fingerprint of the payload.
 	 */
 	private final Map<Integer, Entry> entries = new ConcurrentHashMap<>();
 
@@ -66,8 +66,8 @@ public final class AnsweredRequests {
 			return null;
 		}
 		add(receipt, request, entry.sent());
-		// Waits for the other replies too: the broker would not read an acknowledgement
-		// that follows a reply for which it disconnects.
+		// Waits for the other replies too. If the broker disconnects because of one of
+		// them, it would not read an acknowledgement that is sent after that reply.
 		return CompletableFuture.allOf(Stream
 			.concat(Stream.of(entry.sent()),
 					this.entries.values()

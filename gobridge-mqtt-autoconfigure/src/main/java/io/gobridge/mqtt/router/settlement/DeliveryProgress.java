@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state and attempt counts of a message on one route. It refers to neither payload
  * nor exception, so it can stay in memory while the message waits on disk, and the next
- * delivery continues it. A handler that has kept an earlier acknowledgment can thus still
- * <i>settle</i> the message, which is to decide its final outcome.
+ * delivery of the message uses the same object. So a handler can still settle the message
+ * with the acknowledgment of an earlier delivery.
  * <p>
  * The route's thread, the application's threads and an operator race to change the state.
  * A move that {@link DeliveryState} does not allow is therefore no error: the caller has

@@ -7,9 +7,8 @@ import java.util.Set;
 
 /**
  * The states of a message on one route, and the allowed moves between them. The message's
- * <i>source</i> is the broker, the inbox or a store. To <i>settle</i> a message is to
- * tell its source that the route is done with it. {@code docs/architecture.md} has a
- * diagram.
+ * source is the broker, the inbox or a store. To settle a message is to tell its source
+ * that the route is done with it. {@code docs/architecture.md} has a diagram.
  */
 public enum DeliveryState {
 

@@ -82,8 +82,8 @@ final class InboundActivityMonitor {
 		if (inFlight > 0) {
 			this.busyAt = now;
 		}
-		// Half of the Receive Maximum counts as full, because part of a full window is in
-		// transit or in the next sample.
+		// Half of the Receive Maximum counts as full, because some messages of a full
+		// window are still in transit, and so missing from this sample.
 		if (2 * inFlight >= this.receiveMaximum) {
 			this.crowdedAt = now;
 		}

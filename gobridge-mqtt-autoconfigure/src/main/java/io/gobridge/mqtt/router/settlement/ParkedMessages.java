@@ -1,10 +1,10 @@
 package io.gobridge.mqtt.router.settlement;
 
 /**
- * A hold on an order key (normally a topic), whose messages stay on disk in the inbox
- * while the route handles other keys. {@link Settlement#hold} returns the same instance
- * for a key until it is resumed or {@linkplain #isVoid void}. Safe for any thread; no
- * method blocks.
+ * The messages of one held order key, which stay on disk in the inbox while the route
+ * handles other keys. {@link Settlement#hold} returns the same instance for a key until
+ * that instance is resumed or {@linkplain #isVoid void}. Safe for any thread; no method
+ * blocks.
  */
 public interface ParkedMessages {
 
@@ -22,22 +22,27 @@ public interface ParkedMessages {
 	 * Delivers the key's oldest message again, ahead of the unread backlog and even if
 	 * the route is at its limit of unfinished messages. The new delivery keeps the
 	 * attempt counts and the failure history ({@link DeliveryProgress#heldWith()}). The
-	 * key's later messages follow once the route is done with it; it may also be held
-	 * again, with a new {@code ParkedMessages}. Only the first call has an effect.
+	 * key's later messages follow once the route is done with the oldest. If the key is
+	 * held again instead, it gets a new {@code ParkedMessages}. Only the first call has
+	 * an effect.
 	 */
 	void resume();
 
 	/**
-	 * Whether the message will not reach a handler through this hold, before or after
-	 * {@link #resume()}: it has expired, was damaged on disk or was acknowledged
-	 * manually, an older message of its key was held after the resume, the route was
-	 * removed, or the session has stopped.
+	 * Whether this object is obsolete, and will not bring its message to a handler. That
+	 * can happen before or after {@link #resume()}, in these cases:
+	 * <ul>
+	 * <li>The message has expired, was damaged on disk, or was acknowledged manually.
+	 * <li>An older message of the key was held after the resume.
+	 * <li>The route was removed, or the session has stopped.
+	 * </ul>
 	 */
 	boolean isVoid();
 
 	/**
-	 * Sets an action that runs once when the hold becomes void, on the session thread. It
-	 * also runs if the hold is void already, but not after the session thread has ended.
+	 * Sets an action that runs once when this object becomes {@linkplain #isVoid void},
+	 * on the session thread. The action also runs if the object is void already, but not
+	 * after the session thread has ended.
 	 */
 	void whenVoid(Runnable action);
 

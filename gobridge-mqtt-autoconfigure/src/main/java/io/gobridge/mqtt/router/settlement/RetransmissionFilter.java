@@ -70,9 +70,9 @@ final class RetransmissionFilter {
 	}
 
 	/**
-	 * Whether a packet repeats a message that was just acknowledged. Each message matches
-	 * only once, so a wrong match loses nothing: the packet stays unacknowledged, and its
-	 * next copy is accepted.
+	 * Whether a packet repeats a message that was just acknowledged. Each acknowledged
+	 * message is matched at most once, so a wrong match loses nothing: the packet stays
+	 * unacknowledged, and its next copy is accepted.
 	 */
 	private boolean hasCrossedAcknowledgement(History history, MqttDelivery delivery, int slot) {
 		int last = history.checksums[slot];

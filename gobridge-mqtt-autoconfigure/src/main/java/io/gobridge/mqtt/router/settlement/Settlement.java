@@ -8,14 +8,10 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 
 /**
- * Tells the <i>source</i> of a message, which is the broker, the inbox or a store, what
- * its routes have done with it. A route either <i>settles</i> the message, when it is
- * done with it, or <i>leaves</i> it for redelivery. Dispatch and failure handling know
- * the source only through this interface. Safe for any thread.
- * <p>
- * The <i>inbox</i> stores received messages durably. Messages with the same <i>order
- * key</i>, normally the topic, are handled in order. A <i>lane</i> is a queue whose
- * messages a route handles one at a time.
+ * Tells the source of a message, which is the broker, the inbox or a store, what its
+ * routes have done with it. A route either settles the message when it is done with it,
+ * or leaves it to the source for redelivery. Dispatch and failure handling know the
+ * source only through this interface. Safe for any thread.
  */
 public interface Settlement {
 
@@ -77,18 +73,19 @@ public interface Settlement {
 	/**
 	 * Puts the message and all later ones of its order key back into the inbox, and lets
 	 * the lane continue with other keys. The message may have failed, in its call or
-	 * asynchronously, or may not have begun. Afterwards this delivery is spent: the
-	 * caller must not attempt it, only its handler may still settle it, and
-	 * {@link #begin} refuses the later ones that wait in a lane or a batch. If several
-	 * messages of a key are held, the oldest comes back first, and each with its own
-	 * state.
+	 * asynchronously, or may not have begun.
+	 * <p>
+	 * Afterwards the caller must not attempt this delivery again, although its handler
+	 * may still settle it. {@link #begin} refuses the key's later deliveries that wait in
+	 * a lane or a batch. If several messages of a key are held, the oldest comes back
+	 * first, and each comes back with its own state.
 	 * @param state what {@link DeliveryProgress#heldWith()} returns when the message
 	 * comes back; it stays in memory, so it must be small and must not refer to the
 	 * delivery
 	 * @return {@code null} if the message cannot be held and has to wait in place: it is
 	 * not from the inbox, failures are not isolated, or the route is ending. If the
-	 * memory for tracking held messages is used up, it is still held, and the route reads
-	 * no further instead
+	 * memory for tracking held messages is used up, the message is held all the same, and
+	 * the route stops reading from the inbox
 	 */
 	default @Nullable ParkedMessages hold(Participant participant, Object state) {
 		return null;
@@ -115,7 +112,10 @@ public interface Settlement {
 		return 0;
 	}
 
-	/** Has the message delivered again if an error may have cut its settlement short. */
+	/**
+	 * Called after an unexpected error, which may have kept the route from settling the
+	 * message. If it is unsettled, the message goes back to its source.
+	 */
 	void abort(Throwable failure);
 
 	/** The result of the settlement, for a route that has just settled the message. */
@@ -138,7 +138,9 @@ public interface Settlement {
 
 		MqttDelivery delivery();
 
-		/** Equal for the deliveries that one route handles in order. */
+		/**
+		 * Returns a key that is equal for the deliveries that one route handles in order.
+		 */
 		Object orderKey();
 
 		/** How often its handler has been called. */

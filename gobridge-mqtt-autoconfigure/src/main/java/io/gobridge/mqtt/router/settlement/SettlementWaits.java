@@ -17,10 +17,10 @@ import io.gobridge.mqtt.runtime.Backoff;
  * expected result early. The acknowledgement itself still follows the outcome of the
  * transaction.
  * <p>
- * Indirect waits are detected by checking whether the thread is parked, which handlers
- * written for earlier releases rely on. A future cannot tell a wait through Reactor or a
- * latch from a callback, yet the wait must end at once and the callback must learn of a
- * rollback.
+ * A handler may also wait indirectly, through Reactor or a latch, and handlers written
+ * for earlier releases rely on that. To the future, such a wait looks like any callback.
+ * Yet a wait must end at once, whereas a callback must get the real result, which may be
+ * a rollback. So the two are told apart by whether the handler's thread is parked.
  */
 final class SettlementWaits {
 
@@ -58,7 +58,10 @@ final class SettlementWaits {
 		}
 	}
 
-	/** Returns a future with the actual result, unless the transaction waits for it. */
+	/**
+	 * Returns a future that normally gets the actual result. If the transaction's thread
+	 * waits for the future, it gets the expected result early.
+	 */
 	CompletableFuture<SettlementResult> guard(CompletableFuture<SettlementResult> actual,
 			DeferredAcknowledgment.Target target) {
 		Result result = new Result(target);

@@ -5,8 +5,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An order key, within which messages keep their order, whose messages wait on disk while
- * its route handles other keys.
+ * An order key whose messages wait on disk while its route handles other keys.
  *
  * @param key the topic, or the value of {@code orderBy}
  * @param cause why it waits

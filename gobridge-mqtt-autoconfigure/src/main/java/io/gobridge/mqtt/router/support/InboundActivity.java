@@ -6,9 +6,9 @@ package io.gobridge.mqtt.router.support;
  * @param load how busy the connection is
  * @param packets how many packets have arrived; tells whether any came between two
  * snapshots
- * @param burst whether enough messages have arrived at once, at some time, to have used
- * up our Receive Maximum
- * @param inFlight how many messages are here and occupy the broker's window
+ * @param burst whether the connection has ever had a burst that may have used up our
+ * Receive Maximum
+ * @param inFlight how many received messages still occupy the broker's window
  * @param receiveMaximum our Receive Maximum
  */
 public record InboundActivity(Load load, long packets, boolean burst, int inFlight, int receiveMaximum) {

@@ -15,11 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The shares of the heap that messages may occupy, as one session sees them. All sessions
  * draw on common budgets for QoS 0 and for replies. The other limits are split evenly
  * among configured sessions. If a provider adds sessions at run time, those limits are
- * common {@link MemoryBudget}s, since an even part for each of many sessions would be too
- * small for a burst. Internal.
- * <p>
- * Sessions from a provider are called <i>provided</i>. A session's <i>inbox</i> stores
- * its received messages until they are handled.
+ * common {@link MemoryBudget}s too, since an even part for each of many sessions would be
+ * too small for a burst. Internal.
  */
 public final class InboundMemory {
 
@@ -32,8 +29,8 @@ public final class InboundMemory {
 	private static final long UNACKNOWLEDGED_LIMIT = HEAP / 5 * 2;
 
 	/**
-	 * The heap for each further buffer, such as that of replies, which counts neither as
-	 * unacknowledged messages nor as QoS 0.
+	 * The heap for each buffer that holds neither unacknowledged messages nor QoS 0
+	 * messages, such as the buffer of replies.
 	 */
 	private static final long BUFFER_LIMIT = HEAP / 16;
 
@@ -155,8 +152,8 @@ public final class InboundMemory {
 	}
 
 	/**
-	 * The budget for tracking the messages that wait on disk behind a failed message to
-	 * keep their order.
+	 * The budget for tracking the messages of held keys, which wait on disk behind a
+	 * failed message.
 	 */
 	public MemoryBudget heldKeys() {
 		return budget(Purpose.HELD_KEYS, 4 * BUFFER_LIMIT);
@@ -258,9 +255,9 @@ public final class InboundMemory {
 	}
 
 	/**
-	 * The heap that one queue takes from the QoS 0 budget. A queue may take as much as it
-	 * leaves free for other queues, and always one message, so a slow queue cannot starve
-	 * the rest.
+	 * The heap that one queue takes from the QoS 0 budget. A queue may grow only until it
+	 * is as large as the free part of the budget, so a slow queue cannot starve the other
+	 * queues. One message always fits.
 	 */
 	public final class Account {
 

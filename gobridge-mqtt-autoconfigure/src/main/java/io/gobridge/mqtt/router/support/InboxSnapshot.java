@@ -4,7 +4,7 @@ import java.util.Map;
 
 /**
  * The state of a session's inbox, which stores received messages until they are handled.
- * Handled messages leave the counts within half a second.
+ * The counts may include a handled message for up to half a second.
  *
  * @param bytes its size on disk
  * @param maxBytes the size at which it takes no more messages

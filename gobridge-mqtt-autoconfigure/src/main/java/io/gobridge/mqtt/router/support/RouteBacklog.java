@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param messages how many there are
  * @param oldest when the oldest was received
- * @param catchUp when there will be none, at the speed of the last seconds; {@code null}
- * unless the backlog shrinks
+ * @param catchUp how long the route needs to finish them, at the speed of the last
+ * seconds; {@code null} unless the backlog shrinks
  * @param missing whether no route reads some of them, because the route does not exist or
  * has changed
  */

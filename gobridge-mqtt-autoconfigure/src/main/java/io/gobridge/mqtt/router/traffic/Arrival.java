@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Arrival {
 
-	/** Stands for a message that is not recorded, and ignores its outcome. */
+	/** The placeholder for a message that is not recorded. It ignores the outcome. */
 	public static final Arrival NONE = new Arrival();
 
 	/** How many bytes of a payload are kept. */

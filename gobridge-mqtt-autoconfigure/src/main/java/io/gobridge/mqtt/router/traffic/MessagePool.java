@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 
 /**
  * The recent messages of all routes of a session, within a number of bytes. At that
- * limit, routes that hold at least the average drop their oldest messages, so busy routes
- * cannot push out the few messages of a quiet one. Its monitor guards all lists, and no
- * lock but an {@link Arrival}'s is taken under it.
+ * limit, only routes that use at least the average number of bytes drop their oldest
+ * messages. So busy routes cannot push out the few messages of a quiet route. Its monitor
+ * guards all lists, and no lock but an {@link Arrival}'s is taken under it.
  */
 final class MessagePool {
 

@@ -12,8 +12,8 @@ public record Recording(long maxBytes, boolean payloads) {
 	static final Recording OFF = new Recording(0, false);
 
 	/**
-	 * The bytes for recent messages. Topics get the larger part, since a full list of
-	 * topics takes no new topic.
+	 * The bytes for recent messages. Topics get the larger part, since old messages make
+	 * room for new messages, but a full list of topics cannot add any.
 	 */
 	long messageBytes() {
 		return this.maxBytes / 4;

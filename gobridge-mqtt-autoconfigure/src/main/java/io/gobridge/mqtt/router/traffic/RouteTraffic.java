@@ -47,8 +47,8 @@ public final class RouteTraffic {
 
 	/**
 	 * Records a message that goes to the inbox.
-	 * @return a callback that must get the message's sequence number before the route can
-	 * read it, or 0 if the inbox does not store it
+	 * @return a callback to call before the route can read the message. Its argument is
+	 * the message's sequence number, or 0 if the inbox does not store the message
 	 */
 	public LongConsumer arrivedForInbox(MqttDelivery message) {
 		Arrival arrival = add(message, message.payload().length, Arrival.BEING_STORED);
@@ -109,7 +109,10 @@ public final class RouteTraffic {
 				this.period.recording().payloads(), sequence);
 	}
 
-	/** The message with a sequence number of the inbox, if it is still a recent one. */
+	/**
+	 * Finds a recent message by its sequence number in the inbox, or returns
+	 * {@link Arrival#NONE}.
+	 */
 	public Arrival stored(long sequence) {
 		return isRecorded() ? this.recent.find(sequence) : Arrival.NONE;
 	}

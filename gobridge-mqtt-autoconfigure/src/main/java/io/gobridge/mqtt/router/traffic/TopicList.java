@@ -8,7 +8,7 @@ import io.gobridge.mqtt.runtime.MemoryBudget;
 
 /**
  * The topics on which one route has received messages. No topic is ever evicted, since
- * the longest silent topic is the one that an operator looks for. Its monitor guards
+ * operators look for exactly the topics that have been silent longest. Its monitor guards
  * changes; a listing takes no lock, so it never holds up arriving messages.
  */
 public final class TopicList {
