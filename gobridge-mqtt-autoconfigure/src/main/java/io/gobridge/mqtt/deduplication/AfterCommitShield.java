@@ -23,8 +23,8 @@ final class AfterCommitShield implements TransactionSynchronization {
 
 	/**
 	 * Creates the synchronization for one transaction.
-	 * @param first runs after the commit but before the callbacks, since a callback may
-	 * hang
+	 * @param first runs after the commit and before the callbacks, so that a callback
+	 * that hangs cannot delay it
 	 */
 	AfterCommitShield(Runnable first) {
 		this.first = first;
@@ -41,8 +41,8 @@ final class AfterCommitShield implements TransactionSynchronization {
 		List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
 		List<TransactionSynchronization> later = all.subList(all.indexOf(this) + 1, all.size());
 		if (later.size() <= 1) {
-			// With at most one callback, a failure skips no other callback, so Spring can
-			// run it.
+			// Leave a single callback to Spring: if it fails, there is no other callback
+			// to skip.
 			return;
 		}
 		for (TransactionSynchronization synchronization : later) {
@@ -50,7 +50,7 @@ final class AfterCommitShield implements TransactionSynchronization {
 				synchronization.afterCommit();
 			}
 			catch (Throwable ex) {
-				// Throwable, because a callback written in Kotlin may throw checked
+				// Catch Throwable, because a callback written in Kotlin may throw checked
 				// exceptions.
 				report(ex);
 			}

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets another thread roll back a handler's transaction, by aborting its connection.
- * Otherwise a handler that hangs would keep its locks, which would block the retry of the
- * other messages in its transaction.
+ * Otherwise a handler that hangs would keep its database locks. The other messages of its
+ * transaction could then not be retried.
  */
 final class ConnectionAbort {
 
@@ -35,8 +35,8 @@ final class ConnectionAbort {
 	/**
 	 * Aborts the connection, unless it is already aborted or {@link #close()} was called.
 	 * May block.
-	 * @param before runs just before the abort, so it has finished when the handler's
-	 * thread notices the abort
+	 * @param before runs just before the abort. It has therefore finished by the time the
+	 * handler's thread notices the abort
 	 */
 	void abort(Runnable before) {
 		this.lock.run(() -> {
@@ -52,8 +52,9 @@ final class ConnectionAbort {
 
 	private static void abort(Connection connection) {
 		try {
-			// Cancel the statement first: on abort, PostgreSQL's driver only closes the
-			// socket, which a statement that waits in the server does not notice.
+			// Cancel the running statement first. PostgreSQL's driver aborts only by
+			// closing the socket, and the server does not notice that while the statement
+			// is blocked.
 			StatementCancel cancel = StatementCancel.of(connection);
 			if (cancel != null && cancel.outlivesConnection()) {
 				CancelRequests.send(cancel);

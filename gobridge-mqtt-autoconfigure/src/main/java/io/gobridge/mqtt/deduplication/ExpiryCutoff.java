@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * cutoff is never later than the arrival of the oldest unhandled message, and ignores
  * forward jumps of the system clock.
  * <p>
- * The origin of the clock is the wall-clock time minus the monotonic time, so it grows
- * when the clock jumps forward. The size of a jump is subtracted from the cutoff for one
- * to two retention periods, until the keys from before the jump have expired. Subtracting
- * it forever would keep every key on a machine that boots in 1970.
+ * To detect such a jump, this class tracks the wall-clock time minus the monotonic time,
+ * called the origin. A forward jump raises the origin by the size of the jump. The cutoff
+ * is moved back by that amount for one to two retention periods, until the keys from
+ * before the jump have expired. A permanent correction would keep every key on a machine
+ * whose clock starts in 1970 and is then set.
  * <p>
  * With replicas, each leader records the arrival time of its oldest unhandled message
  * once a minute. A replica deletes no key while the leader of one of its sessions has not
@@ -34,7 +35,7 @@ final class ExpiryCutoff {
 
 	private Duration retention = Duration.ZERO;
 
-	/** When the period that {@code earliestOrigin} covers began, in monotonic time. */
+	/** The monotonic time since which {@code earliestOrigin} has been tracked. */
 	private long periodStart;
 
 	private Instant earliestOrigin;
@@ -95,8 +96,8 @@ final class ExpiryCutoff {
 	 * The bounds of one round of deletions, in epoch milliseconds.
 	 *
 	 * @param expiredBy the latest expiry to delete
-	 * @param overdueBy keys up to this expiry are overdue: they expired at least one
-	 * retention period ago
+	 * @param overdueBy the latest expiry of an overdue key, which is a key that expired
+	 * at least one retention period ago
 	 * @param cause a text for the log that says why keys that expire after
 	 * {@code expiredBy} are kept, and what to do about it
 	 * @param nanoTime when the round began, in monotonic time

@@ -15,15 +15,16 @@ import io.gobridge.mqtt.deduplication.KeyTable.ExpiredKey;
 final class ExpirySweep {
 
 	/**
-	 * The most keys that one query returns. The limit is high to keep the number of
-	 * queries low: each query scans again the already deleted keys that have the expiry
-	 * time at which it starts.
+	 * The maximum number of keys that one query returns. The limit is high, because each
+	 * query has an overhead: it starts at the expiry time of the last deleted key, and so
+	 * scans all deleted keys with that time again.
 	 */
 	private static final int KEYS_PER_QUERY = 20_000;
 
 	/**
-	 * After this many rounds, the scan restarts at the earliest expiry. A late commit or
-	 * a slow clock can add a key that expires before the current position.
+	 * After this many rounds, the scan restarts at the earliest expiry. The restart finds
+	 * keys that were added behind the scan's position, because of a late commit or a slow
+	 * clock.
 	 */
 	static final int ROUNDS_PER_RESTART = 10;
 

@@ -11,15 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A session's {@code route.transaction-idle-timeout}. The database enforces it by closing
- * the connection, which the route cannot tell from an outage, so this class logs a
- * warning that names the property.
+ * A session's {@code route.transaction-idle-timeout}. The database enforces the timeout
+ * by closing the connection. To the route, that looks like an outage, so this class logs
+ * a warning that names the property.
  *
  * @param session the name of the session
  * @param duration how long a transaction may be idle; positive
  * @param clock measures the transactions
  * @param sentAlone whether the timeout must be set in a statement of its own, because the
- * pool has refused a combined statement
+ * connection pool has refused SQL that combined it with another statement
  */
 record HandlerIdleTimeout(String session, Duration duration, SessionClock clock, AtomicBoolean sentAlone) {
 

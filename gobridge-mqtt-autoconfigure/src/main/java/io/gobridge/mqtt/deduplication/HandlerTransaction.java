@@ -42,8 +42,9 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The transaction that the engine begins around a handler. It has the manager, isolation
- * and timeout of the handler's own {@code @Transactional}, which then joins it.
+ * The transaction that the engine begins around a handler. It takes its transaction
+ * manager, isolation and timeout from the handler's own {@code @Transactional}. The
+ * handler then joins this transaction.
  */
 public final class HandlerTransaction implements RouteTransaction {
 
@@ -52,8 +53,8 @@ public final class HandlerTransaction implements RouteTransaction {
 	private static final String KEYS = "deduplicateBy";
 
 	/**
-	 * The route attribute that needs the transaction, {@code deduplicateBy} or
-	 * {@code transactionSize}, for error messages.
+	 * The name of the route attribute that needs the transaction: {@code deduplicateBy}
+	 * or {@code transactionSize}. Error messages quote it.
 	 */
 	private final String setting;
 
@@ -82,8 +83,8 @@ public final class HandlerTransaction implements RouteTransaction {
 	/**
 	 * Finds the transaction of a handler.
 	 * @param method the handler method, or {@code null} for a lambda
-	 * @throws InvalidHandlerException if there is no manager, or the handler would not
-	 * join
+	 * @throws InvalidHandlerException if there is no transaction manager, or the
+	 * handler's {@code @Transactional} would not join the transaction
 	 */
 	public static HandlerTransaction of(ListableBeanFactory beans, @Nullable MethodTarget method) {
 		return of(beans, method, KEYS);
@@ -95,8 +96,8 @@ public final class HandlerTransaction implements RouteTransaction {
 	}
 
 	private static HandlerTransaction of(ListableBeanFactory beans, @Nullable MethodTarget method, String setting) {
-		// REQUIRES_NEW, so as not to join a transaction that an earlier handler has left
-		// open on the thread.
+		// Use REQUIRES_NEW, so as not to join a transaction that an earlier handler has
+		// left open on the thread.
 		DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
 				TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 		TransactionManager manager = null;

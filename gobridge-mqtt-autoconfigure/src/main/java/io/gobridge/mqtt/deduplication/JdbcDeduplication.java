@@ -50,7 +50,10 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
 
-	/** How long the start waits for the targets of a routing data source. */
+	/**
+	 * How long the startup waits for the table of keys to be checked in the targets of a
+	 * routing data source.
+	 */
 	private static final Duration TARGET_TIMEOUT = Duration.ofSeconds(5);
 
 	/**
@@ -75,8 +78,8 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	private final Map<DataSource, KeyDatabases> databases = new ConcurrentHashMap<>();
 
 	/**
-	 * Databases that could not be reached at startup; trying again for each route would
-	 * delay the startup.
+	 * The tables whose database could not be reached at startup. They are not tried again
+	 * for each further route, since that would delay the startup.
 	 */
 	private final Set<KeyTable> unreachable = ConcurrentHashMap.newKeySet();
 
@@ -84,14 +87,14 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 
 	/**
 	 * Creates the factory without opening a connection.
-	 * @param beans has the transaction managers
+	 * @param beans the bean factory that contains the transaction managers
 	 * @param application the application's name, which is part of every key; may be empty
 	 * @param retention how long keys are kept, by the name of the session
 	 * @param kind how new keys are stored, by the name of the session
 	 * @param idleTimeout the idle timeout of transactions, by the name of the session;
 	 * zero for none
 	 * @param creates whether a missing table may be created in a database
-	 * @param clock tells when keys expire
+	 * @param clock the clock for the expiry times of keys
 	 * @param oldestWaiting supplies the arrival time of the oldest message that waits for
 	 * a handler, or {@code null} if no message waits. The time is {@code Instant.EPOCH}
 	 * if it is unknown
@@ -163,8 +166,9 @@ public final class JdbcDeduplication implements MessageKeys.Factory, AutoCloseab
 	}
 
 	/**
-	 * Returns whether an interceptor bean may override {@code beforeAttempt}. Assumes so
-	 * if the bean's class is unknown, as it can be before the bean exists.
+	 * Returns whether an interceptor bean may override {@code beforeAttempt}. Returns
+	 * {@code true} if the bean's class is unknown, which is possible before the bean is
+	 * created.
 	 */
 	private boolean maySetUpAttempts(String interceptor) {
 		Class<?> type = this.beans.getType(interceptor);

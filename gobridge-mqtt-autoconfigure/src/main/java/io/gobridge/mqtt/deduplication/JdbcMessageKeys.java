@@ -21,9 +21,9 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
 /**
  * Records de-duplication keys in the handler's transaction. Keys are inserted before the
  * handler is called, so the primary key constraint decides which instance handles a
- * message. Rows are read only if the insert has skipped existing keys. A transaction that
- * several handler calls share instead reads its keys before the calls, and inserts them
- * afterwards.
+ * message. The stored rows of the keys are read only if the insert finds that some keys
+ * already exist. A transaction that several handler calls share instead reads its keys
+ * before the calls, and inserts them afterwards.
  * <p>
  * If a dead letter is redriven and its key is already stored with another payload, a
  * second row is inserted. The key of that row is the digest of the original key and the
@@ -32,14 +32,15 @@ import io.gobridge.mqtt.transaction.DatabaseFailures;
  * An alias is another key under which a message may already be stored. Aliases are looked
  * up first, and an alias that is found is used instead of the key. There are two
  * {@linkplain DeduplicationKeys kinds of key}, digests and sorted keys, and this store
- * writes one kind. While the table may contain the other kind, each key has an alias of
- * that kind.
+ * writes one kind. As long as the table may contain keys of the other kind, each key is
+ * also looked up in that other form, as an alias.
  */
 final class JdbcMessageKeys implements MessageKeys {
 
 	/**
-	 * The most attempts to insert the keys when other transactions conflict. The handler
-	 * has not been called yet, so these attempts use up none of the message's retries.
+	 * The maximum number of attempts to insert the keys, if the insert conflicts with
+	 * other transactions. The handler has not been called yet, so these attempts use up
+	 * none of the message's retries.
 	 */
 	private static final int ATTEMPTS = 8;
 
@@ -57,7 +58,7 @@ final class JdbcMessageKeys implements MessageKeys {
 
 	/**
 	 * For each table, whether the handler's transaction has the isolation READ COMMITTED.
-	 * Filled by the first look-up.
+	 * The first call of {@link #lookUp} for a table adds its entry.
 	 */
 	private final Map<KeyTable, Boolean> readCommitted = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -181,17 +182,18 @@ final class JdbcMessageKeys implements MessageKeys {
 			.flatMap((candidates) -> candidates.stream().skip(1))
 			.map(StoredKey::value)
 			.toList();
-		// Query only the aliases first. Most messages are new, so no alias is stored and
-		// the larger query is not needed.
+		// Query only the aliases first. Most messages are new and have no stored alias,
+		// which saves the second query for all candidates and their payloads.
 		Map<ByteBuffer, KeyTable.Row> rows = (aliases.isEmpty() || !table.census().strays().findsAny(table, aliases))
 				? Map.of() : table.findWithPayloads(keys.stream().flatMap(List::stream).toList());
 		return keys.stream().map((candidates) -> resolve(candidates, rows)).toList();
 	}
 
 	/**
-	 * Chooses the key to use for a message. The best candidate is stored with the
-	 * message's payload. The next best is stored with another payload, and is not
-	 * {@code ambiguous}. Failing both, the first candidate is used.
+	 * Chooses the key to use for a message. Prefers a candidate that is already stored
+	 * with the message's payload. The second choice is a candidate that is stored with
+	 * another payload and is not {@code ambiguous}. If there is neither, the first
+	 * candidate is used.
 	 */
 	private static StoredKey resolve(List<StoredKey> candidates, Map<ByteBuffer, KeyTable.Row> rows) {
 		if (rows.isEmpty()) {

@@ -15,13 +15,13 @@ import io.gobridge.mqtt.store.JdbcStatements;
  * kind if the table has none.
  * <p>
  * Finding no digest does not rule digests out, since an older instance may write a digest
- * at any moment. They are ruled out only if a sorted key has also expired, which shows
- * that only sorted keys have been written for a whole retention period. This rule needs
- * no clock and no state that outlives a restart.
+ * at any moment. Digests are ruled out only if, in addition, a sorted key has expired.
+ * Together, the two facts show that only sorted keys have been written for a whole
+ * retention period. This rule needs no clock and no state that outlives a restart.
  * <p>
- * The queries for the two kinds scan deleted index entries until the database has
- * vacuumed, so they are not run for each message. Once a sorted key has expired, a kind
- * is queried only if a route has asked about it.
+ * The queries of this class are too slow to run for each message, because they scan
+ * deleted index entries until the database has vacuumed. Once a sorted key has expired,
+ * the table is queried only for the kinds that a route has passed to {@link #mayHold}.
  */
 final class KeyCensus {
 

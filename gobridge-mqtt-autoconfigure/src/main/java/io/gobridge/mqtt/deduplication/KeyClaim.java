@@ -17,9 +17,10 @@ import io.gobridge.mqtt.transaction.ApplicationTransaction;
  * Claims the de-duplication keys of one handler call by inserting them before the call.
  * Another transaction with a copy of the message then waits until this transaction ends.
  * <p>
- * In databases where a stored procedure or DDL can commit the keys early, the claim is
- * {@linkplain KeyClaims pending} until the handler has succeeded. Otherwise, if the call
- * failed or crashed after that early commit, its retry would be skipped as a duplicate.
+ * In some databases, a stored procedure or DDL in the handler can commit the keys early.
+ * There, the claim stays {@linkplain KeyClaims pending} until the handler has succeeded.
+ * Otherwise the retry of a call that failed or crashed after such a commit would be
+ * skipped as a duplicate.
  */
 final class KeyClaim {
 
@@ -47,7 +48,8 @@ final class KeyClaim {
 	}
 
 	/**
-	 * Whether the keys have been claimed, after which the handler may have been called.
+	 * Whether the keys have been claimed. If so, the handler may already have been
+	 * called.
 	 */
 	boolean isMade() {
 		return this.made;
@@ -117,8 +119,8 @@ final class KeyClaim {
 			return Verdict.REUSED;
 		}
 		StoredKey second = key.withPayload();
-		// Keep the key's original row as long as the row for the new payload, which is
-		// only looked up if the original row exists.
+		// Extend the expiry of the key's original row to that of the row for the new
+		// payload. The new row only counts while the original row exists.
 		this.table.keep(key.value(), this.expiresAt);
 		if (this.table.insert(List.of(second), this.id, this.expiresAt) == 0) {
 			return Verdict.DUPLICATE;

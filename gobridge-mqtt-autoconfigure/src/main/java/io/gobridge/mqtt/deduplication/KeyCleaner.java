@@ -28,7 +28,8 @@ import org.slf4j.event.Level;
 final class KeyCleaner implements AutoCloseable {
 
 	/**
-	 * Named after {@link JdbcDeduplication}, so that users have one logger to configure.
+	 * The logger is named after {@link JdbcDeduplication}, so that users have one logger
+	 * to configure.
 	 */
 	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
 
@@ -80,7 +81,7 @@ final class KeyCleaner implements AutoCloseable {
 					(database) -> deleteExpired(database, round));
 		}
 		catch (RuntimeException ex) {
-			// Not rethrown: the timer would cancel all later runs.
+			// Do not rethrow, or the timer would cancel all later runs.
 			logger.atLevel(this.timer.isShutdown() ? Level.DEBUG : Level.WARN)
 				.setCause(ex)
 				.log("Expired de-duplication keys are not deleted this time");
@@ -116,7 +117,8 @@ final class KeyCleaner implements AutoCloseable {
 			database.warned = false;
 		}
 		catch (RuntimeException ex) {
-			// No warning for an unavailable database, since the routes report that.
+			// Do not warn about an unavailable database, since the routes report the
+			// outage.
 			boolean quiet = database.warned || this.timer.isShutdown() || DatabaseFailures.isUnavailable(ex);
 			database.warned |= !quiet;
 			logger.atLevel(quiet ? Level.DEBUG : Level.WARN)

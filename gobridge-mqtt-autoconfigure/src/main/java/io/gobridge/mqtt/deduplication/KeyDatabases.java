@@ -19,8 +19,9 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.util.ClassUtils;
 
 /**
- * The databases behind the {@link DataSource} of a transaction manager: one, or the
- * targets of an {@link AbstractRoutingDataSource}. Each has its own table of keys.
+ * The databases behind the {@link DataSource} of a transaction manager: either a single
+ * database, or the targets of an {@link AbstractRoutingDataSource}. Each database has its
+ * own table of de-duplication keys.
  */
 final class KeyDatabases {
 
@@ -74,9 +75,9 @@ final class KeyDatabases {
 	}
 
 	/**
-	 * Returns the current databases, since a routing data source may gain and lose
-	 * targets. A target that the data source does not list is included too, if it was
-	 * used since the last call of this method.
+	 * Returns the databases that exist at present. A routing data source may gain and
+	 * lose targets at run time. A target that the data source does not list is included
+	 * too, if it was used since the last call of this method.
 	 */
 	List<Target> all() {
 		Map<DataSource, String> listed = new LinkedHashMap<>();
@@ -133,12 +134,13 @@ final class KeyDatabases {
 	static final class Target {
 
 		/**
-		 * The table as reached through the transaction manager's data source. It joins
-		 * the transaction of a thread that is routed to this database.
+		 * The table as reached through the transaction manager's data source. Its
+		 * statements join the calling thread's transaction, so use it only on a thread
+		 * that is routed to this database.
 		 */
 		final KeyTable selected;
 
-		/** The table as reached without routing, which works on any thread. */
+		/** The table as reached without routing. Any thread can use it. */
 		final KeyTable direct;
 
 		/** Deletes expired keys. Used only by the task of the {@link KeyCleaner}. */

@@ -32,7 +32,7 @@ record KeyNumbers(int count, long first, long last) {
 					|(?<decimal>\\d\\.\\d{1,20}E\\+?\\d\\d?|\\d{10}\\.\\d{1,20})(?!\\d)\
 					|(?<digits>\\d++))""");
 
-	/** The most decimal digits that always fit an unsigned long. */
+	/** Every decimal number with up to this many digits fits an unsigned long. */
 	private static final int MAX_DIGITS = 19;
 
 	private static final int HEAD_DIGITS = 12;
@@ -101,8 +101,8 @@ record KeyNumbers(int count, long first, long last) {
 	}
 
 	/**
-	 * Converts a date and time to approximate milliseconds. Only their order matters, so
-	 * every month has 31 days and no date is invalid.
+	 * Converts a date and time to approximate milliseconds. The result is only used for
+	 * sorting, so the calculation gives every month 31 days and accepts invalid dates.
 	 */
 	private static long millis(Matcher match) {
 		String time = match.group("time");

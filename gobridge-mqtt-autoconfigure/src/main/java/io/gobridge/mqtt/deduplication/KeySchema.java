@@ -20,9 +20,9 @@ import io.gobridge.mqtt.transaction.Database;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 
 /**
- * Makes sure that the table of de-duplication keys exists in one database. Its script is
- * separate from the other schema migrations, so that only applications that de-duplicate
- * need it.
+ * Makes sure that the table of de-duplication keys exists in one database. The table's
+ * SQL script is separate from the other schema migrations, so that only applications that
+ * de-duplicate need the table.
  */
 final class KeySchema {
 

@@ -43,7 +43,8 @@ import org.springframework.transaction.TransactionException;
 final class KeyTable {
 
 	/**
-	 * The most keys in one statement; far below every limit on parameters and packets.
+	 * The maximum number of keys in one statement. It is far below the databases' limits
+	 * on parameters and packet size.
 	 */
 	private static final int PART = 500;
 
@@ -56,9 +57,11 @@ final class KeyTable {
 	private static final String COLUMNS = "SELECT KEY_DIGEST, PAYLOAD_DIGEST, CLAIM FROM GOBRIDGE_MESSAGE_KEY WHERE ";
 
 	/**
-	 * Asks PostgreSQL whether the database user may lock rows. The result is NULL if the
-	 * server has no synchronous standby. Locking needs the UPDATE privilege, which the
-	 * user may lack, since de-duplication otherwise works without it.
+	 * Asks PostgreSQL whether the database user may lock rows, as
+	 * {@link #awaitStandbyFor} does to make a commit wait for the synchronous standby.
+	 * The result is NULL if the server has no such standby. Locking needs the UPDATE
+	 * privilege. Ordinary de-duplication works without that privilege, so it may not have
+	 * been granted.
 	 */
 	private static final String MAY_LOCK = "SELECT CASE WHEN current_setting('synchronous_standby_names', true) <> '' "
 			+ "THEN has_any_column_privilege('gobridge_message_key', 'UPDATE') END";
@@ -186,8 +189,9 @@ final class KeyTable {
 
 	/**
 	 * Makes a PostgreSQL transaction that has inserted no key wait for the synchronous
-	 * standby at its commit. The existing key may not be replicated yet, if the commit
-	 * that stored it was cancelled while it waited for the standby.
+	 * standby at its commit. Without the wait, a duplicate could be acknowledged although
+	 * its stored key is not replicated yet. A key can be in that state if its commit was
+	 * cancelled while waiting for the standby.
 	 * <p>
 	 * PostgreSQL waits only if the transaction has written something. So this method
 	 * takes the weakest row lock, which counts as a write but blocks no other copy of the
@@ -203,8 +207,8 @@ final class KeyTable {
 			JdbcStatements.writeAndUndo(this.jdbc, "INSERT" + INTO + "VALUES " + ROW, random, known.payload(), 0, 0);
 		}
 		else if (mayLock != null) {
-			// The key is a literal, since the cached plan of a prepared statement may
-			// scan the table.
+			// The key is a literal, not a parameter, since the cached plan of a prepared
+			// statement may scan the whole table.
 			this.jdbc.execute(COLUMNS + "KEY_DIGEST = DECODE('" + HexFormat.of().formatHex(known.value())
 					+ "', 'hex') FOR KEY SHARE");
 		}
@@ -216,8 +220,8 @@ final class KeyTable {
 	}
 
 	/**
-	 * Whether the current transaction is READ COMMITTED, where a read fixes no snapshot
-	 * and keeps no locks.
+	 * Whether the current transaction is READ COMMITTED. At that level, a read neither
+	 * fixes the transaction's snapshot nor keeps locks.
 	 */
 	boolean isReadCommitted() {
 		Integer isolation = this.jdbc.execute((ConnectionCallback<Integer>) Connection::getTransactionIsolation);
@@ -237,7 +241,8 @@ final class KeyTable {
 
 	/**
 	 * Returns the transaction that the statements are part of.
-	 * @throws CannotCreateTransactionException if they would commit on their own
+	 * @throws CannotCreateTransactionException if the statements would commit separately
+	 * from the handler's transaction
 	 */
 	ApplicationTransaction transaction() {
 		ApplicationTransaction transaction = this.transactions.current();
@@ -251,16 +256,16 @@ final class KeyTable {
 	}
 
 	/**
-	 * Checks that a commit would still store the given keys, and makes a pending claim on
-	 * them final. The keys can be gone if the handler has caught an SQL error. After any
-	 * error, PostgreSQL turns the commit into a rollback. After a deadlock, other
-	 * databases roll back and begin a new transaction.
+	 * Checks that a commit would still store the given keys. If their claim is pending,
+	 * it is made final. The keys can be gone if the handler has caught an SQL error.
+	 * PostgreSQL turns the commit into a rollback after any error. Other databases roll
+	 * back after a deadlock, and begin a new transaction.
 	 */
 	void confirm(List<byte[]> keys, long claim) {
 		try {
-			// Test the transaction without reading the table, which would make
-			// serializable transactions conflict. JdbcTemplate also checks the
-			// transaction's timeout.
+			// Test whether the transaction is intact without reading the table, because a
+			// read would make serializable transactions conflict. JdbcTemplate also
+			// checks the transaction's timeout.
 			StatementCallback<Boolean> probe = AbortedTransactions::probe;
 			boolean intact = !KeyClaims.isPending(claim) && Boolean.TRUE.equals(this.jdbc.execute(probe));
 			if (!intact && parts(keys).mapToInt((part) -> replaceClaim(part, claim)).sum() != keys.size()) {
@@ -271,8 +276,8 @@ final class KeyTable {
 			throw DatabaseFailures.isUnavailable(ex) ? ex : rolledBack(ex);
 		}
 		catch (TransactionException ex) {
-			// Wrapped, because Spring does not roll back if a before-commit callback
-			// throws a TransactionException, such as a timeout.
+			// Wrap the exception, because Spring does not roll back if a before-commit
+			// callback throws a TransactionException, such as a timeout.
 			throw new IllegalStateException(ex.getMessage(), ex);
 		}
 	}
@@ -316,9 +321,9 @@ final class KeyTable {
 	}
 
 	/**
-	 * Deletes keys in a transaction of its own, except keys that have got a later expiry
-	 * meanwhile.
-	 * @param expired as many keys as fit one statement, in the order of expiry
+	 * Deletes keys in a transaction of its own, except keys whose expiry has been
+	 * extended since they were read.
+	 * @param expired no more keys than fit one statement, in the order of expiry
 	 */
 	void delete(List<ExpiredKey> expired) {
 		List<byte[]> keys = expired.stream().map(ExpiredKey::key).toList();

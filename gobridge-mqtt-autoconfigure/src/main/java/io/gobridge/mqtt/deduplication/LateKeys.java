@@ -15,8 +15,8 @@ import io.gobridge.mqtt.transaction.TransactionTracker;
 
 /**
  * The de-duplication keys of a transaction that several handler calls share. The keys are
- * read before the calls and inserted after them. So a call that commits prematurely
- * stores no key, and a call that hangs locks no key.
+ * read before the calls and inserted after them. A handler that commits prematurely
+ * therefore commits no key, and a handler that hangs holds no lock on a key.
  *
  * @param table the table of keys
  * @param keys the key of each message

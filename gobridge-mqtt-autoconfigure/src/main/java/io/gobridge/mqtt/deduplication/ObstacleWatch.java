@@ -31,8 +31,9 @@ final class ObstacleWatch {
 	private final Consumer<SharingObstacle> listener;
 
 	/**
-	 * The savepoint of a transaction with several messages. {@code null} for a single
-	 * message, and once the savepoint is released or the transaction rolls back.
+	 * The savepoint of a transaction with several messages. It is {@code null} if the
+	 * transaction has a single message. It also becomes {@code null} when the savepoint
+	 * is released or the transaction rolls back.
 	 */
 	private @Nullable SavepointGuard guard;
 
@@ -53,8 +54,8 @@ final class ObstacleWatch {
 	}
 
 	/**
-	 * Sets the savepoint before the calls of several messages, or fails if that is
-	 * impossible.
+	 * Sets the savepoint before the handler is called for several messages. Throws if no
+	 * savepoint can be set.
 	 */
 	void guard(Set<String> provenDrivers, PendingIdleTimeout idleTimeout) {
 		if (this.connection == null) {
@@ -71,8 +72,8 @@ final class ObstacleWatch {
 	}
 
 	/**
-	 * Sets a savepoint before the call of a single message, if the database needs one to
-	 * reveal a rollback.
+	 * Sets a savepoint before the handler is called for a single message, if a rollback
+	 * in this database cannot be detected otherwise.
 	 */
 	void guardAlone() {
 		try {
@@ -87,7 +88,10 @@ final class ObstacleWatch {
 		}
 	}
 
-	/** Fails if the database has undone work of the calls, or would at the commit. */
+	/**
+	 * Throws if the database has rolled back work of the handler calls, or would roll it
+	 * back at the commit.
+	 */
 	void beforeCommit() {
 		try {
 			if (this.guard != null) {
@@ -123,7 +127,7 @@ final class ObstacleWatch {
 		}
 	}
 
-	/** Tells the listener of an obstacle, if the failure shows one. */
+	/** Notifies the listener if the failure was caused by a {@link SharingObstacle}. */
 	void failed(Throwable failure) {
 		SharingObstacle obstacle = obstacle(failure);
 		if (obstacle != null) {

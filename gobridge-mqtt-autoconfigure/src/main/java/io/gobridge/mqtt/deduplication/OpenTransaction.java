@@ -58,8 +58,8 @@ final class OpenTransaction {
 	private @Nullable RuntimeException veto;
 
 	/**
-	 * Whether the outcome of the commit is unknown, so that it may be lost even if Spring
-	 * reports a success.
+	 * Whether the outcome of the commit is unknown. If so, the commit may be lost even
+	 * though Spring reports a success.
 	 */
 	private boolean unconfirmed;
 
@@ -146,9 +146,10 @@ final class OpenTransaction {
 	/** Runs the last checks and writes before the commit, and throws to prevent it. */
 	private void prepare() throws Exception {
 		if (this.shield != null && this.status.isRollbackOnly()) {
-			// Throw to force a rollback. Spring checks for rollback-only before it runs
-			// the callbacks, so it would commit and then report a rollback. All messages
-			// of the transaction would then be handled again.
+			// Throw to force a rollback. Spring checks the rollback-only flag only before
+			// the before-commit callbacks. If a callback sets the flag, Spring would
+			// commit and yet report a rollback. All messages of the transaction would
+			// then be handled again.
 			throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
 		}
 		TransactionalHandler.awaitPublishes();
@@ -182,7 +183,8 @@ final class OpenTransaction {
 
 	/**
 	 * Refuses further aborts, and lets the {@link ObstacleWatch} inspect the transaction
-	 * before a rollback. Has no effect after a successful {@link #prepare()}.
+	 * before a rollback. After a successful {@link #prepare()}, this method has no
+	 * effect.
 	 */
 	private void beforeEnd() {
 		if (!this.abort.close() && this.watch != null) {
@@ -249,9 +251,9 @@ final class OpenTransaction {
 	}
 
 	/**
-	 * Runs the final checks before the commit. It is registered last, so that it follows
-	 * the application's before-commit callbacks, which may also publish, catch errors or
-	 * ask for a rollback.
+	 * Runs the final checks before the commit. This callback is registered last, so that
+	 * it runs after the application's before-commit callbacks. Like the handler, those
+	 * callbacks may publish, catch SQL errors or ask for a rollback.
 	 */
 	private final class LastCallback implements TransactionSynchronization {
 
@@ -261,8 +263,8 @@ final class OpenTransaction {
 				prepare();
 			}
 			catch (TransactionException ex) {
-				// Wrapped, because Spring does not roll back if this callback throws a
-				// TransactionException, such as a timeout.
+				// Wrap the exception, because Spring does not roll back if this callback
+				// throws a TransactionException, such as a timeout.
 				throw prevent(new IllegalStateException(ex.getMessage(), ex));
 			}
 			catch (RuntimeException ex) {

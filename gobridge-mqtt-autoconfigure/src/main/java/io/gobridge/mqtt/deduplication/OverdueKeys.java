@@ -23,8 +23,9 @@ final class OverdueKeys {
 	private ExpiryCutoff.@Nullable Round warned;
 
 	void check(KeyTable table, String database, ExpiryCutoff.Round round) {
-		// Warn only if two rounds of deletions in a row are delayed, because a new
-		// leader's first round is always delayed.
+		// A round of deletions is delayed if its cutoff lags by more than a retention
+		// period. Warn only after two such rounds in a row, because a new leader's first
+		// round is always delayed.
 		boolean before = this.delayed;
 		this.delayed = round.expiredBy() < round.overdueBy();
 		ExpiryCutoff.Round last = this.warned;

@@ -11,8 +11,9 @@ import org.springframework.transaction.CannotCreateTransactionException;
 
 /**
  * The idle timeout of one handler's transaction, until it is sent to the database. On
- * PostgreSQL it is combined with the first statement that the engine runs before the
- * handler, if any, and so costs no round trip. Confined to the thread of the transaction.
+ * PostgreSQL, if the engine runs a statement before the handler, the timeout is sent with
+ * the first such statement to save a round trip. Confined to the thread of the
+ * transaction.
  */
 final class PendingIdleTimeout {
 
@@ -27,8 +28,9 @@ final class PendingIdleTimeout {
 	}
 
 	/**
-	 * Runs a statement that also sets the timeout on PostgreSQL. If the pool's SQL filter
-	 * refuses the combined statement, as Druid's does, only the timeout is sent.
+	 * Runs a statement that also sets the timeout on PostgreSQL. A connection pool may
+	 * refuse the combined SQL, as Druid's SQL filter does. The timeout is then sent
+	 * alone, and the statement is not run.
 	 * @return the statement's result, or {@code null} if it has not run. The timeout is
 	 * applied in both cases
 	 */

@@ -20,11 +20,12 @@ import io.gobridge.mqtt.transaction.SqlError;
  * savepoint at its start. The savepoint cannot be released after a commit or rollback,
  * nor once PostgreSQL has aborted the transaction.
  * <p>
- * The savepoint is set directly on the connection. That is safe under JPA too, since a
- * rollback to the savepoint is always followed by a rollback of the whole transaction.
+ * The savepoint is set directly on the connection. JPA does not learn of a rollback to
+ * this savepoint. That is safe, since a rollback of the whole transaction always follows.
  * <p>
- * Before 42.7.10, PostgreSQL's driver makes an intact transaction look ended if it has
- * both {@code autosave=always} and {@code cleanupSavepoints=true}.
+ * Before version 42.7.10, PostgreSQL's driver causes a false alarm if both
+ * {@code autosave=always} and {@code cleanupSavepoints=true} are set: an intact
+ * transaction then appears to have ended.
  */
 final class SavepointGuard {
 
@@ -151,7 +152,8 @@ final class SavepointGuard {
 
 	/** Fails if a rollback has ended the transaction since the guard was set. */
 	void failIfRolledBack() throws SQLException {
-		// Check the counts before the savepoint, because drivers log a failed release.
+		// Check the counts first, and release the savepoint only if they suggest a
+		// rollback. Drivers log an error when a release fails.
 		Map<String, String> changed = count();
 		changed.entrySet().removeAll(this.counts.entrySet());
 		if (!changed.keySet().equals(Set.of(Database.Transactions.ROLLBACKS))) {
@@ -210,8 +212,8 @@ final class SavepointGuard {
 
 	/**
 	 * Returns whether the transaction was committed or rolled back since the guard was
-	 * set. This rolls back to the savepoint, so call it only before a rollback, and not
-	 * after a successful {@link #release()}.
+	 * set. The test rolls back to the savepoint. Call this method only if the transaction
+	 * is about to roll back anyway, and not after a successful {@link #release()}.
 	 */
 	boolean findsEnded() {
 		try {

@@ -8,8 +8,8 @@ import io.gobridge.mqtt.route.key.MessageKeys;
 
 /**
  * The layout of a sorted de-duplication key: the key's digest, with its first bytes
- * replaced by fields to sort by. This is form 3 of a stored format, so after a change of
- * the layout no existing sorted key would be found.
+ * replaced by fields to sort by. This is form 3 of a stored format. If the layout were
+ * changed, no existing sorted key would be found.
  *
  * <pre>
  * 3 bytes         the number of the form
@@ -38,14 +38,14 @@ final class SortedKeyFormat {
 	private static final int DIGEST_START = 20;
 
 	/**
-	 * The width of the bit length that precedes each number, so that short numbers sort
-	 * before long numbers.
+	 * Each number is preceded by its length in bits, so that short numbers sort before
+	 * long numbers. The length field has this many bits.
 	 */
 	private static final int LENGTH_BITS = 7;
 
 	/**
-	 * The most bits for the first of two numbers: enough for epoch milliseconds, while 32
-	 * bits remain for the last number.
+	 * The maximum number of bits for the first number, if a key has two. That is enough
+	 * for epoch milliseconds, and leaves 32 bits for the last number.
 	 */
 	private static final int FIRST_OF_TWO_BITS = 42;
 

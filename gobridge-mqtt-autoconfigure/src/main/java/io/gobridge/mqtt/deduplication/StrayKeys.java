@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * <p>
  * In each round of deletions, the cleaner looks up the most recently committed key. If
  * that key is missing, it is either in another table or was lost, as in a failover. To
- * tell which, the handlers add the missing keys to their query for aliases. Another table
- * is proven to exist if a handler finds a key that the cleaner does not find. Without
- * that proof, the search ends once the cleaner finds newly committed keys again.
+ * find out, the handlers' transactions also look for the missing keys whenever they query
+ * for aliases. If a handler finds a key that the cleaner does not find, another table
+ * must exist. Without that proof, the search ends once the cleaner again finds the newly
+ * committed keys.
  * <p>
  * Thread-safe, except that only one thread at a time may call {@link #check}.
  */
@@ -31,8 +32,8 @@ final class StrayKeys {
 	private static final Logger logger = LoggerFactory.getLogger(JdbcDeduplication.class);
 
 	/**
-	 * The most missing keys that are remembered. This limits the size of the handlers'
-	 * query, and the number of rounds that a search lasts.
+	 * The maximum number of missing keys that are remembered. This limits the size of the
+	 * handlers' query, and the number of rounds that a search lasts.
 	 */
 	private static final int MOST_MISSING = 8;
 
@@ -45,8 +46,8 @@ final class StrayKeys {
 	private volatile List<Sample> missing = List.of();
 
 	/**
-	 * In how many more rounds the cleaner must find the most recently committed key
-	 * before the search for another table ends.
+	 * The remaining length of the search for another table, in rounds of deletions. A
+	 * round counts only if the cleaner finds the most recently committed key.
 	 */
 	private volatile int searchRounds;
 
@@ -58,7 +59,10 @@ final class StrayKeys {
 		return this.searchRounds > 0 || this.proven;
 	}
 
-	/** Remembers a key that a transaction has inserted, once it has committed. */
+	/**
+	 * Remembers an inserted key when its transaction commits, so that the cleaner can
+	 * look it up.
+	 */
 	void sample(@Nullable ApplicationTransaction transaction, byte[] key, long expiresAt) {
 		if (transaction != null) {
 			transaction.enlist((outcome) -> {
@@ -71,7 +75,7 @@ final class StrayKeys {
 
 	/**
 	 * Returns whether the table of a handler's transaction has any of the given keys. The
-	 * same query searches for the missing keys.
+	 * same query also looks for the keys that the cleaner has not found.
 	 */
 	boolean findsAny(KeyTable selected, List<byte[]> keys) {
 		List<Sample> sought = this.proven ? List.of() : this.missing;
@@ -87,9 +91,10 @@ final class StrayKeys {
 		if (samples.isEmpty()) {
 			return;
 		}
-		// Read the "seen" flags before the query. A lost key is inserted again if its
-		// message is redelivered. If a handler did that and saw the key after the query,
-		// the key would wrongly prove that there is another table.
+		// Read the "seen" flags before the query. A lost key is inserted again when its
+		// message is redelivered. If that happened just after the query, a handler could
+		// see a key that the query has missed. That would be mistaken for proof of
+		// another table.
 		List<Sample> seen = samples.stream().filter((sample) -> sample.seen().get()).toList();
 		Set<ByteBuffer> found = cleaned.find(samples.stream().map(Sample::key).toList()).keySet();
 		// Read the time after the query, so that a key which another instance has just

@@ -9,8 +9,8 @@ public enum BatchRollback {
 	/**
 	 * The earlier messages count as handled if the same line of code that began the
 	 * rolled-back transaction has already committed one transaction for each of them.
-	 * This suits a handler that uses one transaction per message. Any other loop of
-	 * transactions is mistaken for that pattern.
+	 * This rule suits a handler that uses one transaction per message. A handler that
+	 * runs transactions in a loop for another purpose is mistaken for such a handler.
 	 */
 	CALL_SITE,
 

@@ -16,7 +16,7 @@ public interface BuiltInPayloadFormat extends PayloadFormat {
 	 * Creates a decoder that warns when it has to guess what a value means.
 	 * @param type the type to read, without type variables
 	 * @param warnings receives the route's warnings
-	 * @return reads payloads as this type
+	 * @return a decoder that reads payloads as this type
 	 */
 	Decoder decoder(Type type, RouteWarnings warnings);
 

@@ -16,8 +16,9 @@ import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.route.payload.RouteContent;
 
 /**
- * The message keys of a route that de-duplicates: how they are computed, and the stores
- * that record them in the transaction of its {@link TransactionalHandler}. Thread-safe.
+ * Holds what a route needs to de-duplicate: the expression that computes a message's key,
+ * and the stores that record keys. A store writes in the transaction of the route's
+ * {@link TransactionalHandler}. Thread-safe.
  */
 final class Deduplicator {
 
@@ -25,7 +26,7 @@ final class Deduplicator {
 
 	/**
 	 * The store of keys for each handler method, since each method may name its own
-	 * transaction manager. The store of a lambda handler is mapped to {@code null}.
+	 * transaction manager. For a lambda handler, the map's key is {@code null}.
 	 */
 	private final Map<@Nullable HandlerMethod, MessageKeys> stores = new IdentityHashMap<>();
 
@@ -65,7 +66,7 @@ final class Deduplicator {
 	private static KeyExpression.DocumentReader documentReader(MqttRouteDefinition route,
 			HandlerMethodSettings settings) {
 		HandlerArgument document = new PayloadArguments(settings, false, route.content()).reader(Map.class, null);
-		// RouteContent.NONE, because the delivery's content encoding is already decoded.
+		// Pass RouteContent.NONE, because this delivery is already decompressed.
 		return (content) -> document.resolve(new HandlerInvocation(content, Settled.INSTANCE, RouteContent.NONE));
 	}
 

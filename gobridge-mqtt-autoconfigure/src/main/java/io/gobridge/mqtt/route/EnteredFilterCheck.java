@@ -10,14 +10,15 @@ import io.gobridge.mqtt.topic.TopicNames;
 import org.springframework.util.StringUtils;
 
 /**
- * Refuses topic filters that MQTT allows, but for which brokers close the connection. One
- * filter that a user has entered would otherwise stop all routes until it is corrected.
- * Applies only to the routes of topology providers, because existing application code may
- * use such a filter with a broker that allows it.
+ * Refuses topic filters that MQTT allows, but for which brokers close the connection.
+ * Without this check, one such filter, entered by a user of the application, would stop
+ * all routes of the session until it is corrected. Only the routes of topology providers
+ * are checked, because the routes in an existing application's code may use such a filter
+ * with a broker that allows it.
  */
 final class EnteredFilterCheck {
 
-	/** Mosquitto takes a filter with more than 200 separators for a malformed packet. */
+	/** Mosquitto treats a filter with more than 200 separators as a malformed packet. */
 	private static final int MAX_LEVELS = 200;
 
 	private EnteredFilterCheck() {

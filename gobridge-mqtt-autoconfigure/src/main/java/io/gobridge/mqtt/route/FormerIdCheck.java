@@ -32,9 +32,9 @@ final class FormerIdCheck {
 	}
 
 	/**
-	 * Checks a route whose earlier id still belongs to another route. That is allowed, so
-	 * that a route can be split in two. It is refused if the filters of the two routes
-	 * overlap, or if the successor de-duplicates.
+	 * Checks a route, {@code successor}, that names the current id of another route as
+	 * its earlier id. That is allowed, so that a route can be split in two. The successor
+	 * is refused only if it de-duplicates, or if the filters of the two routes overlap.
 	 */
 	private static void checkPair(RouteRegistration successor, RouteRegistration other) {
 		String problem = "names '" + other.id() + "', which is still a route";

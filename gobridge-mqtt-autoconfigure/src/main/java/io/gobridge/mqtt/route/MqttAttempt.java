@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * it.
  *
  * @param route the id of the route
- * @param group the group that this interceptor has named for all of the messages, or
- * {@code null}
- * @param deliveries one message, or those of a batch in the order of receipt
+ * @param group the group that {@link MqttHandlerInterceptor#group} of this interceptor
+ * has returned for each of the messages, or {@code null} for no group
+ * @param deliveries one message, or the messages of a batch in the order of receipt
  */
 public record MqttAttempt(String route, @Nullable String group, List<MqttDelivery> deliveries) {
 }

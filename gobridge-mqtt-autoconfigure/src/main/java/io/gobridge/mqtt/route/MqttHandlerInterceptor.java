@@ -9,25 +9,26 @@ import org.jspecify.annotations.Nullable;
  * type apply to all routes of all sessions, in the order of {@code @Order} or
  * {@code Ordered}.
  * <p>
- * All methods run on the thread of the handler, outside conversion and any transaction
- * that the engine or the handler begins. They may block, and several threads may call
- * them at once. An exception from any of them fails the attempt, like one from the
- * handler: retries, outages and {@code on-failure} apply.
+ * All methods run on the thread of the handler, outside the conversion of the payload,
+ * and outside any transaction that the engine or the handler begins. They may block, and
+ * several threads may call them at once. An exception from any of them fails the attempt,
+ * like an exception from the handler: retries, outages and {@code on-failure} apply.
  * <p>
  * After an exception from {@link #afterAttempt}, the attempt's reply is not sent. The
- * handler's work is repeated, unless it has committed with a de-duplication key or was
- * acknowledged manually. After the commit of a shared transaction, the exception is only
- * logged.
+ * handler's work is repeated, unless that work has committed with a de-duplication key,
+ * or the message was acknowledged manually. After the commit of a shared transaction, the
+ * exception is only logged.
  */
 public interface MqttHandlerInterceptor {
 
 	/**
-	 * Decides whether a route gets a message. A message that any interceptor refuses is
-	 * acknowledged without being converted, also with manual acknowledgement, and counted
-	 * as skipped. A dead letter or stored retry that is skipped is deleted.
+	 * Decides whether a route gets a message. If any interceptor refuses a message, the
+	 * message is not converted, and is counted as skipped. It is acknowledged
+	 * automatically, even on a route with manual acknowledgement. A dead letter or stored
+	 * retry that is skipped is deleted.
 	 * <p>
-	 * This method is not called again for ordinary retries, but is for a redelivery, a
-	 * stored retry or the redrive of a dead letter.
+	 * This method is not called again for an ordinary retry. It is called again for a
+	 * redelivery, a stored retry and the redrive of a dead letter.
 	 * @param route the id of the route
 	 * @param delivery the message
 	 * @return {@code false} to skip the message
@@ -61,13 +62,13 @@ public interface MqttHandlerInterceptor {
 	}
 
 	/**
-	 * Cleans up the thread's context after an attempt. Follows every call of
-	 * {@link #beforeAttempt}, even one that threw, in the reverse order of the
-	 * interceptors. Runs as soon as the handler returns or suspends, so work that it has
-	 * returned may still run or fail.
-	 * @param attempt what {@link #beforeAttempt} got
-	 * @param failure what conversion, the handler or an interceptor threw, or
-	 * {@code null}
+	 * Cleans up the thread's context after an attempt. This method follows every call of
+	 * {@link #beforeAttempt}, even a call that threw. The interceptors are called in
+	 * reverse order. The method runs as soon as the handler returns or suspends, so the
+	 * handler's asynchronous work may still be running, and may yet fail.
+	 * @param attempt the attempt that was passed to {@link #beforeAttempt}
+	 * @param failure the exception from the conversion, the handler or an interceptor, or
+	 * {@code null} if none has thrown
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	default void afterAttempt(MqttAttempt attempt, @Nullable Throwable failure) {

@@ -7,9 +7,9 @@ package io.gobridge.mqtt.route;
 public enum OnOutage {
 
 	/**
-	 * The value of {@code gobridge.mqtt.route.on-outage}. If that is not set,
-	 * {@link #WAIT} where the session has an inbox and the route's failures become dead
-	 * letters, otherwise {@link #FAIL}.
+	 * Uses the value of {@code gobridge.mqtt.route.on-outage}. If that property is not
+	 * set, the route uses {@link #WAIT} if its session has an inbox and its failed
+	 * messages become dead letters. Otherwise it uses {@link #FAIL}.
 	 */
 	DEFAULT,
 
@@ -21,7 +21,8 @@ public enum OnOutage {
 	WAIT,
 
 	/**
-	 * An outage is a failure like any other: retries, then {@link OnFailure}.
+	 * An outage is treated like any other failure: the message is retried, and then
+	 * {@link OnFailure} applies.
 	 */
 	FAIL
 

@@ -30,8 +30,8 @@ import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Adapts the payload handlers of programmatic routes. Payloads are converted as for a
- * method.
+ * Adapts the payload handlers of programmatic routes. Their payloads are converted in the
+ * same way as for an annotated handler method.
  *
  * @param <T> the type of the payload
  */
@@ -55,7 +55,7 @@ final class PayloadHandlers<T> {
 		this.settings = SingletonSupplier.of(settings);
 		try {
 			// Do not ask for the converters if the payload is byte[], so that such a
-			// route also works where none are configured.
+			// route also works if no converters are configured.
 			this.payload = (type == byte[].class) ? (invocation) -> invocation.content().payload()
 					: new PayloadArguments(this.settings.get(), false, this.content).reader(type, hint);
 		}

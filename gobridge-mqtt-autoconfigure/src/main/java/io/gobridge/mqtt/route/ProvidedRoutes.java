@@ -47,7 +47,7 @@ public final class ProvidedRoutes {
 	 */
 	private final Map<String, Long> leadingSince = new HashMap<>();
 
-	/** Counts how often a session, whichever it is, has become active in this process. */
+	/** Counts the activations of all sessions in this process. */
 	private long leads;
 
 	private volatile @Nullable Runnable leadBegun;
@@ -70,8 +70,9 @@ public final class ProvidedRoutes {
 
 	/**
 	 * Records that a session becomes active in this process, as after a takeover. The
-	 * process that ran it before may have had a newer answer from the providers, so any
-	 * route may be missing until the providers have been asked again.
+	 * process that ran the session before may have had a newer answer from the providers,
+	 * with routes that this process does not know. The session therefore expects further
+	 * routes until the providers have answered again.
 	 * @param session the name of the session
 	 */
 	public void beginLead(String session) {
@@ -109,9 +110,10 @@ public final class ProvidedRoutes {
 	}
 
 	/**
-	 * Reads the session of an entry.
+	 * Returns the name of the session that an entry of a provider's answer asks for.
 	 * @param entry a route that has not been built
-	 * @return the name as the entry spells it, or {@code null} if it names none
+	 * @return the name as the entry spells it, or {@code null} if the entry names no
+	 * session
 	 */
 	public static @Nullable String sessionOf(MqttRouteDefinitionBuilder entry) {
 		return entry.namesSession ? entry.session : null;
@@ -122,8 +124,8 @@ public final class ProvidedRoutes {
 	}
 
 	/**
-	 * Returns a counter to be read before the providers are asked. With it,
-	 * {@link #apply} detects sessions that have become active since then.
+	 * Returns the count of session activations. Read it before asking the providers, so
+	 * that {@link #apply} can detect sessions that have become active since then.
 	 * @return the {@code mark} argument of {@link #apply}
 	 */
 	public long mark() {
@@ -134,7 +136,7 @@ public final class ProvidedRoutes {
 	 * Applies a complete answer of the providers. All changes to one session's routes
 	 * take effect in one step. Only one thread at a time may call this method.
 	 * @param mark the result of {@link #mark()} before the providers were asked
-	 * @param entries the routes by id. Only those that have changed are built
+	 * @param entries the routes by id. Only new and edited routes are built
 	 * @param invalid the ids of entries that the caller has refused
 	 * @param changing the sessions that are stopping or have yet to be created. The
 	 * entries for such a session are ignored and its running routes stay unchanged, so
@@ -154,8 +156,9 @@ public final class ProvidedRoutes {
 	 * The result of applying an answer.
 	 *
 	 * @param refused why the registry has refused entries, by id
-	 * @param outdated whether a session became active after the providers were asked. Its
-	 * routes were neither edited nor removed, and the providers have to be asked again
+	 * @param outdated whether a session became active after the providers were asked.
+	 * That session's routes were neither edited nor removed, and the providers have to be
+	 * asked again
 	 * @param routed completes when the running sessions pass new messages to the routes
 	 * of this answer
 	 */
@@ -283,9 +286,10 @@ public final class ProvidedRoutes {
 		}
 
 		/**
-		 * Returns the ids of the refused routes whose subscriptions and backlogs a
-		 * session has to keep. For a session that comes from a provider, routes whose
-		 * entry does not name that session are omitted.
+		 * Returns the ids of the routes that are not running because their entries were
+		 * refused. The session has to keep the subscriptions and backlogs of these
+		 * routes. If the session comes from a provider, a route is omitted if its entry
+		 * does not name that session.
 		 */
 		private Set<String> missingIn(String session, Set<String> absent) {
 			if (!ProvidedRoutes.this.factory.providedSessions().contains(session)) {
@@ -302,8 +306,9 @@ public final class ProvidedRoutes {
 		}
 
 		/**
-		 * Removes, edits and then adds routes in the {@link RouteBook}. In this order, a
-		 * conflict refuses the new route and never a running route.
+		 * Removes, edits and then adds routes in the {@link RouteBook}. This order
+		 * ensures that, if a new route conflicts with a running route, the new route is
+		 * refused.
 		 */
 		private void updateBook() {
 			RouteBook book = ProvidedRoutes.this.book;

@@ -19,9 +19,11 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 		Supplier<HandlerMethodSettings> settings, RouteConfiguration configuration) {
 
 	/**
-	 * An edited route can still read the topics of the version that it replaces, and up
-	 * to this many topics of even older versions. Without a limit, old topics would pile
-	 * up over months of edits. The limit does not apply to a route with a backlog.
+	 * Limits the dropped topics that an edited route remembers, so that it can handle
+	 * messages still queued for them. The route remembers all topics of the version that
+	 * it replaces, and up to this many topics of even older versions. Without a limit,
+	 * old topics would pile up over months of edits. The limit does not apply to a route
+	 * with a backlog.
 	 */
 	private static final int MAX_OLDER_TOPICS = 8;
 
@@ -46,7 +48,7 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 	private String sessionOf(MqttRouteDefinition definition, RouteOrigin origin) {
 		if (this.providedSessions.contains(definition.session())) {
 			if (origin != RouteOrigin.PROVIDED) {
-				// Refused, because the route would vanish when the provider changes the
+				// Refuse the route, because it would vanish when the provider changes the
 				// session's properties and the session is rebuilt.
 				throw new InvalidRouteException(definition.description(),
 						"its session '" + definition.session() + "' comes from an MqttTopologyProvider",
@@ -63,9 +65,9 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 	}
 
 	/**
-	 * Creates the next version of an edited route. It can also read the topics that the
-	 * edit drops, because messages that are still queued for those topics would otherwise
-	 * have no route.
+	 * Creates the next version of an edited route. The new version also handles messages
+	 * for the topics that the edit removes. Messages that are still queued for those
+	 * topics would otherwise have no route.
 	 */
 	RouteRegistration nextVersion(RouteRegistration previous, MqttRouteDefinition edited) {
 		previous.markEdited();
@@ -88,8 +90,8 @@ record RegistrationFactory(List<String> sessions, Set<String> providedSessions, 
 	}
 
 	/**
-	 * Returns the topics that the previous version can read and the edited route lacks,
-	 * the most recently dropped first.
+	 * Returns the topics whose messages the previous version can handle, but which the
+	 * edited route lacks. The most recently dropped topics come first.
 	 */
 	private static List<TopicTemplate> droppedTopics(RouteRegistration previous, MqttRouteDefinition edited) {
 		List<TopicTemplate> readable = previous.definition().templates();

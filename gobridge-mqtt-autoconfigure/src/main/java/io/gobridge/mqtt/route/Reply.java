@@ -64,7 +64,8 @@ public record Reply(MqttDelivery request, String topic, Object value, @Nullable 
 	}
 
 	/**
-	 * Returns the QoS and correlation data of the request, overridden by message headers.
+	 * Returns the options for publishing the reply. The QoS and correlation data come
+	 * from the request, unless the headers of a returned {@link Message} override them.
 	 * @return the options
 	 * @throws IllegalArgumentException if the destination or a header is unusable
 	 */

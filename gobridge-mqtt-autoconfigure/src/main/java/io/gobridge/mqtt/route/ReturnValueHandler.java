@@ -36,7 +36,7 @@ final class ReturnValueHandler {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReturnValueHandler.class);
 
-	/** Approximate size of the objects around a buffered element. */
+	/** The approximate heap overhead of each buffered element of a stream, in bytes. */
 	private static final int ELEMENT_OVERHEAD = 64;
 
 	private final @Nullable ReplyPublisher publisher;
@@ -86,7 +86,7 @@ final class ReturnValueHandler {
 	}
 
 	/**
-	 * Handles the value of one call.
+	 * Handles the return value of one call of the handler.
 	 * @param requests the deliveries of the call
 	 * @param returned the return value
 	 * @return a stage whose completion the router waits for, or {@code null} if nothing

@@ -75,8 +75,8 @@ final class RouteBook {
 	}
 
 	/**
-	 * Called only for accepted routes. A provider offers a refused route again in each
-	 * answer, which would repeat the warning.
+	 * Warns about topics that look garbled. Call it only for a route that was accepted: a
+	 * provider offers a refused route again in each answer, so the warning would repeat.
 	 */
 	private static void warnOfGarbledTopics(RouteRegistration route) {
 		MqttRouteDefinition definition = route.definition();

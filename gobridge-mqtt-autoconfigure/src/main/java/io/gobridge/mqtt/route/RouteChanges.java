@@ -9,9 +9,9 @@ import java.util.Set;
  * The differences between the routes in the topology providers' latest answer and the
  * provided routes that are running. Each list has route ids.
  *
- * @param edited the routes with another setting or payload type
- * @param unchanged the routes with the same settings. They still get the answer's
- * handlers, since each answer has new lambdas, which cannot be compared
+ * @param edited the routes whose settings or payload type have changed
+ * @param unchanged the routes with the same settings. Their handlers are replaced anyway,
+ * because lambdas cannot be compared to see whether they have changed
  */
 record RouteChanges(List<String> added, List<String> edited, List<String> unchanged, List<String> removed) {
 

@@ -7,9 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import io.gobridge.mqtt.plan.AwaitedRoutes;
 
 /**
- * Changes to the routes of one session that are applied in one step, so that a topic
- * filter which is needed before and after them is never unsubscribed. An edited route is
- * in both lists, with its old and its new version. Internal.
+ * A set of changes to the routes of one session. They are applied in one step, so that a
+ * topic filter is never unsubscribed if it is needed both before and after the changes.
+ * For an edited route, the old version is in {@code removed} and the new version in
+ * {@code added}. Internal.
  *
  * @param awaited the routes of topology providers that may still be missing after the
  * changes

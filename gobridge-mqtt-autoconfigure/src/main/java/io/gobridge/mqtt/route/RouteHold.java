@@ -1,9 +1,9 @@
 package io.gobridge.mqtt.route;
 
 /**
- * Keeps routes of a session paused even if the application resumes them, as an operator's
- * pause requires. Internal. The methods are called under the lock of the registry, so
- * they must not block.
+ * Enforces an operator's pauses: it can keep a route of a session paused even if the
+ * application resumes the route. Internal. The methods are called under the lock of the
+ * registry, so they must not block.
  */
 public interface RouteHold {
 

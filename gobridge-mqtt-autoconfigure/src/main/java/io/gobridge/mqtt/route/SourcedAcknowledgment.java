@@ -3,8 +3,8 @@ package io.gobridge.mqtt.route;
 import io.gobridge.mqtt.message.Acknowledgment;
 
 /**
- * An acknowledgement that knows whether the source of its message, the broker or the
- * inbox, waits for it. Internal.
+ * An acknowledgement that knows whether the source of its message still expects it. The
+ * source is the broker or the inbox. Internal.
  */
 public interface SourcedAcknowledgment extends Acknowledgment {
 

@@ -31,9 +31,10 @@ interface StagedHandler {
 	/**
 	 * A message that is ready for its handler.
 	 *
-	 * @param method the method that gets it, or {@code null} for a lambda
-	 * @param payload the payload as the handler gets it, if it {@link #takesPayload takes
-	 * one}
+	 * @param method the handler method that gets the message, or {@code null} for a
+	 * lambda
+	 * @param payload the converted payload, if the handler
+	 * {@linkplain #takesPayload has a payload parameter}
 	 * @param element for a batch handler, the result of {@link BatchRouteHandler#read};
 	 * otherwise the {@link Call} that handles the message
 	 */
@@ -44,8 +45,9 @@ interface StagedHandler {
 		}
 
 		/**
-		 * Whether the handler has a payload parameter. A lambda has one exactly if
-		 * {@code payload} is set, since a lambda never gets a {@code null} payload.
+		 * Whether the handler has a payload parameter. For a lambda, a non-null
+		 * {@code payload} shows this, since a lambda is never passed a {@code null}
+		 * payload.
 		 */
 		boolean takesPayload() {
 			return (this.method != null) ? this.method.payloadType() != null : this.payload != null;
@@ -61,7 +63,7 @@ interface StagedHandler {
 
 	}
 
-	/** A lambda that takes the delivery as it is. */
+	/** A lambda handler that gets the delivery without any conversion. */
 	record Unconverted(MqttRouteDefinition.AcknowledgingHandler handler) implements MqttRouteHandler, StagedHandler {
 
 		@Override

@@ -33,7 +33,8 @@ public final class TransactedMessage {
 
 	/**
 	 * Converts a message. Needs no database.
-	 * @param expression computes its key, if the route de-duplicates
+	 * @param expression computes the message's key, or is {@code null} if the route does
+	 * not de-duplicate
 	 */
 	TransactedMessage(StagedHandler handler, MqttDelivery delivery, Acknowledgment acknowledgment, RouteContent route,
 			@Nullable KeyExpression expression) throws Exception {
@@ -72,10 +73,10 @@ public final class TransactedMessage {
 	}
 
 	/**
-	 * Returns the handler's result. Throws if the result has failed, or if it is
-	 * unfinished, since unfinished work cannot commit with the transaction. This check is
-	 * needed at run time, because a method that is declared to return {@code Object} may
-	 * return a future.
+	 * Returns the handler's result. Throws if the result has failed or is unfinished.
+	 * Unfinished work cannot commit with the transaction. This check is needed at run
+	 * time, because a method that is declared to return {@code Object} may return a
+	 * future.
 	 */
 	static @Nullable CompletionStage<?> finished(@Nullable CompletionStage<?> stage, TransactionSetting setting)
 			throws Exception {
@@ -102,9 +103,9 @@ public final class TransactedMessage {
 	private static final class EarlySettlement implements Acknowledgment {
 
 		/**
-		 * {@code null} until the handler has used this acknowledgement or has returned.
-		 * After that, it holds the exception that rolls the transaction back, or is empty
-		 * if the transaction may commit.
+		 * The outcome is {@code null} until the handler has used this acknowledgement or
+		 * has returned. After that, it holds the exception that rolls the transaction
+		 * back, or is empty if the transaction may commit.
 		 */
 		private final AtomicReference<@Nullable Optional<Throwable>> outcome = new AtomicReference<>();
 

@@ -30,9 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a handler in a transaction that the engine begins: for one message, a batch, or
- * several messages that share it. If the route de-duplicates, that transaction also
- * records their keys. Thread-safe. Internal.
+ * Calls a handler in a transaction that the engine begins. The transaction covers one
+ * message, one batch, or the separate calls for several messages. If the route
+ * de-duplicates, that transaction also records the keys of the messages. Thread-safe.
+ * Internal.
  */
 public final class TransactionalHandler {
 
@@ -132,7 +133,7 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Returns whether the handler can return a reply, which a lambda cannot.
+	 * Returns whether the handler can return a reply. A lambda handler never can.
 	 * @return whether one of its methods has a result
 	 */
 	public boolean mayReply() {
@@ -147,7 +148,8 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Returns the state that says whether messages may share a transaction at present.
+	 * Returns the object that tracks whether the route's messages may currently share a
+	 * transaction.
 	 */
 	public TransactionSharing sharing() {
 		return this.sharing;
@@ -163,14 +165,15 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Handles one message in a transaction of its own, also on a batch route. If the
-	 * handler fails because it runs in that transaction, and the route does not
-	 * de-duplicate, the handler is called again without the transaction.
+	 * Handles one message in a transaction of its own, even if the route has a batch
+	 * handler. If the handler fails because it cannot work inside a transaction, and the
+	 * route does not de-duplicate, the handler is called again without the transaction.
 	 * @param redriven whether the message is a dead letter that an operator has
 	 * resubmitted
 	 * @param duplicate runs if the message was handled before
 	 * @return the replies to send, or {@code null}
-	 * @throws Exception if the message was not handled, or if that is unknown
+	 * @throws Exception if the message was not handled, or if it is unknown whether the
+	 * transaction has committed
 	 */
 	public @Nullable CompletionStage<?> handle(MqttDelivery delivery, Acknowledgment acknowledgment, boolean redriven,
 			Runnable duplicate) throws Exception {
@@ -203,8 +206,10 @@ public final class TransactionalHandler {
 	 * @param messages a single message or a batch
 	 * @param redriven whether the messages are dead letters that an operator has
 	 * resubmitted
-	 * @throws MqttBatchException with an index into these messages; none was handled
-	 * @throws Exception if they were not handled, or if that is unknown
+	 * @throws MqttBatchException if the batch handler has named a failed message. The
+	 * index refers to {@code messages}, and all of them were rolled back
+	 * @throws Exception if the messages were not handled, or if it is unknown whether the
+	 * transaction has committed
 	 */
 	public Committed handle(List<TransactedMessage> messages, boolean redriven) throws Exception {
 		try {
@@ -242,9 +247,9 @@ public final class TransactionalHandler {
 
 	private Committed callOnce(List<TransactedMessage> messages, List<Verdict> verdicts) throws Exception {
 		if (this.route.transactionSize() > 0) {
-			// Only log the failures of after-commit callbacks, as a shared transaction
-			// does. Otherwise a message's outcome would depend on whether it happens to
-			// share its transaction.
+			// If an after-commit callback fails, only log the failure, as a shared
+			// transaction does. Otherwise a message's outcome would depend on whether it
+			// happens to share its transaction.
 			transaction(messages.get(0)).containAfterCommitFailures(() -> {
 			});
 		}
@@ -291,8 +296,8 @@ public final class TransactionalHandler {
 	}
 
 	/**
-	 * Records that the calling handler's transaction has committed, so its call will not
-	 * be repeated.
+	 * Records that the calling handler's transaction has committed. The durable publishes
+	 * that the handler has made so far will then not be repeated.
 	 */
 	public static void committed() {
 		IgnoredPublishes.committed();
@@ -304,7 +309,8 @@ public final class TransactionalHandler {
 	 * @param messages at least one message; all {@linkplain #canShare can share} a
 	 * transaction
 	 * @return for each message that has committed, whether it was new
-	 * @throws Exception if no message was handled, or if that is unknown
+	 * @throws Exception if no message was handled, or if it is unknown whether the
+	 * transaction has committed
 	 */
 	public List<Verdict> share(List<TransactedMessage> messages, Caller caller) throws Exception {
 		SharedWork work = new SharedWork(messages, caller);
@@ -353,8 +359,8 @@ public final class TransactionalHandler {
 		void beforeCommit();
 
 		/**
-		 * Reports the commit before the after-commit callbacks run, since a callback may
-		 * never return.
+		 * Called when the transaction has committed. The after-commit callbacks run only
+		 * afterwards, since one of them may never return.
 		 */
 		void committed(List<Verdict> verdicts);
 

@@ -15,9 +15,9 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * A number in JSON has a decimal comma. Jackson takes the comma of <code>{"value":
- * 21,5}</code> for the end of the property, so its own exception names neither the
- * property nor its type.
+ * A number in JSON has a decimal comma. In <code>{"value": 21,5}</code>, Jackson reads
+ * the comma as the end of the property. Jackson's own exception therefore names neither
+ * the property nor its type.
  */
 final class DecimalCommaException extends StreamReadException {
 
@@ -67,7 +67,10 @@ final class DecimalCommaException extends StreamReadException {
 		}
 	}
 
-	/** The offset of the last token that can be read, if it is an integer; else -1. */
+	/**
+	 * Returns the byte offset of the last token before the parser fails. Returns -1 if
+	 * that token is not an integer, or if the parser does not fail.
+	 */
 	private static int numberBeforeFailure(JsonParser parser) {
 		int offset = -1;
 		try {

@@ -30,8 +30,9 @@ final class DeclaredProperties {
 	}
 
 	/**
-	 * Whether a step of Jackson's path is a declared property.
-	 * @param owner an instance or a class
+	 * Whether a name in the path of a Jackson exception is a property that its owner
+	 * declares.
+	 * @param owner the object that has the property, or its class
 	 */
 	boolean declares(@Nullable Object owner, String name) {
 		if (owner == null) {
@@ -47,8 +48,8 @@ final class DeclaredProperties {
 	}
 
 	private Map<String, JavaType> introspect(JavaType owner) {
-		// Case-insensitive, because a mapper may be configured to ignore the case of
-		// names.
+		// The map is case-insensitive, because a mapper may be configured to ignore the
+		// case of names.
 		Map<String, JavaType> types = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 		DeserializationConfig config = this.mapper.deserializationConfig();
 		ClassIntrospector introspector = config.classIntrospectorInstance().forOperation(config);

@@ -15,8 +15,8 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.EnumFeature;
 
 /**
- * Warns about a number, with or without quotes, that Jackson has taken for the position
- * of an enum constant.
+ * Warns about a number, with or without quotes, that Jackson has read as the ordinal of
+ * an enum constant.
  */
 final class EnumWatch extends ValueWatch {
 

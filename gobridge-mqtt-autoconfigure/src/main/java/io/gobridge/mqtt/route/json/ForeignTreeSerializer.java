@@ -19,8 +19,8 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Writes a JSON tree of another library (see {@link ForeignTrees}), using the JSON from
  * its {@code toString()}. Java objects inside a Jackson 2 tree are written by the Jackson
- * 3 mapper instead: for an object such as an {@code Instant}, Jackson 2 prints an error
- * message as the value.
+ * 3 mapper instead. For an object such as an {@code Instant}, the tree's
+ * {@code toString()} would print an error message in place of the value.
  */
 final class ForeignTreeSerializer extends ValueSerializer<Object> {
 
@@ -97,8 +97,8 @@ final class ForeignTreeSerializer extends ValueSerializer<Object> {
 	}
 
 	/**
-	 * Copies JSON text token by token, which validates it: Gson may print NaN, which is
-	 * not JSON.
+	 * Copies JSON text token by token, in order to validate it. For example, Gson may
+	 * print NaN, which JSON does not allow.
 	 */
 	private static void copy(String json, JsonGenerator generator) {
 		// The toString() of Jackson 2's MissingNode is empty. Write null, as Jackson 2

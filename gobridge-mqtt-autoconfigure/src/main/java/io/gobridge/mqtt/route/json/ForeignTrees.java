@@ -56,7 +56,10 @@ final class ForeignTrees {
 				: null;
 	}
 
-	/** Whether a deserializer would skip every member, and return an empty tree. */
+	/**
+	 * Whether a deserializer treats another library's tree as a bean. It would then skip
+	 * every JSON member, and return an empty tree.
+	 */
 	static boolean isReadAsBean(ValueDeserializer<?> deserializer) {
 		return deserializer instanceof BeanDeserializerBase bean && libraryOf(bean.handledType()) != null
 				&& !bean.hasAnySetter() && !bean.getValueInstantiator().canCreateUsingDelegate();

@@ -30,9 +30,9 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 
 	@Override
 	public Decoder decoder(Type type, RouteWarnings warnings) {
-		// Create the reader only for the first payload, since that is the slowest part of
-		// setting up a route. Creating it earlier would reveal no error, because Jackson
-		// rejects a type only when it reads a value.
+		// Create the reader when the first payload arrives, since its creation is the
+		// slowest part of setting up a route. Creating it earlier would reveal no error,
+		// because Jackson rejects a type only when it reads a value.
 		SingletonSupplier<WatchedReader> reader = SingletonSupplier
 			.of(() -> new WatchedReader(this.watchable.obtain(), type, warnings));
 		return (payload) -> read(reader.obtain(), payload);

@@ -103,8 +103,8 @@ final class JsonFailures {
 	}
 
 	/**
-	 * Describes a failure to read CBOR. Syntax errors have their own texts, and errors in
-	 * values are described as for JSON.
+	 * Describes a failure to read CBOR. Syntax errors get descriptions that are specific
+	 * to CBOR. An error in a value gets the same description as in JSON.
 	 */
 	static String describeCbor(JacksonException failure) {
 		String message = String.valueOf(failure.getOriginalMessage());
@@ -129,9 +129,9 @@ final class JsonFailures {
 	}
 
 	/**
-	 * Whether the description of a failure has no payload data, because it names only
-	 * properties that the application's types declare. Any other name comes from the
-	 * publisher.
+	 * Whether the description of a failure is free of payload data. That is the case if
+	 * it names only properties that the application's types declare. Any other name comes
+	 * from the publisher.
 	 */
 	static boolean isValueFree(JacksonException failure, DeclaredProperties properties) {
 		return failure.getPath()

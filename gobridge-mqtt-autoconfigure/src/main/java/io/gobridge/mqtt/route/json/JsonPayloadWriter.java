@@ -21,7 +21,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Writes payloads as the application's mapper does, except for the types of other JSON
- * libraries: their trees become JSON, and their annotations cause a warning. Thread-safe.
+ * libraries. Their tree nodes are written as the JSON that they represent, and their
+ * annotations cause a warning. Thread-safe.
  * <p>
  * A mapper that overrides {@code writeValue} or {@code createGenerator} needs its own
  * serializers for those trees.
@@ -33,8 +34,7 @@ public final class JsonPayloadWriter implements MessageConverter {
 	private final SingletonSupplier<MessageConverter> converter;
 
 	/**
-	 * Creates a writer that works with a copy of the mapper, which it makes for the first
-	 * payload.
+	 * Creates a writer. It copies the mapper when it writes its first payload.
 	 */
 	public JsonPayloadWriter(JsonMapper mapper) {
 		this.converter = SingletonSupplier
@@ -53,8 +53,8 @@ public final class JsonPayloadWriter implements MessageConverter {
 
 	private static JsonMapper extend(JsonMapper mapper) {
 		JsonMapper.Builder builder = mapper.rebuild();
-		// Registered on the factory and not as a module, so that the serializers of the
-		// application's modules take precedence.
+		// Register the serializers on the factory and not as a module, so that the
+		// serializers of the application's modules take precedence.
 		return builder
 			.serializerFactory(builder.serializerFactory()
 				.withAdditionalSerializers(new ForeignTrees.TreeSerializers())

@@ -53,7 +53,10 @@ final class KotlinPayloads {
 		}
 	}
 
-	/** Whether a constructor has default values, or parameters without names. */
+	/**
+	 * Whether Jackson needs its Kotlin module for a class, because a constructor has
+	 * default values, or parameters whose names Java's reflection cannot see.
+	 */
 	private static boolean needsModule(Class<?> type) {
 		if (!KotlinDetector.isKotlinType(type) || type.isEnum()) {
 			return false;

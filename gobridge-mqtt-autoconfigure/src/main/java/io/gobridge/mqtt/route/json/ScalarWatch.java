@@ -22,9 +22,9 @@ import tools.jackson.databind.deser.jdk.NumberDeserializers.LongDeserializer;
 import org.springframework.util.ClassUtils;
 
 /**
- * Wraps the deserializer of a number, boolean or string. It tells the
- * {@link WatchedContext} the current property and parser, which the context needs for its
- * warnings about lossy coercions.
+ * Wraps the deserializer of a number, boolean or string. The wrapper passes the current
+ * property and parser to the {@link WatchedContext}, which needs them for its warnings
+ * about lossy coercions.
  * <p>
  * That parser can differ from the context's own parser: Jackson buffers the members that
  * precede a polymorphic type id, and reads them again from the buffer. The annotation

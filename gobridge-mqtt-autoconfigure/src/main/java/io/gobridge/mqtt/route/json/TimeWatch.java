@@ -27,15 +27,15 @@ import tools.jackson.databind.deser.ContextualKeyDeserializer;
 import tools.jackson.databind.util.StdDateFormat;
 
 /**
- * Warns about a time that Jackson has read from a number in a probably wrong unit, or
- * from text without an offset.
+ * Warns if Jackson has read a time from a number whose unit is probably wrong, or from
+ * text without an offset.
  */
 final class TimeWatch extends ValueWatch {
 
 	/**
-	 * The check for text without an offset, or {@code null} unless the type is
-	 * {@code Date} or {@code Calendar}. The other types need no check: Jackson either
-	 * refuses such text for them, or they have no offset themselves.
+	 * The check for text without an offset. It is {@code null} unless the target type is
+	 * {@code Date} or {@code Calendar}. For the other types, Jackson refuses such text,
+	 * or the type needs no offset, like {@code LocalDate}.
 	 */
 	private final @Nullable Offsets offsets;
 
@@ -97,7 +97,7 @@ final class TimeWatch extends ValueWatch {
 		 */
 		KNOWN,
 
-		/** The date pattern has no zone, so UTC is always a guess. */
+		/** The date pattern has no zone, so Jackson always has to assume UTC. */
 		MISSING,
 
 		/**
@@ -125,8 +125,8 @@ final class TimeWatch extends ValueWatch {
 		}
 
 		/**
-		 * Classifies a date pattern. A literal 'Z' at its end counts as a zone, since
-		 * Jackson assumes UTC.
+		 * Classifies a date pattern. A literal 'Z' at the end of the pattern counts as a
+		 * zone: it means UTC, which is also the zone that Jackson assumes.
 		 */
 		private static Offsets of(String pattern) {
 			return (TimeGuesses.readsZone(pattern) || pattern.endsWith("Z'")) ? KNOWN : MISSING;

@@ -33,8 +33,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Warns if no member of a payload's top-level JSON object matches a property of the
- * target type, so that the handler gets only default values. In an array, the first
- * object is checked.
+ * target type. The handler would then get an object with only default values. In an
+ * array, the first object is checked.
  * <p>
  * Jackson skips unknown members silently, so the payload is parsed a second time to get
  * their names. The second parse is skipped if the first has already shown that a property
@@ -52,8 +52,8 @@ final class UnmatchedMembers {
 	private final boolean inArray;
 
 	/**
-	 * The properties of each class that has been read. With a type id, the class can
-	 * differ between payloads.
+	 * The properties of each class that has been read. With a polymorphic type id, the
+	 * class can differ between payloads.
 	 */
 	private final Map<Class<?>, Optional<Bean>> beans = new ConcurrentHashMap<>();
 
@@ -67,8 +67,9 @@ final class UnmatchedMembers {
 	}
 
 	/**
-	 * Checks, without parsing again, whether a value may have had no property set. Called
-	 * only if Jackson has read no number, boolean, string, enum or time from the payload.
+	 * Makes a quick check, without a second parse, for whether Jackson may have set none
+	 * of the value's properties. Called only if Jackson has read no number, boolean,
+	 * string, enum or time from the payload.
 	 * @param root the parser's context for the top-level object or array, after Jackson
 	 * has read it completely
 	 * @return a {@link Suspect} if the member names have to be parsed again, otherwise
@@ -101,8 +102,8 @@ final class UnmatchedMembers {
 	}
 
 	/**
-	 * Finds the properties of a class. Empty if they cannot be checked, as for a type
-	 * that accepts any member or has a custom deserializer.
+	 * Finds the properties of a class. The result is empty if they cannot be checked, as
+	 * for a type that accepts any member or has a custom deserializer.
 	 */
 	private Optional<Bean> describe(Class<?> actual, DeserializationContext context) {
 		try {
@@ -206,8 +207,8 @@ final class UnmatchedMembers {
 	}
 
 	/**
-	 * A deserialized value in which possibly no property was set, so that the payload's
-	 * member names have to be checked.
+	 * A deserialized value whose properties may all be unset. The payload has to be
+	 * parsed again to find out.
 	 */
 	record Suspect(Object value, Bean bean) {
 	}

@@ -9,10 +9,10 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.AnnotatedMember;
 
 /**
- * Base class of the wrappers around Jackson's deserializers that detect values which
- * Jackson has had to guess. A wrapper knows its property, so that a warning can name it.
- * That name comes from the application's class, whereas a JSON path could contain payload
- * data, such as the keys of maps.
+ * Base class of the wrappers around Jackson's deserializers. These wrappers detect when
+ * Jackson has had to guess what a value means. A wrapper knows its property, so that a
+ * warning can name it. That name comes from the application's class, whereas a JSON path
+ * could contain payload data, such as the keys of maps.
  */
 abstract class ValueWatch extends DelegatingDeserializer {
 

@@ -136,9 +136,8 @@ final class WatchedContext extends DeserializationContextExt {
 	}
 
 	/**
-	 * Returns the current reader if a warning about the guess is still due. Returns
-	 * {@code null} if there is no reader, or if this warning was already issued for the
-	 * current property.
+	 * Returns the current reader if this kind of guess still needs a warning for the
+	 * current property. Returns {@code null} if it needs none, or if there is no reader.
 	 */
 	private @Nullable WatchedReader awaiting(Guess guess) {
 		WatchedReader reader = WatchedReader.of(this);
@@ -149,7 +148,7 @@ final class WatchedContext extends DeserializationContextExt {
 		return reader.place((this.scalar != null) ? this.property : null);
 	}
 
-	/** Makes a mapper use these contexts. */
+	/** Makes a mapper create a {@link WatchedContext} for each read. */
 	static final class Factory extends DeserializationContexts {
 
 		private static final long serialVersionUID = 1L;

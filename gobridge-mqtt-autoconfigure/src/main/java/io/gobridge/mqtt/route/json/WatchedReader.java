@@ -24,8 +24,9 @@ import tools.jackson.databind.type.ArrayType;
 /**
  * Reads payloads of one type with Jackson, and warns about values that Jackson has had to
  * guess, such as a time without a zone. It detects them by wrapping Jackson's
- * deserializers. The alternative, a strict read before the lenient read, could change the
- * result of a custom deserializer that catches exceptions. Thread-safe.
+ * deserializers. The alternative would be to read strictly first, and leniently after a
+ * failure. But a custom deserializer that catches exceptions could then return a
+ * different result. Thread-safe.
  */
 final class WatchedReader {
 
@@ -65,8 +66,9 @@ final class WatchedReader {
 		if (builder.deserializationContexts().getClass() != DeserializationContexts.DefaultImpl.class) {
 			return mapper;
 		}
-		// Registered on the factory, this modifier runs after those of all modules. The
-		// application's modifiers therefore still see Jackson's unwrapped deserializers.
+		// A modifier that is registered on the factory runs after the modifiers of all
+		// modules. The application's modifiers therefore still see Jackson's unwrapped
+		// deserializers.
 		builder.deserializerFactory(builder.deserializerFactory().withDeserializerModifier(new ScalarModifier()));
 		return builder.deserializationContexts(new WatchedContext.Factory(null, null, null))
 			.addModule(new SimpleModule(WatchedReader.class.getName()).setDeserializerModifier(new Modifier(mapper)))

@@ -22,9 +22,10 @@ import io.gobridge.mqtt.route.payload.PayloadText;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 
 /**
- * A JSON payload parsed in two ways, because it has a decimal with more digits than a
- * {@code double} holds. This keeps numbers that round to the same {@code double} from
- * getting the same de-duplication key. Only loaded if Jackson is on the class path.
+ * A JSON payload that has a decimal with more digits than a {@code double} holds, parsed
+ * once with rounding and once exactly. The exact version gives different de-duplication
+ * keys to numbers that round to the same {@code double}. Only loaded if Jackson is on the
+ * class path.
  *
  * @param rounded the document with every decimal as a {@code double}
  * @param exact the same document, except that the decimals that do not fit a
@@ -38,8 +39,8 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 	private static final int SAFE_EXPONENT_DIGITS = 2;
 
 	/**
-	 * Accepts all non-standard JSON that Jackson can read, since the application's own
-	 * mapper may have done so.
+	 * This mapper accepts all non-standard JSON that Jackson can read, since the
+	 * application's own mapper may have accepted such a payload.
 	 */
 	private static final JsonMapper MAPPER = JsonMapper.builder().enable(JsonReadFeature.values()).build();
 
@@ -47,8 +48,9 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 
 	/**
 	 * Parses a payload with rounded and with exact decimals.
-	 * @param converted the payload as the key expression sees it. For a {@link JsonNode},
-	 * the results are trees too, otherwise maps and lists
+	 * @param converted the payload as the key expression sees it. If it is a
+	 * {@link JsonNode}, both parsed documents are {@code JsonNode}s too. Otherwise they
+	 * consist of maps and lists
 	 * @return {@code null} if the payload is not JSON, or rounding loses nothing
 	 * @throws MissingKeyException if the payload has too many tokens to parse, and may
 	 * have been rounded
@@ -155,8 +157,8 @@ record JsonDecimals(@Nullable Object rounded, @Nullable Object exact) {
 	}
 
 	/**
-	 * Whether rounding has lost digits. Comparing references is enough, since equal parts
-	 * are the same object.
+	 * Whether rounding has lost digits. Comparing references is enough: if nothing was
+	 * rounded, both fields refer to the same object.
 	 */
 	private boolean differs() {
 		return this.rounded != this.exact;

@@ -52,7 +52,8 @@ import io.gobridge.mqtt.runtime.ClassNames;
  * JSON decimals are compared by value, so 1.5 and 1.50 give the same key, unless the
  * property is a {@code BigDecimal}. The integer 1 and the decimal 1.0 give different
  * keys. Maps and sets are compared by {@code toString()}, so the order of their elements
- * matters. If they contain an array, two copies of a message never get the same key.
+ * matters. If a map or set contains an array, its text includes the array's identity hash
+ * code, so two copies of a message get different keys.
  */
 public final class KeyExpression {
 
@@ -82,25 +83,32 @@ public final class KeyExpression {
 	private final Evaluator evaluator;
 
 	/**
-	 * A second evaluator that does not unbox Kotlin's value classes, so that their own
-	 * properties can be read.
+	 * A second evaluator that does not unbox Kotlin's value classes, so that the
+	 * expression can read the properties of a value class. It is {@code null} without
+	 * kotlin-reflect.
 	 */
 	private final @Nullable Evaluator boxingEvaluator;
 
 	private final KeyScope scope;
 
-	/** The id of the route, and then its earlier ones. */
+	/** The route's current id, followed by its earlier ids. */
 	private final List<String> routeIds;
 
 	private final boolean readsPayload;
 
-	/** Reads the properties of a payload that the handler takes unconverted. */
+	/**
+	 * Parses a payload that the handler takes unconverted, such as a {@code String}, so
+	 * that the expression can read its properties. It is {@code null} if the expression
+	 * needs no such parsing.
+	 */
 	private final @Nullable DocumentReader document;
 
 	/**
 	 * Parses and checks an expression.
-	 * @param payloadType the class of every converted payload, or {@code null}
-	 * @param documents called only if properties of an unconverted payload are read
+	 * @param payloadType the class of every converted payload, or {@code null} if it is
+	 * unknown
+	 * @param documents supplies the parser for unconverted payloads. It is called only if
+	 * the expression may read the properties of such a payload
 	 * @throws InvalidHandlerException if the expression can never find a key
 	 */
 	public KeyExpression(String text, KeyScope scope, @Nullable Class<?> payloadType,
@@ -130,7 +138,10 @@ public final class KeyExpression {
 		}
 	}
 
-	/** Whether a valid expression finds no key in a message without user properties. */
+	/**
+	 * Whether the expression reads only user properties, and so finds no key in a message
+	 * without them. The expression must be valid.
+	 */
 	public static boolean needsUserProperties(String text) {
 		return new KeyReferences(text, parse(text).getAST()).readsOnly(KeyReferences.USER_PROPERTIES);
 	}
@@ -197,8 +208,9 @@ public final class KeyExpression {
 			return null;
 		}
 		try {
-			// Use the exact digits only if the rounded JSON gives the same value as the
-			// converted payload. Otherwise the conversion has done more than round.
+			// Use the exact digits only if the expression has the same value for the
+			// rounded JSON as for the converted payload. If the values differ, the
+			// conversion has changed the value in some other way than by rounding.
 			if (!Arrays.equals(value, value(delivery, json.rounded(), new StringBuilder()))) {
 				return null;
 			}
@@ -220,9 +232,9 @@ public final class KeyExpression {
 			value = evaluate(this.evaluator, root);
 		}
 		catch (MissingKeyException ex) {
-			// Fall back on reading Kotlin's value classes in their boxed form. The
-			// unboxed values that getters return must be tried first, since existing
-			// stored keys were made from them.
+			// Fall back on reading Kotlin's value classes in their boxed form. This must
+			// remain the second choice, because existing stored keys were made from the
+			// unboxed values that the getters return.
 			if (this.boxingEvaluator == null) {
 				throw ex;
 			}
@@ -412,7 +424,7 @@ public final class KeyExpression {
 		public TypedValue read(EvaluationContext context, @Nullable Object target, String name) throws AccessException {
 			if (!canRead(context, target, name)) {
 				// This happens if SpEL has cached this accessor for a payload of another
-				// type. The exception makes it look for the right accessor.
+				// type. The exception makes SpEL look for the right accessor.
 				throw new AccessException("Not a map");
 			}
 			return new TypedValue((target instanceof Map<?, ?> map) ? map.get(name)

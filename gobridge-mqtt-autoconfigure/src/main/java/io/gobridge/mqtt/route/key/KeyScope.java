@@ -10,9 +10,9 @@ import io.gobridge.mqtt.topic.TopicTemplate;
  *
  * @param id the id of the route
  * @param formerly its earlier ids, under which keys are looked up too
- * @param templates its topics
- * @param matching finds the template of a topic, or throws an exception that says why
- * there is none
+ * @param templates the route's topic templates
+ * @param matching finds the template that matches a topic name. If no template matches,
+ * it throws an exception that says why
  */
 public record KeyScope(String id, List<String> formerly, List<TopicTemplate> templates,
 		Function<String, TopicTemplate> matching) {

@@ -33,9 +33,9 @@ public interface MessageKeys {
 
 	/**
 	 * Runs the handler calls of several messages in one transaction, and returns only if
-	 * it has committed. The keys are written after the work, since a handler may commit
-	 * prematurely. The transaction fails if another transaction has recorded one of the
-	 * keys by then.
+	 * it has committed. The keys are written after the work, so that a handler that
+	 * commits prematurely does not commit the keys of unhandled messages. The transaction
+	 * fails if another transaction has recorded one of the keys by then.
 	 * @param <T> the type of the result
 	 * @param keys at least one key, in the order of receipt. If keys are equal, only the
 	 * first can be new
@@ -141,7 +141,9 @@ public interface MessageKeys {
 
 	}
 
-	/** Finds the store and the transaction of a handler when its route is registered. */
+	/**
+	 * Finds a handler's store of keys and its transaction when its route is registered.
+	 */
 	interface Factory {
 
 		/**

@@ -35,8 +35,8 @@ public interface RouteTransaction {
 	}
 
 	/**
-	 * Guards the current transaction of a single message, so that it fails if the
-	 * database has aborted it or rolled it back.
+	 * Guards the current transaction, which has a single message. If the database has
+	 * aborted the transaction or rolled it back, {@link #execute} throws.
 	 * @param listener called if the transaction fails for a reason that prevents sharing
 	 * transactions
 	 */
@@ -44,8 +44,8 @@ public interface RouteTransaction {
 	}
 
 	/**
-	 * Guards the current transaction for several messages, so that it fails if it is
-	 * committed, rolled back or aborted during a handler's call.
+	 * Guards the current transaction, which several messages share. If the transaction is
+	 * committed, rolled back or aborted during a handler's call, {@link #execute} throws.
 	 * @param listener called if the transaction fails for a reason that prevents sharing
 	 * transactions
 	 * @return an action that rolls the transaction back when a handler is stuck, unless

@@ -15,16 +15,17 @@ import org.slf4j.event.Level;
 
 /**
  * Tracks whether several messages of a route may currently be handled in one transaction.
- * A temporary {@link SharingObstacle} suspends this sharing for a growing time, and any
- * other obstacle for as long as the route is registered. Thread-safe.
+ * A temporary {@link SharingObstacle} suspends this sharing for a time that grows with
+ * each recurrence. Any other obstacle suspends it for as long as the route is registered.
+ * Thread-safe.
  */
 public final class TransactionSharing {
 
 	private static final Logger logger = LoggerFactory.getLogger(TransactionSharing.class);
 
 	/**
-	 * The length of the first suspension. It is long compared with the seconds that a
-	 * database takes to detect a deadlock.
+	 * The length of the first suspension. Each attempt to share may cost the seconds that
+	 * a database takes to detect a deadlock, so the suspension is much longer than that.
 	 */
 	private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
 
@@ -72,8 +73,9 @@ public final class TransactionSharing {
 	public void suspend(SharingObstacle obstacle) {
 		this.lock.run(() -> {
 			Suspension current = suspension();
-			// Several threads may report the same deadlock, so only a permanent obstacle
-			// replaces a running suspension.
+			// During a suspension, ignore temporary obstacles, since several threads may
+			// report the same deadlock. A permanent obstacle replaces a temporary
+			// suspension.
 			if (current == null || (current.until() != null && !obstacle.passes())) {
 				begin(obstacle, obstacle.passes() ? nextPause() : null);
 			}

@@ -89,7 +89,7 @@ final class ValueClassAccessor implements ReadOnlyAccessor {
 		KProperty<?> property = (target != null) ? find(target.getClass(), name) : null;
 		if (target == null || property == null) {
 			// This happens if SpEL has cached this accessor for a payload of another
-			// type. The exception makes it look for the right accessor.
+			// type. The exception makes SpEL look for the right accessor.
 			throw new AccessException("No such Kotlin property");
 		}
 		try {

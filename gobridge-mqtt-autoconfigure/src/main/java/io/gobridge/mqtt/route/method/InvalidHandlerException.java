@@ -24,7 +24,7 @@ public final class InvalidHandlerException extends RuntimeException {
 		this.remedy = remedy;
 	}
 
-	/** Returns the same failure, naming the parameter. */
+	/** Returns a copy of this exception whose message also names the given parameter. */
 	public InvalidHandlerException at(String parameter) {
 		return new InvalidHandlerException(parameter + ": " + this.reason, this.remedy, getCause());
 	}

@@ -39,8 +39,9 @@ public final class KotlinDefaults {
 
 	/**
 	 * Finds the default parameter values of a handler.
-	 * @return {@code null} if the handler has none, if kotlin-reflect is missing, or for
-	 * a suspending function, whose defaults Spring applies
+	 * @return {@code null} if the handler has no default values, or if kotlin-reflect is
+	 * missing. Also {@code null} for a suspending function, since Spring applies its
+	 * defaults
 	 */
 	public static @Nullable KotlinDefaults of(MethodTarget target) {
 		Method declared = target.declared();
@@ -101,7 +102,10 @@ public final class KotlinDefaults {
 		return matches;
 	}
 
-	/** Whether a call with these values needs a default. */
+	/**
+	 * Whether any of these arguments is {@code null} although its parameter has a default
+	 * value.
+	 */
 	public boolean areNeeded(@Nullable Object[] values) {
 		for (int i = 0; i < values.length; i++) {
 			if (values[i] == null && this.defaulted[i]) {

@@ -28,11 +28,12 @@ import org.springframework.util.ClassUtils;
 /**
  * A handler method and the bean to call it on.
  *
- * @param instance gives the bean or its proxy, which an edit of the route may swap
+ * @param instance supplies the bean or its proxy. An edit of the route may replace that
+ * object
  * @param declared the method as written by the user, with the annotations
  * @param invocable the method to call on the bean
  * @param type the class of the bean without proxies
- * @param description describes bean and method
+ * @param description names the bean and the method in log and error messages
  */
 public record MethodTarget(Supplier<Object> instance, Method declared, Method invocable, Class<?> type,
 		String description) {
@@ -53,8 +54,8 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 	}
 
 	/**
-	 * Returns a copy that calls the method on the object from the given supplier, which
-	 * must have the same class.
+	 * Returns a copy that calls the method on the object from the given supplier. That
+	 * object must have the same class as the current bean.
 	 */
 	public MethodTarget on(Supplier<Object> instance) {
 		return new MethodTarget(instance, this.declared, this.invocable, this.type, this.description);
@@ -96,9 +97,10 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 	}
 
 	/**
-	 * Finds the method to call on a bean, or on its proxy, to reach a method of the user.
-	 * @throws InvalidHandlerException if there is none, or a call would return before the
-	 * method has run
+	 * Finds the method to call on a bean, or on its proxy, in order to run the given
+	 * handler method.
+	 * @throws InvalidHandlerException if there is no such method, or if a call would
+	 * return before the handler method has run
 	 */
 	public static Method findInvocable(Method method, Object bean, Class<?> type) {
 		if (Modifier.isPrivate(method.getModifiers())) {
@@ -109,8 +111,8 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 					"the method is final, so the proxy of the bean cannot delegate it to the bean",
 					"Remove the final modifier.");
 		}
-		// With @Async, only a CompletableFuture tells how the method ended: a void method
-		// would be acknowledged before it has run.
+		// An @Async method must return a CompletableFuture to report how it ended.
+		// Otherwise its message would be acknowledged before the method has run.
 		if (!CompletableFuture.class.isAssignableFrom(method.getReturnType()) && isAsynchronous(method, bean, type)) {
 			throw new InvalidHandlerException(
 					"the method is asynchronous (@Async) and returns " + method.getReturnType().getSimpleName()
@@ -164,9 +166,9 @@ public record MethodTarget(Supplier<Object> instance, Method declared, Method in
 	}
 
 	/**
-	 * Finds the interface method of a JDK proxy whose parameters are type variables.
-	 * Their types are erased in the interface, so the usual lookup by parameter types
-	 * fails.
+	 * Finds the method to call on a JDK proxy if the interface declares the parameters as
+	 * type variables. The usual lookup by parameter types fails then, because the
+	 * interface has only the erased types.
 	 */
 	private static @Nullable Method genericInterfaceMethod(Method method, Object bean, Class<?> type) {
 		for (Class<?> each : ClassUtils.getAllInterfaces(bean)) {

@@ -10,8 +10,8 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
- * Finds the retry annotations with which a proxy repeats a handler method within one
- * call.
+ * Finds annotations such as {@code @Retryable}, which make the bean's proxy repeat a
+ * failed handler method before the route sees the failure.
  */
 public final class RetryAnnotations {
 

@@ -91,8 +91,9 @@ final class BareValues {
 	private final TextWatch watch;
 
 	/**
-	 * The service with the application's own converter for the type; {@code null} until
-	 * the first lookup. Not synchronized, since a repeated lookup does no harm.
+	 * The service that has the application's own converter for the type, or empty if
+	 * there is no such converter. The field is {@code null} until the first lookup. It is
+	 * not synchronized, since a repeated lookup does no harm.
 	 */
 	private @Nullable Optional<ConversionService> own;
 
@@ -182,8 +183,9 @@ final class BareValues {
 	/**
 	 * Converts text with the conversion service, or else puts it in quotes and reads it
 	 * as a JSON string.
-	 * @param json reads JSON as the type, or {@code null}
-	 * @throws UnreadablePayloadException if neither can
+	 * @param json reads JSON as the target type, or is {@code null} if no JSON reader is
+	 * available
+	 * @throws UnreadablePayloadException if neither way gives a value
 	 */
 	Object convert(String text, @Nullable Function<String, @Nullable Object> json) {
 		if (Number.class.isAssignableFrom(this.type)) {
@@ -191,8 +193,9 @@ final class BareValues {
 		}
 		boolean date = TemporalAccessor.class.isAssignableFrom(this.type) || Date.class.isAssignableFrom(this.type);
 		String clean = date ? DATE_AND_SPACE.matcher(text).replaceFirst("$1T") : text;
-		// Bypass the conversion service for ambiguous times: it reads 01/02/26 by the
-		// locale, and takes a number as milliseconds where Jackson takes seconds.
+		// Bypass the conversion service for ambiguous times. The service reads 01/02/26
+		// according to the locale. It also reads a number as milliseconds, whereas
+		// Jackson reads it as seconds.
 		boolean ambiguous = (date && this.type != Instant.class && !this.type.isEnum()) || (json != null
 				&& (date || TemporalAmount.class.isAssignableFrom(this.type)) && NUMBER.matcher(clean).matches());
 		Object value = ambiguous ? null : standard(clean);

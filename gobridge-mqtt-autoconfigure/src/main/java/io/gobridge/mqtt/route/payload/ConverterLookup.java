@@ -17,8 +17,8 @@ import org.springframework.format.Printer;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the converter or formatter that a conversion service chooses. Spring tells that
- * only to subclasses, so this needs reflection.
+ * Finds the converter or formatter that a conversion service chooses. This needs
+ * reflection, because Spring's method for the lookup is protected.
  */
 final class ConverterLookup {
 
@@ -27,8 +27,8 @@ final class ConverterLookup {
 
 	/**
 	 * Looks up a conversion.
-	 * @return the object as it was registered, or {@code null} if there is none or the
-	 * service cannot tell
+	 * @return the converter or formatter as it was registered, or {@code null} if there
+	 * is none or the service does not support the lookup
 	 */
 	static @Nullable Object find(ConversionService service, TypeDescriptor source, TypeDescriptor target) {
 		Method lookup = ReflectionUtils.findMethod(GenericConversionService.class, "getConverter", TypeDescriptor.class,

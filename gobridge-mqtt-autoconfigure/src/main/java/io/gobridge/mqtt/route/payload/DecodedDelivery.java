@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A delivery as payload conversion sees it: decompressed, and with its route's default
  * content type. Never stored, and never given to a handler.
  *
- * @param original the delivery as it came
+ * @param original the delivery as it was received
  * @param payload its payload, inflated
  * @param contentType its content type, or else that of its route
  */

@@ -11,7 +11,7 @@ public enum Guess {
 	 */
 	NO_PROPERTY,
 
-	/** A number was taken for the position of an enum constant. */
+	/** A number was read as the ordinal of an enum constant. */
 	ENUM_POSITION,
 
 	/** A number lost its fraction. */

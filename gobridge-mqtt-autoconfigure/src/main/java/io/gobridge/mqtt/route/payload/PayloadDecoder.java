@@ -25,8 +25,9 @@ public interface PayloadDecoder {
 	boolean isValueFree(Exception failure);
 
 	/**
-	 * Whether this is the built-in JSON format. Only that format also gets payloads after
-	 * their padding is removed or their charset is converted.
+	 * Whether this is the built-in JSON format. Only for that format is a payload also
+	 * decoded with its trailing NUL bytes removed, or converted from another charset to
+	 * UTF-8.
 	 */
 	boolean isJson();
 

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
  * Builds the advice in an error message about an unreadable payload, which says what
  * setting would make the payload readable.
  *
- * @param route the id of the route, or {@code null} for the reply to a request, which has
- * no settings
+ * @param route the id of the route, or {@code null} if the payload belongs to no route
+ * and so has no settings, like the reply to a request
  */
 public record PayloadRemedies(@Nullable String route) {
 
@@ -34,7 +34,8 @@ public record PayloadRemedies(@Nullable String route) {
 
 	/**
 	 * The remedies for bytes that are not text.
-	 * @param labelled whether the message has a content type, which a route cannot change
+	 * @param labelled whether the message has its own content type. The route's
+	 * {@code content-type} setting cannot override it
 	 * @param converted whether a {@code MessageConverter} could read the target type, and
 	 * so is worth suggesting
 	 */

@@ -32,8 +32,9 @@ public final class PayloadText {
 	private static final Pattern CHARSET = Pattern.compile("(?i);\\s*+charset\\s*+=\\s*+[\"']?([^\\s;\"']++)");
 
 	/**
-	 * Caches the last parsed content type, since a route sees few different ones. The
-	 * value is immutable, so threads may replace it without synchronization.
+	 * Caches the last parsed content type, since the messages of a route usually have the
+	 * same content type. The value is immutable, so threads may replace it without
+	 * synchronization.
 	 */
 	private Declared last = new Declared("", null, false);
 
@@ -43,8 +44,8 @@ public final class PayloadText {
 
 	/**
 	 * Creates a decoder.
-	 * @param converted whether a {@code MessageConverter} could read the target type, so
-	 * that errors suggest one
+	 * @param converted whether a {@code MessageConverter} could read the target type, in
+	 * which case error messages suggest adding a converter
 	 */
 	public PayloadText(PayloadRemedies remedies, boolean converted) {
 		this.remedies = remedies;
@@ -125,8 +126,8 @@ public final class PayloadText {
 		if (Inflation.isGzip(delivery.payload())) {
 			throw compressed(delivery, "gzip", "gzip");
 		}
-		// Only the usual first byte of zlib counts, since plain text may begin like a
-		// zlib header with another window size.
+		// Require zlib's usual first byte, 0x78. Its other valid first bytes declare
+		// smaller windows, and plain text can match such a header by chance.
 		if (Inflation.isZlib(delivery.payload()) && delivery.payload()[0] == 0x78) {
 			throw compressed(delivery, "zlib", "deflate");
 		}

@@ -10,9 +10,10 @@ import org.springframework.core.ResolvableType;
 /**
  * The location of a value in a message, as a warning names it.
  *
- * @param property the name of a topic variable or user property, {@code Type.property} in
- * a payload, or only the type for the whole payload. It is always declared by the
- * application, and never chosen by a publisher
+ * @param property the name of the value. For a topic variable or user property, this is
+ * its name. For a property of the payload, it is {@code Type.property}, and for the whole
+ * payload only the type. The name is always declared by the application, and never chosen
+ * by a publisher
  */
 public record Place(Source source, String property) {
 

@@ -8,14 +8,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
- * A route's settings for the content type and compression of its payloads, which messages
- * often do not declare. Thread-safe.
+ * A route's settings for the content type and compression of its payloads. They are
+ * needed because messages often declare neither. Thread-safe.
  * <p>
- * A message's own content type wins, unless it only names the compression.
+ * A message's own content type takes precedence over the route's, unless it only names a
+ * compression, like {@code application/gzip}.
  *
- * @param contentType assumed for messages without one, or {@code null}
+ * @param contentType the content type to assume for messages that have none, or
+ * {@code null} if it is not configured
  * @param encoding how payloads are compressed
- * @param maxInflatedSize the most bytes that one payload may inflate to
+ * @param maxInflatedSize the maximum size of a decompressed payload, in bytes
  * @param remedies the hints in error messages that name these settings
  * @param assumed whether the handler gets messages that have no content type of their
  * own, and so must be able to read {@code contentType}
@@ -78,7 +80,7 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	 * Returns a copy for one of a route's several {@code @MqttHandler} methods. That
 	 * method must be able to read the route's content type only if its annotation lists
 	 * that type.
-	 * @param types the values of the method's annotation
+	 * @param types the content types that the method's annotation lists
 	 */
 	public RouteContent forChoice(List<String> types) {
 		return new RouteContent(this.contentType, this.encoding, this.maxInflatedSize, this.remedies,
@@ -106,8 +108,8 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	}
 
 	/**
-	 * Returns the content type by which a delivery is read. May inflate the payload,
-	 * since the route's charset does not apply to a payload that is marked as UTF-8.
+	 * Returns the content type by which a delivery is read. This method may inflate the
+	 * payload to look for a UTF-8 byte order mark, which overrides the route's charset.
 	 * @throws UnreadablePayloadException if it cannot be inflated
 	 */
 	public @Nullable String contentType(MqttDelivery delivery) {
@@ -128,7 +130,8 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	}
 
 	/**
-	 * Returns the memory that the decompressed payload takes, by inflating it.
+	 * Returns the size of the decompressed payload in bytes. It inflates the payload to
+	 * find out.
 	 * @return 0 if the payload is not compressed, or cannot be inflated
 	 */
 	public int inflatedSize(MqttDelivery delivery) {

@@ -21,9 +21,10 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Converts with the application's conversion service, and falls back on the application's
- * {@code Converter} beans. The application's formatters are written for people and their
- * locale, so they are avoided for JDK types and enums. Dates and times are the exception:
- * for these, {@code convert} tries the application's formatters first. Thread-safe.
+ * {@code Converter} beans. The application's formatters are meant for localized text that
+ * people read and type, so they are avoided for JDK types and enums. Dates and times are
+ * the exception: for these, {@code convert} tries the application's formatters first.
+ * Thread-safe.
  */
 public final class RouteConversionService implements ConversionService {
 
@@ -42,8 +43,8 @@ public final class RouteConversionService implements ConversionService {
 	private final Map<TypePair, Optional<Class<?>>> formattedTypes = new ConcurrentReferenceHashMap<>();
 
 	/**
-	 * Creates the service. The suppliers are called as late as possible, since the beans
-	 * may depend on the sessions.
+	 * Creates the service. The suppliers are called as late as possible, since the
+	 * converter beans may themselves depend on the MQTT sessions.
 	 * @param application the application's service
 	 * @param defaults a service with only Spring's default converters and formatters
 	 * @param converters creates a service that has only the converter beans
@@ -100,8 +101,9 @@ public final class RouteConversionService implements ConversionService {
 
 	/**
 	 * Returns the service that converts a payload of unquoted text if the application has
-	 * no converter for the type. That is the application's service, or the default
-	 * service if the application's would use a formatter for a JDK type or enum.
+	 * no converter for the type. Normally that is the application's service. If that
+	 * service would use a formatter for a JDK type or enum, the default service is
+	 * returned instead.
 	 */
 	ConversionService standardFor(TypeDescriptor target) {
 		return (formattedType(STRING, target) != null) ? this.defaults : this.application;

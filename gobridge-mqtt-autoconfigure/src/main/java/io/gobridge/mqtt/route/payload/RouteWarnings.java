@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 public final class RouteWarnings {
 
 	/**
-	 * The most warnings for each kind of guess. The limit is per kind, so that many
-	 * warnings about fractions do not hide a warning about a time.
+	 * The maximum number of warnings for each kind of guess. The limit is per kind, so
+	 * that many warnings about fractions do not hide a warning about a time.
 	 */
 	private static final int MAX_PLACES = 10;
 
@@ -68,10 +68,12 @@ public final class RouteWarnings {
 	}
 
 	/**
-	 * Logs and keeps a warning, unless it is known or the limit is reached. Neither text
-	 * may contain data of a message.
-	 * @param problem what was done, without a capital or a full stop
-	 * @param remedy sentences without the last full stop
+	 * Logs and keeps a warning, unless it was already issued or {@link #MAX_PLACES} is
+	 * reached. Neither {@code problem} nor {@code remedy} may contain data from a
+	 * message.
+	 * @param problem says how the value was read, in a clause without an initial capital
+	 * or a full stop
+	 * @param remedy says what to change, in sentences without the last full stop
 	 */
 	public void announce(Guess guess, Place place, String problem, String remedy) {
 		for (List<Warning> known = all(); isNew(known, guess, place); known = all()) {

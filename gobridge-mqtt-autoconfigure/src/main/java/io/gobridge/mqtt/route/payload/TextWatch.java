@@ -53,7 +53,7 @@ public final class TextWatch {
 	/**
 	 * Checks the conversion of a header. Both the header and the converted value may have
 	 * one element or several.
-	 * @param texts the header, or {@code null}
+	 * @param texts the header's value, or {@code null} if the header is absent
 	 */
 	public void checkEach(@Nullable Object texts, @Nullable Object value, TypeDescriptor target) {
 		TypeDescriptor element = RouteConversionService.elementOf(target);
@@ -99,8 +99,8 @@ public final class TextWatch {
 	}
 
 	/**
-	 * Warns if a number was read by ignoring characters: Java takes the letter of "70F"
-	 * for the suffix of a float, and Spring reads "21 5" as 215.
+	 * Warns if a number was read by ignoring characters: Java reads the F of "70F" as the
+	 * suffix of a float, and Spring reads "21 5" as 215.
 	 */
 	private void checkNumber(String text, Object value, TypeDescriptor target) {
 		if (isPlain(text)) {
@@ -152,9 +152,9 @@ public final class TextWatch {
 	}
 
 	/**
-	 * Whether a warning is due: it has not been issued yet, and Spring's defaults give
-	 * the same value. A different value comes from the application's own converter, and
-	 * is not a guess.
+	 * Whether to warn. That is the case if the warning has not been issued yet, and
+	 * Spring's default converters turn the text into the same value. A different value
+	 * comes from the application's own converter, and is not a guess.
 	 */
 	private boolean isNews(Guess guess, String text, Object value, TypeDescriptor target) {
 		if (!this.warnings.isNew(guess, this.place)) {

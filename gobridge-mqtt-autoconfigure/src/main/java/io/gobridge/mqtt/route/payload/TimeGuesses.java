@@ -66,8 +66,9 @@ public final class TimeGuesses {
 	}
 
 	private static String unitRemedy(String text, double number, boolean readAsSeconds) {
-		// Only Jackson reads numbers as seconds. Its setting for milliseconds helps only
-		// with whole numbers, since it always reads a decimal as seconds.
+		// If the number was read as seconds, Jackson has read it. Jackson can be set to
+		// read milliseconds, but only for whole numbers: it always reads a decimal as
+		// seconds.
 		boolean whole = text.chars().skip(1).allMatch(Character::isDigit);
 		String unit = likelyUnit(number);
 		if (readAsSeconds && whole && unit.equals("MILLIS")) {
@@ -134,7 +135,7 @@ public final class TimeGuesses {
 	/**
 	 * Warns about a time without an offset.
 	 * @param zone how it was read, such as "as UTC"
-	 * @param otherwise what else the application can do
+	 * @param otherwise a second remedy, which the warning offers as an alternative
 	 */
 	public static void announceZone(RouteWarnings warnings, Place place, String zone, String otherwise) {
 		warnings.announce(Guess.TIME_ZONE, place, "a time without an offset was read " + zone,

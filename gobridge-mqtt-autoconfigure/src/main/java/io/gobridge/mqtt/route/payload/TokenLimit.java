@@ -17,8 +17,9 @@ import tools.jackson.core.exc.StreamConstraintsException;
  * fixed for a mapper, whereas the limit grows with the payload. Only loaded if Jackson is
  * on the class path.
  * <p>
- * A token is a value, a name, or the start or end of an object or array. With CBOR's
- * string references, every 32 bytes of a value count as a token too.
+ * A token is a value, a name, or the start or end of an object or array. If a CBOR
+ * payload has string references, which repeat earlier values, every 32 bytes of a value
+ * count as a further token.
  */
 public final class TokenLimit {
 
@@ -37,7 +38,7 @@ public final class TokenLimit {
 	/**
 	 * Checks the token count of a payload. A malformed payload passes, since the actual
 	 * decoding reports it.
-	 * @param parsers opens the payload
+	 * @param parsers creates a parser for the payload
 	 * @param references whether the payload has CBOR references to earlier values. Each
 	 * reference may build its value again, so the length of values counts too
 	 * @throws StreamConstraintsException if it has too many tokens

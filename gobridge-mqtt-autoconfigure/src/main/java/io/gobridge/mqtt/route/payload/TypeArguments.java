@@ -70,8 +70,8 @@ final class TypeArguments {
 	}
 
 	/**
-	 * Adds the check of a generic field, unless the field is already on the path, as in a
-	 * type that refers to itself.
+	 * Adds the check of a generic field, unless it is among the fields that have led here
+	 * ({@code path}). That happens in a type that refers to itself.
 	 */
 	private void addField(Field field, ResolvableType owner, Set<Field> path) {
 		if (!path.contains(field) && field.trySetAccessible()) {
@@ -90,7 +90,8 @@ final class TypeArguments {
 
 	/**
 	 * Finds a part of a value that has another class than its type declares.
-	 * @return the two classes in words, or {@code null} if all fit
+	 * @return a text that names the actual and the declared class, or {@code null} if all
+	 * parts match
 	 */
 	@Nullable String findMisfit(@Nullable Object value) {
 		// Any Number fits a numeric type, since Kotlin code converts it to the declared

@@ -31,7 +31,7 @@ public final class UnreadablePayloadException extends RuntimeException {
 	}
 
 	/**
-	 * Marks this failure as an absent value: the payload was readable, but converts to
+	 * Records that the payload was readable, and has failed only because it converts to
 	 * {@code null}.
 	 */
 	UnreadablePayloadException asNoValue() {
@@ -40,8 +40,8 @@ public final class UnreadablePayloadException extends RuntimeException {
 	}
 
 	/**
-	 * Whether the payload only converts to {@code null}, which an optional parameter can
-	 * accept.
+	 * Whether the only problem is that the payload converts to {@code null}. An optional
+	 * parameter can accept that.
 	 */
 	boolean isNoValue() {
 		return this.noValue;

@@ -52,7 +52,8 @@ final class KotlinReturnValues {
 		if (value instanceof Result) {
 			return unwrap(ReflectionUtils.invokeMethod(UNBOX_RESULT, value));
 		}
-		// A function that declares Result returns it unboxed: the value, or a failure.
+		// A function whose return type is Result returns it unboxed, as either the plain
+		// value or Kotlin's marker of a failure.
 		ResultKt.throwOnFailure(value);
 		return (value instanceof Sequence<?> sequence) ? SequencesKt.toList(sequence) : value;
 	}

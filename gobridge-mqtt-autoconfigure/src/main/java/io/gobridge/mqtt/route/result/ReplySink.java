@@ -10,7 +10,9 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the elements of a reactive result that is too large to hold until it ends.
+ * Publishes the elements of a handler's reactive stream as replies while the stream is
+ * still running. It is used if the elements are too large to buffer until the stream
+ * ends.
  *
  * @param requests the deliveries that the result belongs to
  * @param sizer estimates the bytes of an element
@@ -33,7 +35,7 @@ public record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Ob
 
 	/**
 	 * Returns the sink for one element of a returned collection. If there is one element
-	 * per request, the sink belongs to the request at the same index.
+	 * per request, that sink replies only to the request at the same index.
 	 */
 	ReplySink forElement(int index, int count) {
 		return (count == this.requests.size())
@@ -42,8 +44,9 @@ public record ReplySink(List<MqttDelivery> requests, ToLongFunction<@Nullable Ob
 	}
 
 	/**
-	 * Returns a sink for a nested result. It maps the elements and publishes them as
-	 * replies to all of this sink's requests, whatever their position.
+	 * Returns a sink for a result that is nested in another result. The new sink applies
+	 * {@code mapper} to the elements, and publishes them as replies to all requests of
+	 * this sink. It does not match elements to requests by index.
 	 */
 	ReplySink nested(UnaryOperator<List<?>> mapper) {
 		return new ReplySink(this.requests, this.sizer, (origin, elements) -> publish(mapper.apply(elements)));

@@ -40,8 +40,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Waits for the asynchronous work that a handler returns: futures, reactive streams and
- * other values that may be unfinished or have failed. Each value is recognized by its
- * runtime type, so these types can be nested in each other. Internal.
+ * other values that may be unfinished or have failed. These values may be nested, as in a
+ * future that yields a stream. Each value is recognized by its runtime type. Internal.
  * <p>
  * Returning a function is a failure, since nothing would call it. That applies to a
  * {@code Callable}, a Kotlin function, and a {@code Runnable} or {@code Supplier} lambda.
@@ -120,8 +120,9 @@ public final class ReturnValues {
 	}
 
 	/**
-	 * Removes the wrappers that need no waiting, and throws the failure of a Kotlin
-	 * Result.
+	 * Unwraps synchronous results: a {@code Stream} or Kotlin {@code Sequence} becomes a
+	 * list, and a Kotlin {@code Result} becomes its value. For a failed {@code Result},
+	 * its exception is thrown.
 	 */
 	public static @Nullable Object unwrap(@Nullable Object returned) {
 		Object value = KOTLIN_PRESENT ? KotlinReturnValues.unwrap(returned) : returned;
@@ -176,8 +177,8 @@ public final class ReturnValues {
 		}
 		catch (RuntimeException ex) {
 			// A collection that cannot be iterated, such as a detached lazy JPA
-			// collection, is treated as a plain value. The error then counts as a failed
-			// reply instead of a failed handler.
+			// collection, is treated as a plain value. The error recurs when the reply is
+			// converted, and then counts as a failed reply instead of a failed handler.
 		}
 		return false;
 	}
@@ -293,9 +294,9 @@ public final class ReturnValues {
 	private static CompletableFuture<@Nullable Object> poll(BooleanSupplier done,
 			CompletableFuture<@Nullable Object> result, int polls) {
 		if (done.getAsBoolean()) {
-			// After a delay, this runs on a thread that all sessions share. Complete the
-			// result on a new thread then, because its callbacks run the application's
-			// converters.
+			// Every poll but the first runs on a thread that all sessions share. In that
+			// case, complete the result on a new thread, because its callbacks run the
+			// application's converters.
 			Executor thread = (polls == 0) ? Runnable::run : CallerThreads.SINGLE_USE;
 			thread.execute(() -> result.complete(null));
 		}
