@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Stores, for each provided session, the client identifier and the broker with which the
- * session was last accepted. These records decide which of two sessions may keep a client
- * identifier that both want. No method blocks.
+ * session last connected successfully. These records decide which of two sessions may
+ * keep a client identifier that both want. No method blocks.
  */
 public interface AcceptedClients {
 
@@ -16,7 +16,10 @@ public interface AcceptedClients {
 	 */
 	CompletableFuture<Map<String, BrokerClient>> read();
 
-	/** Deletes the record of a session that no longer wants this client. */
+	/**
+	 * Deletes the record of a session that no longer wants this client identifier at this
+	 * broker.
+	 */
 	void release(String session, BrokerClient client);
 
 }

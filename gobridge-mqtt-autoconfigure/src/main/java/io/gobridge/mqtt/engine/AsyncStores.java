@@ -25,8 +25,8 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the asynchronous operations of an application's own stores on an executor, since
- * they may block or throw and the engine's threads must not.
+ * Calls the asynchronous methods of an application's own stores on an executor. These
+ * methods may block or throw, and must not do so on the engine's threads.
  */
 public final class AsyncStores {
 
@@ -34,8 +34,8 @@ public final class AsyncStores {
 	}
 
 	/**
-	 * Calls an operation of the application's store on the executor. If it throws or
-	 * returns {@code null}, the result fails.
+	 * Calls an operation of the application's store on the executor. If the operation
+	 * throws or returns {@code null}, the returned future fails.
 	 */
 	private static <T extends @Nullable Object> CompletableFuture<T> call(Executor threads,
 			Supplier<CompletableFuture<T>> operation) {

@@ -66,10 +66,10 @@ public final class ConnectionTrials implements AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Starts no thread before the first test.
+	 * Creates an instance, which starts no thread before the first test.
 	 * @param settings builds a provided session's settings from its name and
 	 * configuration keys
-	 * @param connector replaces the network connector, or {@code null}
+	 * @param connector the connector to use, or {@code null} to connect over the network
 	 * @param readers starts the threads that call the application's beans
 	 */
 	public ConnectionTrials(BiFunction<String, Map<String, String>, EngineSettings> settings,

@@ -51,7 +51,8 @@ record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
 			.askLeader(false, RequestRelay.errorRequest())) {
 			String error = RequestRelay.readError(answer);
 			if (error != null) {
-				// The leader answers with what it would show to the customer.
+				// The customer may see this error, since the leader has already left out
+				// any text that is only for operators.
 				degradations().customerView().allow(error);
 			}
 			return error;

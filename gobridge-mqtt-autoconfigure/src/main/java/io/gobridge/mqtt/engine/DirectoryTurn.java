@@ -20,8 +20,9 @@ final class DirectoryTurn implements Turn, Grant {
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
 	/**
-	 * The interval between attempts to take the lock. It is short because it adds to the
-	 * time without a broker connection, and an attempt costs only a few system calls.
+	 * The interval between attempts to take the lock. It is short because no process is
+	 * connected to the broker while the lock is free. An attempt costs only a few system
+	 * calls.
 	 */
 	private static final Duration POLL = Duration.ofMillis(10);
 
@@ -39,8 +40,8 @@ final class DirectoryTurn implements Turn, Grant {
 	}
 
 	/**
-	 * Tries to lock the directory. Throws a {@link StoreException} if its holder is
-	 * another application, or has sessions that this process lacks.
+	 * Tries to lock the directory. Throws a {@link StoreException} if the process that
+	 * holds the lock is another application, or has sessions that this process lacks.
 	 */
 	@Override
 	public @Nullable Grant take() {

@@ -24,7 +24,7 @@ public final class EmptyingSettings {
 	/**
 	 * The factor by which an emptying engine extends {@code router.unmatched-grace}, the
 	 * time for which messages may wait for a matching route. That engine has no routes,
-	 * so an early warning about such messages would be pointless.
+	 * so all its messages wait, and an early warning about them would be pointless.
 	 */
 	private static final int PATIENT = 4;
 
@@ -35,10 +35,10 @@ public final class EmptyingSettings {
 	private static final ReconnectSettings LATER = new ReconnectSettings(FIRST_DELAY, FIRST_DELAY, 1);
 
 	/**
-	 * The minimum session expiry. Each connection sets the expiry again, and the retired
-	 * session may have had a longer one than the session in use; its queued messages must
-	 * survive until the next attempt. Artemis ends a session at once if the expiry
-	 * exceeds 24 days.
+	 * The shortest session expiry that an emptying engine asks for. Its CONNECT replaces
+	 * the expiry of the retired session, whose queued messages must survive until the
+	 * next attempt. The expiry of the session in use may be too short for that. Artemis
+	 * ends a session at once if the expiry exceeds 24 days.
 	 */
 	private static final Duration EXPIRY = Duration.ofDays(24);
 

@@ -28,10 +28,10 @@ import org.springframework.messaging.converter.StringMessageConverter;
  * @param receiveObservations observes handlers
  * @param publishObservations observes publishes
  * @param events receives the session's events
- * @param connector replaces the network connector, or {@code null}
- * @param clock the time for all parts of the session
+ * @param connector the connector to use, or {@code null} to connect over the network
+ * @param clock the clock for all parts of the session
  * @param pools the connection pools that handlers may use
- * @param threads run the application's code
+ * @param threads the threads that run the application's code
  */
 public record EnginePorts(DefaultMqttRouteRegistry registry, MessageConverter converter, ReplyConverter replyConverter,
 		List<MqttConnectionOptionsCustomizer> customizers, ReceiveObservations receiveObservations,

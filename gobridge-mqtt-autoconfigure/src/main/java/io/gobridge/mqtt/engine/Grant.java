@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A session's right to run in this process, obtained from a {@link Turn}. Only the grant
- * of a leading replica ever ends, when it loses or releases its lease in the database.
+ * of a leading replica can end. It ends when the replica loses or releases its lease.
  * Thread-safe.
  */
 interface Grant {
@@ -16,7 +16,8 @@ interface Grant {
 
 	/**
 	 * Does the work that must precede the opening of the stores, such as imports. Also
-	 * called before the inbox is reopened after an {@link #interrupted interruption}.
+	 * called before the inbox is reopened because the database has lost commits (see
+	 * {@link #interrupted}).
 	 * @throws IOException if the work was cut short, and may succeed under a later grant
 	 */
 	default void prepare() throws IOException {

@@ -27,8 +27,8 @@ public final class InboxLossCheck {
 	private final InboxMarks marks;
 
 	/**
-	 * Counts the starts, so that a timer from an earlier start can tell that it is
-	 * obsolete. Guarded by this.
+	 * Counts the starts of the session, so that a timer from an earlier start can tell
+	 * that it is obsolete. Guarded by this.
 	 */
 	private int run;
 
@@ -60,8 +60,9 @@ public final class InboxLossCheck {
 	}
 
 	/**
-	 * Reports a marked inbox if it is gone. This session's own inbox must be closed.
-	 * @return whether it is gone
+	 * Reports the loss of an inbox that has a mark, if the inbox is missing on disk. The
+	 * report is stored in this session's own inbox, which must be closed.
+	 * @return whether the given inbox is missing
 	 * @throws io.gobridge.mqtt.store.StoreException if the report cannot be stored
 	 */
 	public boolean reportIfGone(Path inbox) {
@@ -125,8 +126,8 @@ public final class InboxLossCheck {
 	}
 
 	/**
-	 * Updates the mark after the inbox has closed. There is no need to wait, since the
-	 * embedded store finishes pending updates before it closes.
+	 * Updates the mark after the inbox has closed. Does not wait for the update, since
+	 * the embedded store finishes pending updates before it closes.
 	 */
 	synchronized void stopped() {
 		Path inbox = this.stores.inbox(this.inboxName);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * inboxes, so that the loss of an inbox is noticed.
  * <p>
  * A mark is a key without a value in the embedded store. For a session that does not open
- * the embedded store, it is an empty file in the store directory. Failures are only
+ * the embedded store, the mark is an empty file in the store directory. Failures are only
  * logged, since a full disk must not keep an inbox from draining.
  */
 public final class InboxMarks {
@@ -59,8 +59,8 @@ public final class InboxMarks {
 			}
 		}
 		catch (IOException | UncheckedIOException | CompletionException | IllegalArgumentException ex) {
-			// Only log this: if the store cannot be opened, the session's start reports
-			// that.
+			// Only log the failure. If the store cannot be opened, the session's start
+			// reports the problem.
 			logger.debug("The marks of inboxes in {} cannot be read", this.settings.path(), ex);
 		}
 		return sessions;
@@ -104,7 +104,8 @@ public final class InboxMarks {
 	}
 
 	/**
-	 * Removes a mark and waits for that. Unlike {@link #update}, it throws if it fails.
+	 * Removes a mark, and waits until it is gone. Unlike {@link #update}, this method
+	 * throws on failure.
 	 */
 	public void erase(String session) {
 		if (this.embedded != null) {

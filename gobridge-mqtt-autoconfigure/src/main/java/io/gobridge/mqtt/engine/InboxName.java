@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the name under which a session's inbox is kept in a store directory. A session
- * from the properties uses its own name.
+ * Derives the name under which a session's inbox is kept in a store directory. For a
+ * session that is configured in the properties, that is the session's name.
  * <p>
  * The name of a session from a topology provider gets a prefix with a format version, so
- * that it matches neither a configured session nor a Windows device name. Since file
- * systems may ignore case, a capital is written as {@code _} and its lower-case letter,
- * and {@code _} is doubled.
+ * that it can equal neither a configured session's name nor a Windows device name. Since
+ * file systems may ignore case, a capital letter is written as {@code _} followed by the
+ * lower-case letter, and {@code _} is doubled.
  */
 public final class InboxName {
 

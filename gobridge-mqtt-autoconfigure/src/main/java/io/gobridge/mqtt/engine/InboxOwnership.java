@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records the application's name in the lock file of its inbox, and warns if the inbox
- * holds messages of another application. It only warns, since a renamed application looks
- * like another application.
+ * holds messages of another application. The start does not fail, since a renamed
+ * application looks like another application.
  */
 final class InboxOwnership {
 

@@ -47,8 +47,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	private static final Logger logger = LoggerFactory.getLogger(Leadership.class);
 
 	/**
-	 * How long a handover waits for the inbox to write its last checkpoint. Without that
-	 * checkpoint, the next leader relies on the inbox's journal.
+	 * How long a stopping leader, before it releases the lease, waits for the inbox to
+	 * write its last checkpoint. Without that checkpoint, the next leader relies on the
+	 * inbox's journal.
 	 */
 	private static final long CLOSE_SECONDS = 3;
 
@@ -78,11 +79,12 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	private volatile CompletableFuture<Void> looked = new CompletableFuture<>();
 
 	/**
-	 * The grant from the last time that this replica won the lease. It may have ended.
+	 * The grant from the last time that this replica won the lease, or {@code null} if it
+	 * has not won since the session started. The grant may have ended.
 	 */
 	private volatile @Nullable LeaseGrant grant;
 
-	/** The lease's row as it was last read successfully. */
+	/** The lease's row as it was last read, or {@code null} until a read succeeds. */
 	private volatile @Nullable LeaseRow seen;
 
 	private volatile boolean last;
@@ -107,8 +109,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/**
-	 * Inherits the record of lease renewals from the session's previous version, so that
-	 * lost database commits are still detected after a change of settings.
+	 * Inherits the record of lease renewals from the engine that ran this session before
+	 * its settings changed. That record is needed to detect that the database has lost
+	 * commits.
 	 */
 	void continueFrom(Leadership previous) {
 		this.candidate.continueFrom(previous.candidate);
@@ -147,9 +150,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 
 	/**
 	 * Polls the lease once, and completes with {@code true} if the lease is won or no
-	 * longer wanted. A free lease is taken on a separate thread, so that the statement
-	 * does not queue behind those of other sessions: a stopping leader waits only briefly
-	 * for a successor.
+	 * longer wanted. A stopping leader waits only briefly for a successor. A free lease
+	 * is therefore taken on a separate thread, where the statement does not queue behind
+	 * the statements of other sessions.
 	 */
 	private CompletableFuture<Boolean> poll() {
 		if (!this.wanted) {
@@ -300,9 +303,9 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 			reportBlockedTakeover();
 			LeaseGrant held = this.grant;
 			if (held != null) {
-				// Recorded renewals later reveal that a database failover has lost
-				// commits. That matters only once this replica leads, and so acknowledges
-				// messages.
+				// Record the renewal, so that a loss of commits in a database failover
+				// can be detected later. Such a loss matters only once this replica
+				// leads, because it acknowledges no message before that.
 				if (held.isLeading()) {
 					this.candidate.recordRenewal(held.lease());
 				}
@@ -320,8 +323,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/**
-	 * Reports if this replica has the lease but cannot open the inbox. The inbox reports
-	 * its own stalls only once it is open.
+	 * Reports a problem if this replica has the lease but cannot open the inbox. The
+	 * inbox cannot report blocked writes itself until it is open.
 	 */
 	private void reportBlockedTakeover() {
 		LeaseGrant held = this.grant;
@@ -422,8 +425,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	/**
-	 * Whether this replica is started, but has not shown that it could lead. That is so
-	 * if it has never been able to use its tables, cannot fulfil the
+	 * Whether this replica is started, but has not shown that it could lead. That is the
+	 * case if the replica has never been able to use its tables, cannot fulfil the
 	 * {@link Precondition}, or has the lease but cannot open the inbox.
 	 */
 	boolean isUnproven() {
@@ -487,8 +490,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 		};
 
 		/**
-		 * Whether the work is done, or this replica can do it now. Called each time that
-		 * the lease is polled.
+		 * Whether the work is done, or this replica can do it now. Called each time the
+		 * lease is polled.
 		 */
 		default boolean allows(LeaseRow lease) {
 			return true;

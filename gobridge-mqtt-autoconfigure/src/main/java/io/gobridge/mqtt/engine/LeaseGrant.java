@@ -46,7 +46,7 @@ final class LeaseGrant implements Grant {
 	 */
 	private volatile CompletableFuture<Void> interrupted;
 
-	/** Completes at the end of the next recovery. */
+	/** Completes when the running or next recovery from lost commits ends. */
 	private volatile CompletableFuture<Void> recovery = new CompletableFuture<>();
 
 	/**
@@ -83,8 +83,9 @@ final class LeaseGrant implements Grant {
 	}
 
 	private CompletableFuture<Void> watch(Lease tenure) {
-		// Only a leader recovers from lost commits. Before it leads, a replica has
-		// acknowledged nothing, so its grant ends and it simply takes over again.
+		// The grant outlasts a tenure only if a leader has to recover from lost commits.
+		// A replica that does not lead yet has acknowledged no message, so it can end its
+		// grant and compete for the lease again.
 		return tenure.ended().thenRun(() -> {
 			if (!tenure.wentBack() || !isLeading()) {
 				this.ended.complete(null);
@@ -116,15 +117,15 @@ final class LeaseGrant implements Grant {
 
 	@Override
 	public void recovered() {
-		// Set this before replacing the future, so that whenWhole() never sees the new
-		// future with the old tenure.
+		// Set recoveredWith before replacing the future, so that whenWhole() never sees
+		// the new future together with the old value.
 		this.recoveredWith = this.lease;
 		CompletableFuture<Void> done = this.recovery;
 		this.recovery = new CompletableFuture<>();
 		done.complete(null);
 	}
 
-	/** Completes when no recovery is due or under way. */
+	/** Completes when no recovery from lost commits is due or under way. */
 	CompletableFuture<Void> whenWhole() {
 		CompletableFuture<Void> next = this.recovery;
 		Lease current = this.lease;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the arrival time of the oldest message that may still reach a handler, in any
  * session and on any replica. The de-duplication keys that this message may need must not
- * be deleted, so in doubt an earlier time is reported.
+ * be deleted. If the time is uncertain, an earlier time is therefore reported.
  * <p>
  * For the sessions that this replica leads, the time is also recorded in the database,
  * where the other replicas read it.
@@ -40,15 +40,15 @@ public final class OldestArrival {
 	private final SessionClock clock;
 
 	/**
-	 * The readings of the previous call of {@link #find}, by session. They are combined
-	 * with the new readings, since a single reading can miss records that an inbox is
-	 * moving to another segment file.
+	 * The oldest arrivals that the previous call of {@link #find} has read, by session.
+	 * They are combined with the new readings, since a single reading can miss records
+	 * that an inbox is moving to another segment file.
 	 */
 	private Map<String, Reading> previous = Map.of();
 
 	/**
-	 * For each session from a topology provider, the last reading that was taken while
-	 * this replica led it.
+	 * For each session from a topology provider, the last reading of its oldest arrival
+	 * that this replica took as the session's leader.
 	 */
 	private final Map<String, Reading> lastLed = new HashMap<>();
 
@@ -59,8 +59,8 @@ public final class OldestArrival {
 	}
 
 	/**
-	 * Returns the limit that the oldest unhandled message puts on the expiry of keys. May
-	 * block on the sessions' stores.
+	 * Returns the arrival time of the oldest unhandled message, as a reason to keep
+	 * de-duplication keys beyond their expiry. May block on the sessions' stores.
 	 * @return {@code null} if no message waits
 	 */
 	public synchronized @Nullable ExpiryHold find(SessionEngines engines, ProvidedBacklogs provided) {
@@ -100,8 +100,8 @@ public final class OldestArrival {
 	/**
 	 * Writes the oldest arrivals of the sessions that this replica leads to the database,
 	 * and reads those that other leaders have written.
-	 * @param hasProvider whether the records of provided sessions are left to
-	 * {@link ProvidedBacklogs}
+	 * @param hasProvider whether the application has a topology provider. If so,
+	 * {@link ProvidedBacklogs} reads the times of the provided sessions instead
 	 */
 	private List<ExpiryHold> exchange(Map<SessionEngine, LeaseCandidate> replicated, Map<String, Reading> readings,
 			boolean hasProvider) throws SQLException {
@@ -122,10 +122,10 @@ public final class OldestArrival {
 			Reading last = Objects.requireNonNull(readings.get(name));
 			Reading before = this.previous.get(name);
 			if (identity.isProvided()) {
-				// For a provided session, the earlier of the two readings may come from a
-				// previous lease, since leases are short while its broker is down. That
-				// is safe: a provided session imports nothing, so it cannot have gained
-				// older messages in between.
+				// A time is recorded only after two readings. For a provided session,
+				// they may come from different tenures, because tenures are short while
+				// its broker is down. That is safe: a provided session imports nothing,
+				// so it cannot have gained older messages in between.
 				Reading earlier = (last.tenure() != 0) ? this.lastLed.put(name, last) : null;
 				if (earlier != null) {
 					records.write(identity, last.confirming(earlier));
@@ -162,9 +162,9 @@ public final class OldestArrival {
 		// inbox has files on disk.
 		boolean onlyForFiles = engine.settings().provided() && engine.leadership() == null;
 		if (!onlyForFiles && (engine.isStandingBy() || engine.storeRefusal() != null)) {
-			// Another instance runs this session, and may have a backlog. A leading
-			// replica records its backlog in the database. Any other backlog is unknown,
-			// so keep all keys.
+			// Another instance runs this session, and may have a backlog. If that
+			// instance is a replica, exchange() reads its backlog from the database.
+			// Otherwise the backlog is unknown, and all de-duplication keys must be kept.
 			return (engine.leadership() != null) ? Optional.empty() : Optional.of(ExpiryHold.ofAll("session '" + name
 					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
 		}

@@ -1,6 +1,6 @@
 package io.gobridge.mqtt.engine;
 
-/** What a process does if another one uses its store directory. */
+/** What a process does if another process uses its store directory. */
 public enum OnLocked {
 
 	/** The start fails. */

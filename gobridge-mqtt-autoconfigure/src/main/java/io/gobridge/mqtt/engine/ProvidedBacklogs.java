@@ -15,7 +15,8 @@ public interface ProvidedBacklogs {
 	/**
 	 * Returns the arrival times of the oldest unhandled messages, whose de-duplication
 	 * keys must not be deleted yet. May block on the stores.
-	 * @param read the sessions whose inboxes the caller has just read
+	 * @param read the sessions whose inboxes are skipped, because the caller has just
+	 * read them
 	 */
 	List<ExpiryHold> holds(Set<String> read);
 

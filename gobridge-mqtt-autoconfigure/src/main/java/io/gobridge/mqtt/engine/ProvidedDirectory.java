@@ -25,8 +25,8 @@ public final class ProvidedDirectory implements Turn {
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
 	/**
-	 * How often a waiting session checks again while the directory's lock has not been
-	 * requested.
+	 * How often a session that stands by checks for the directory's lock, as long as this
+	 * process has not requested that lock.
 	 */
 	private static final long POLL_MILLIS = 1000;
 
@@ -50,7 +50,7 @@ public final class ProvidedDirectory implements Turn {
 	 */
 	private volatile CompletableFuture<Grant> held = Takeover.noReservation();
 
-	/** Whether the context is stopping. Guarded by this. */
+	/** Whether the application context is stopping. Guarded by this. */
 	private boolean stopping;
 
 	/**
@@ -87,8 +87,8 @@ public final class ProvidedDirectory implements Turn {
 	}
 
 	/**
-	 * Takes the directory, or begins to wait for it. Throws a {@link StoreException} if
-	 * neither is possible.
+	 * Locks the directory, or begins to wait for its lock. Throws a
+	 * {@link StoreException} if neither is possible.
 	 */
 	void start() {
 		Takeover shared = this.takeover;
@@ -107,7 +107,7 @@ public final class ProvidedDirectory implements Turn {
 
 	/**
 	 * Stops waiting for the lock, since a process that is stopping must not take the
-	 * directory.
+	 * directory over.
 	 */
 	synchronized void stopWaiting() {
 		this.stopping = true;
@@ -151,8 +151,8 @@ public final class ProvidedDirectory implements Turn {
 	}
 
 	/**
-	 * Requests the directory if that has not happened yet, since a session that is
-	 * started manually may be the first to need it.
+	 * Requests the directory's lock if that has not happened yet. A session that is
+	 * started manually may be the first to need the lock.
 	 */
 	@Override
 	public synchronized void standBy(String session) {

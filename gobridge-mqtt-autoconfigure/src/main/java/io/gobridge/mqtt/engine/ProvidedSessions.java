@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates, starts and stops sessions to match the answer of the topology providers, which
- * lists all sessions that they want. A changed session is removed, and added again once
- * its old engine has stopped. Each start and stop has its own thread, so that no session
- * waits for another. Thread-safe.
+ * Creates, starts and stops sessions to match the answer of the topology providers. An
+ * answer lists all sessions that the providers want. A changed session is removed, and
+ * added again once its old engine has stopped. Each start and stop has its own thread, so
+ * that no session waits for another. Thread-safe.
  */
 public final class ProvidedSessions implements SessionTarget {
 
@@ -59,7 +59,7 @@ public final class ProvidedSessions implements SessionTarget {
 
 	private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-	/** Guards the changes of the fields below, and of each {@link Slot}. */
+	/** Guards all changes to the fields below, and to each {@link Slot}. */
 	private final Mutex lock = new Mutex();
 
 	private final Map<String, Slot> slots = new ConcurrentHashMap<>();
@@ -78,7 +78,10 @@ public final class ProvidedSessions implements SessionTarget {
 
 	private volatile Map<String, Version> wanted = Map.of();
 
-	/** The session names in the latest answer, including those of refused entries. */
+	/**
+	 * The session names in the latest answer, including the names of sessions that were
+	 * refused.
+	 */
 	private Set<String> entered = Set.of();
 
 	/**
@@ -87,7 +90,7 @@ public final class ProvidedSessions implements SessionTarget {
 	private final Set<String> erasing = new HashSet<>();
 
 	/**
-	 * The names of the sessions that are in {@link #entered} or are still stopping.
+	 * The names of the sessions that are in the latest answer or are still stopping.
 	 * Updated once the sessions of an answer have their routes, and {@code null} before
 	 * the first answer.
 	 */
@@ -165,8 +168,8 @@ public final class ProvidedSessions implements SessionTarget {
 				catch (RuntimeException ex) {
 					release(version.settings());
 					viable.remove(name);
-					// Only operators may see this cause, since the failure may name a
-					// store.
+					// The failure may name one of the application's stores, so its text
+					// is shown to operators but not to the customer.
 					refused.put(name, SessionAdmission.cause(name, ex));
 				}
 			}
@@ -258,7 +261,7 @@ public final class ProvidedSessions implements SessionTarget {
 	 * meanwhile.
 	 * @return the step's result, or {@code false} if the session is still stopping
 	 * @throws IllegalArgumentException if no provided session can have the name
-	 * @throws IllegalStateException if the latest answer has the session
+	 * @throws IllegalStateException if the providers' latest answer lists the session
 	 */
 	public boolean whileRemoved(String name, BooleanSupplier step) {
 		if (this.admission.refusalOfName(name) != null) {
@@ -305,14 +308,15 @@ public final class ProvidedSessions implements SessionTarget {
 		});
 	}
 
-	/** Keeps later answers from creating or removing sessions. */
+	/** Keeps later answers of the providers from creating or removing sessions. */
 	void close() {
 		this.lock.run(() -> this.closed = true);
 	}
 
 	/**
 	 * Queues a step of the context's shutdown behind the session's pending start. If the
-	 * session is already being removed, returns the future of that stop instead.
+	 * session is already being removed, skips the step, and returns a future that
+	 * completes when the session has stopped.
 	 */
 	CompletableFuture<Void> inOrder(SessionEngine engine, Function<SessionEngine, CompletableFuture<Void>> step) {
 		return this.lock.get(() -> {
@@ -363,13 +367,17 @@ public final class ProvidedSessions implements SessionTarget {
 		SessionEngine create(EngineSettings settings);
 
 		/**
-		 * Frees the resources that {@link #create} has acquired, even if it has failed.
+		 * Frees the resources that {@link #create} has acquired, even if the creation has
+		 * failed.
 		 */
 		void release(EngineSettings settings);
 
 	}
 
-	/** One version of a session, from its creation until it is closed. */
+	/**
+	 * The engine that runs a session with one version of its settings, from the engine's
+	 * creation until it is closed.
+	 */
 	private final class Slot {
 
 		private final Version version;

@@ -22,9 +22,9 @@ import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import io.gobridge.mqtt.transaction.ApplicationPools;
 
 /**
- * Assembles the internal session behind the second connection, an extra broker connection
- * that is only for publishing, so that a standby can publish too. That session is
- * ephemeral, and has no routes, stores, will or birth message.
+ * Assembles the internal session of the second connection, which is only for publishing
+ * and lets a standby publish too. The internal session is ephemeral, and has no routes,
+ * stores, will or birth message.
  */
 final class PublishingAssembly {
 

@@ -24,9 +24,10 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * ({@link DisplacedMessages}).
  *
  * @param session receives the callbacks that concern the session
- * @param router holds those messages, and is told when the broker serves a subscription
- * @param replies is told about the subscription for replies
- * @param areKept whether there is a dead-letter store for those messages
+ * @param router holds the messages of removed filters, and is told when the broker serves
+ * a subscription
+ * @param replies is told the state of the subscription for replies
+ * @param areKept whether there is a dead-letter store for the messages of removed filters
  */
 record ReconcilerAdapter(SessionHandle session, Router router, RequestReplies replies,
 		boolean areKept) implements ReconcileListener, DisplacedMessages {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * not lead. It relies on the arrival time of each session's oldest unhandled message,
  * which the session's leader records in the database.
  *
- * @param entries all leases in the database
+ * @param entries all leases in the database, each with its recorded arrival time
  * @param now the current time
  */
 record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
@@ -30,7 +30,7 @@ record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
 	static final Duration LONGEST_ABSENCE = Duration.ofDays(1);
 
 	/**
-	 * Returns the limit on the expiry of de-duplication keys for a session that is
+	 * Returns the reason, if any, to keep de-duplication keys for a session that is
 	 * configured on this replica, but that this replica does not lead.
 	 */
 	Optional<ExpiryHold> of(String session, String clientId, boolean stopped) {
@@ -43,14 +43,15 @@ record RecordedBacklogs(List<ArrivalTable.Entry> entries, Instant now) {
 				return unused ? Optional.empty() : Optional.of(hold(subject, entry));
 			}
 		}
-		// The session has no lease yet, but its first leader may import an old backlog.
+		// The session has no lease yet. Unless it is stopped, keep all keys, since its
+		// first leader may import an old backlog.
 		return stopped ? Optional.empty() : Optional.of(unrecorded(subject));
 	}
 
 	/**
-	 * Returns the limits on key expiry for this application's sessions that only other
-	 * replicas have. A session without a recent record sets no limit, since its replicas
-	 * may not de-duplicate at all.
+	 * Returns the reasons to keep de-duplication keys for this application's sessions
+	 * that only other replicas have. A session whose backlog was not recorded recently is
+	 * ignored, since its replicas may not de-duplicate at all.
 	 */
 	List<ExpiryHold> ofOthers(String application, Set<String> ownClientIds) {
 		return this.entries.stream()

@@ -16,9 +16,10 @@ import io.gobridge.mqtt.store.EmbeddedStore;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Warms up the JVM for a standby's takeover, by running its steps with a throwaway engine
- * in a temporary directory. The JVM links a lambda only when it first runs, and a
- * takeover has hundreds. No application code runs, and no connection is opened.
+ * Warms up the JVM for a standby's takeover, by running the takeover's steps with a
+ * throwaway engine in a temporary directory. The JVM links a lambda only when it first
+ * runs, and a takeover runs hundreds of lambdas. No application code runs, and no
+ * connection is opened.
  */
 final class Rehearsal {
 

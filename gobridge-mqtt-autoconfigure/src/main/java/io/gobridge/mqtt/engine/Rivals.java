@@ -34,9 +34,10 @@ final class Rivals {
 
 	/**
 	 * Begins to read the records of the rivals in the providers' answer. Cached records
-	 * are read again, since the broker may meanwhile have accepted one of the rivals on
-	 * another replica.
-	 * @param changed called if the answer has to be applied again
+	 * are read again, since one of the rivals may meanwhile have connected from another
+	 * replica.
+	 * @param changed called after the read if the answer has to be applied again, because
+	 * the records or the rivals have changed
 	 */
 	synchronized void lookUp(SessionAdmission.Result admitted, AcceptedClients store, Runnable changed) {
 		Set<String> rivals = admitted.rivals();

@@ -20,13 +20,14 @@ import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of the sessions that the topology providers declare are to run. If a
- * session's new entry is refused, the session keeps its previous settings. For one thread
- * at a time.
+ * Decides which of the sessions that the topology providers declare are to run. An entry
+ * is the providers' declaration of one session. If a session's new entry is refused, the
+ * session keeps its previous settings. For one thread at a time.
  * <p>
  * Two sessions clash if they want the same client identifier or name. A configured
  * session always wins a clash. Between two provided sessions, the winner is the session
- * that the broker has accepted before, or else the session that already runs.
+ * that has connected with that identifier or name before, or else the session that
+ * already runs.
  */
 public final class SessionAdmission {
 
@@ -46,9 +47,9 @@ public final class SessionAdmission {
 
 	/**
 	 * The valid entries that were refused because they clash with another session. They
-	 * are cached so that their settings need not be bound again for each answer. Invalid
-	 * entries are not cached, since they can become valid, as when a missing SSL bundle
-	 * appears.
+	 * are cached so that their properties need not be bound again for each answer of the
+	 * providers. Invalid entries are not cached, since they can become valid, as when a
+	 * missing SSL bundle appears.
 	 */
 	private Map<String, Version> outranked = Map.of();
 
@@ -99,7 +100,9 @@ public final class SessionAdmission {
 		return (known != null && known.keys.equals(keys)) ? known : new Version(keys, this.settings.apply(name, keys));
 	}
 
-	/** Says why no provided session can have a name, or returns {@code null}. */
+	/**
+	 * Returns why a provided session cannot have this name, or {@code null} if it can.
+	 */
 	@Nullable Cause refusalOfName(String name) {
 		if (!FIT_NAME.matcher(name).matches()) {
 			return Cause.own("its name is unfit. Use up to 64 ASCII letters, digits, underscores, dots and dashes, "
@@ -112,7 +115,7 @@ public final class SessionAdmission {
 		return null;
 	}
 
-	/** Says why a session cannot run beside another, or returns {@code null}. */
+	/** Returns why two sessions cannot run side by side, or {@code null} if they can. */
 	static @Nullable Cause clash(EngineSettings one, EngineSettings other) {
 		String rival = other.session().name();
 		if (one.session().name().equalsIgnoreCase(rival)) {
@@ -126,8 +129,8 @@ public final class SessionAdmission {
 	}
 
 	/**
-	 * Builds a cause whose text names the other session for operators, but not for the
-	 * customer.
+	 * Builds the cause of a refusal. Its text for operators names the other session, and
+	 * its text for the customer does not.
 	 */
 	private static Cause naming(String rival, UnaryOperator<String> text) {
 		return new Cause(text.apply("the session '" + rival + "'"), null, text.apply("another session"));
@@ -190,8 +193,9 @@ public final class SessionAdmission {
 					this.wanted.put(name, this.bound.computeIfAbsent(name, (absent) -> bind(name, keys)));
 				}
 				catch (MqttConfigurationException ex) {
-					// The customer may see this error, which must lie in the entry: the
-					// inherited settings were validated at startup.
+					// The customer may see this error, because it concerns the customer's
+					// own entry. The inherited settings were already validated at
+					// startup.
 					this.refused.put(name, Cause.own(cause(name, ex).summary()));
 				}
 				catch (RuntimeException ex) {
@@ -202,8 +206,9 @@ public final class SessionAdmission {
 		}
 
 		/**
-		 * Refuses sessions until no clash is left. A refused entry reverts to its
-		 * previous version, which may clash with another new entry.
+		 * Refuses sessions until no clash is left. A refused session reverts to its
+		 * previous settings. These may clash with another new entry, so the check is
+		 * repeated.
 		 */
 		void settleClashes() {
 			for (Map<String, Cause> losers = losers(); !losers.isEmpty(); losers = losers()) {

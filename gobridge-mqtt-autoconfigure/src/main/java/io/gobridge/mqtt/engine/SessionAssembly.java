@@ -73,8 +73,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the components of one session and connects them. Opens and starts nothing.
  * <p>
- * The components refer to each other, so those created first reach the later ones through
- * methods of this class.
+ * The components refer to each other. Where an earlier component needs a later component,
+ * it gets that component through a method of this class.
  */
 final class SessionAssembly {
 
@@ -101,8 +101,8 @@ final class SessionAssembly {
 	final RequestReplies replies;
 
 	/**
-	 * The template that always publishes over the session's main connection, as the
-	 * replies of handlers do.
+	 * The template that always publishes over the session's main connection, even if
+	 * there is a second connection. The replies of handlers are sent with it.
 	 */
 	final MqttTemplate sessionTemplate;
 
@@ -113,7 +113,7 @@ final class SessionAssembly {
 	final MqttTemplate template;
 
 	/**
-	 * Decides about leadership and the second, publish-only connection. Has no thread
+	 * Decides about leadership and the second, publish-only connection. Uses no thread
 	 * unless the session has a lease or such a connection.
 	 */
 	final ElectionCoordinator coordinator;
@@ -163,7 +163,7 @@ final class SessionAssembly {
 	 */
 	volatile Turn turn;
 
-	/** Runs once, when the broker next accepts the session. */
+	/** A callback that runs once, when the broker next accepts the session. */
 	final AtomicReference<@Nullable Runnable> onNextConnection = new AtomicReference<>();
 
 	/**
@@ -224,8 +224,9 @@ final class SessionAssembly {
 		this.deadLetters = store.deadLetters().create(this.sessionTemplate);
 		this.router = createRouter(ports, losses);
 		if (shared == null) {
-			// Only a main session watches the broker's queue, and asks for the current
-			// routes when it becomes the leader. A publish-only session has no routes.
+			// Only a main session watches the broker's queue, and asks the providers for
+			// the current routes when it is elected. A publish-only session has no
+			// routes.
 			this.router.watch().brokerQueue().enable();
 			this.router.onElected(() -> this.registry.provided().beginLead(name));
 		}
@@ -305,8 +306,9 @@ final class SessionAssembly {
 		if (stored == null) {
 			return null;
 		}
-		// A publish that the outbox gives up becomes a dead letter. The store is passed
-		// lazily: it may publish to a topic, and so is created after the outbox.
+		// A publish that the outbox gives up becomes a dead letter. The dead-letter store
+		// is passed as a supplier because it does not exist yet. It may publish to a
+		// topic, and therefore has to be created after the outbox.
 		UnsentMessages unsent = new UnsentDeadLetters(name, () -> this.deadLetters, this.store.reserve(),
 				this::deadLettered, this.clock, (outcome) -> this.router.statistics().deadLetter(null, outcome));
 		PublishSettings publish = this.settings.publish();

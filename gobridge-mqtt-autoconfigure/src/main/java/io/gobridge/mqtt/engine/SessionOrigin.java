@@ -16,8 +16,8 @@ import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
  * @param lockKey the default key of the leader's lock, if the session is exclusive
  * @param clusterScope the prefix of its cluster id in the ledger, since two customers may
  * give their clusters the same id
- * @param keys the prefix with which messages name its configuration keys
- * @param provided whether it comes from a provider, so that its broker may belong to a
+ * @param keys the prefix of its configuration keys in log and error messages
+ * @param provided whether it comes from a provider. If so, its broker may belong to a
  * third party
  */
 public record SessionOrigin(String inbox, String storageKey, String lockKey, String clusterScope, KeyPrefix keys,

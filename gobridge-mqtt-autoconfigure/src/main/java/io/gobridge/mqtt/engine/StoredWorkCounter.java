@@ -39,7 +39,7 @@ record StoredWorkCounter(SessionAssembly session) {
 		if (retries == null) {
 			return CompletableFuture.completedFuture(0L);
 		}
-		// With a limit of 0, take() only counts the retries.
+		// With a limit of 0, take() returns no retries, but still counts them.
 		Instant now = this.session.clock.now();
 		return retries.store().take(now, now, now, 0).thenApply(RetryStore.Taken::records);
 	}

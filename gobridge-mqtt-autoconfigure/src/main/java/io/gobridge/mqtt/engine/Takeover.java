@@ -42,7 +42,7 @@ public final class Takeover {
 	private final Executor attempts;
 
 	/**
-	 * Held while sessions start or take over, so that a stop never overlaps with that.
+	 * Held while sessions start or take over, so that no session stops at the same time.
 	 * All application contexts in this process that use one directory share this lock.
 	 */
 	private final Mutex lock;
@@ -54,7 +54,8 @@ public final class Takeover {
 	private @Nullable CompletableFuture<Void> watch;
 
 	/**
-	 * The result of {@link #reserve}; a cancelled future while there is no reservation.
+	 * The grant that {@link #reserve} obtains for sessions that are added later; a
+	 * cancelled future while there is no reservation.
 	 */
 	private CompletableFuture<Grant> reservation = noReservation();
 
@@ -67,12 +68,12 @@ public final class Takeover {
 	}
 
 	/**
-	 * Sets up the sessions that share a store directory: sets the directory's owner, and
-	 * creates a takeover if any of them is configured to wait for its lock. If the
-	 * directory is available, begins to open the stores of the sessions that start with
-	 * the context, except in a {@link TrainingRun}.
-	 * @param blueprint the settings that all sessions from topology providers inherit, if
-	 * those use this directory
+	 * Sets up the sessions that share a store directory: records the directory's owner,
+	 * and creates a takeover if any session is configured to wait for the directory's
+	 * lock. If the directory is available, also begins to open the stores of the sessions
+	 * that start with the context. A {@link TrainingRun} opens no store.
+	 * @param blueprint the settings that all sessions from topology providers inherit, or
+	 * {@code null} if no such session uses this directory
 	 * @return {@code null} if no session waits for the directory
 	 */
 	public static @Nullable Takeover arrange(EmbeddedStores.Use directory, StoreOwner owner,
@@ -111,8 +112,9 @@ public final class Takeover {
 
 	/**
 	 * Whether a session must have the directory to itself before it runs. Instances of an
-	 * exclusive or ephemeral session that store nothing there can run side by side,
-	 * whereas instances of a persistent session would take each other's connection.
+	 * exclusive or ephemeral session that store nothing there can run side by side.
+	 * Instances of a persistent session cannot, since they share a client identifier and
+	 * would disconnect each other.
 	 */
 	private static boolean needsDirectory(EngineSettings settings) {
 		return settings.session().mode() == SessionMode.PERSISTENT || settings.router().inbox().enabled()
@@ -136,7 +138,8 @@ public final class Takeover {
 	/**
 	 * Postpones work on the stores until this process takes the store directory over.
 	 * Does nothing if the process already has the directory, or never waits for it.
-	 * @param work gets the sessions of the directory, before they open their stores
+	 * @param work called with the sessions of the directory, before they open their
+	 * stores
 	 * @return whether the work was postponed
 	 */
 	public boolean defer(Consumer<List<SessionEngine>> work) {
@@ -253,9 +256,9 @@ public final class Takeover {
 	}
 
 	/**
-	 * Runs an action that removes a session or a reservation, after any start or takeover
-	 * in progress. Stops competing for the lock or lease if no session or reservation
-	 * waits for it any more.
+	 * Waits for any start or takeover in progress, and then runs an action that stops a
+	 * session or ends a reservation. Stops competing for the lock or lease if no session
+	 * or reservation waits for it any more.
 	 */
 	void withdraw(Runnable leave) {
 		this.lock.run(() -> {

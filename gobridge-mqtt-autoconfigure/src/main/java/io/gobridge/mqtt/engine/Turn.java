@@ -9,17 +9,17 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when this process may run a session: always, while it has the lock of the store
- * directory, or while it has the replicas' lease. An implementation never calls the
- * engine. Unless a method says otherwise, the {@link Takeover} calls it while holding the
- * takeover's lock.
+ * Decides when this process may run a session. Depending on the implementation, that is
+ * always, or while the process has the lock of the store directory, or while it has the
+ * replicas' lease. An implementation never calls the engine. Unless a method says
+ * otherwise, the {@link Takeover} calls the method while holding its own mutex.
  */
 interface Turn {
 
 	/**
 	 * The threads that run takeovers. Their number is not limited, since a takeover may
-	 * hang on its store. Idle threads end soon, to make room for the threads of the new
-	 * connections.
+	 * hang on its store. Idle threads end soon, to make room for the threads that the
+	 * sessions start when they connect.
 	 */
 	Executor THREADS = new ElasticPool(Duration.ofMillis(100)).executor("gobridge-mqtt-takeover-",
 			Turn.class.getClassLoader());
@@ -32,7 +32,7 @@ interface Turn {
 	 */
 	@Nullable Grant take();
 
-	/** Called when a session begins to wait for this turn. */
+	/** Called when a session begins to wait for the lock or lease. */
 	default void standBy(String session) {
 	}
 
@@ -47,7 +47,7 @@ interface Turn {
 
 	/**
 	 * Whether another process has the lock or lease. May block to find out, and is called
-	 * without the takeover's lock.
+	 * without the takeover's mutex.
 	 */
 	default boolean isTakenByAnother() {
 		return true;
@@ -68,8 +68,8 @@ interface Turn {
 	}
 
 	/**
-	 * Why the sessions cannot use their inboxes yet, or {@code null}. May be called from
-	 * any thread.
+	 * Why the sessions cannot use their inboxes yet, or {@code null} if they can. May be
+	 * called from any thread.
 	 */
 	default @Nullable StoreException refusal() {
 		return null;

@@ -27,10 +27,10 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /**
- * Loads and links the code of a takeover while a session stands by. Class loading would
- * otherwise take most of the time in which no process is connected: verifying the
- * signature of Paho's jar alone takes longer than opening the stores. Opens none of the
- * application's stores, and no connection.
+ * Loads and links the code of a takeover while a session stands by. During a takeover no
+ * process is connected to the broker, and class loading would otherwise take most of that
+ * time. Verifying the signature of Paho's jar alone takes longer than opening the stores.
+ * The warm-up opens none of the application's stores, and no connection.
  */
 final class WarmUp {
 

@@ -9,13 +9,14 @@ import io.gobridge.mqtt.store.RecordFiles;
 
 /**
  * Stores pauses as files in the store directory. All sessions of the directory share the
- * files, since a route's id is unique in the application. So a pause outlasts the rename
- * of a session.
+ * files, since a route's id is unique in the application. Because the files are shared, a
+ * pause outlasts the rename of a session.
  */
 record DirectoryPauseStore(RecordFiles files, Executor threads) implements PauseStore {
 
 	/**
-	 * Reads synchronously, since the caller is the thread that opens the store directory.
+	 * Reads synchronously. The caller is the thread that opens the store directory, and
+	 * that thread may block.
 	 */
 	@Override
 	public CompletableFuture<List<Pause>> read() {

@@ -14,14 +14,14 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores pauses in the subscription ledger, as the entries of a separate history. Every
- * ledger can keep them without a new table or method, and earlier versions never read
+ * Stores pauses in the subscription ledger, as the entries of a separate history. This
+ * way a ledger needs no extra table or method for pauses, and earlier releases never read
  * that history.
  * <p>
- * A leading replica reads the pauses only once, so a former leader must not write any
- * afterwards. Each read and write therefore first calls
- * {@link SubscriptionLedger#takeOver}, which fences off earlier writers. A former
- * leader's write then either precedes the new leader's read, or fails.
+ * A leading replica reads the pauses only once, so a former leader must not write pauses
+ * after that read. Each read and write therefore first calls
+ * {@link SubscriptionLedger#takeOver}, which makes further writes of earlier leaders
+ * fail. A former leader's write then either precedes the new leader's read, or fails.
  *
  * @param leads whether this replica certainly holds the lease; {@code null} without
  * replicas
@@ -32,8 +32,9 @@ record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity,
 	private static final String PREFIX = "$gobridge/paused/";
 
 	/**
-	 * Creates the store of a client identifier. The broker is not part of the history's
-	 * identity, so that pauses survive a change of the broker's address.
+	 * Creates the store for the pauses of the session with this client identifier. The
+	 * broker is not part of the history's identity, so that pauses survive a change of
+	 * the broker's address.
 	 */
 	static LedgerPauseStore of(SubscriptionLedger ledger, String clientId) {
 		return new LedgerPauseStore(ledger, identityOf(clientId), null);

@@ -29,15 +29,15 @@ import org.slf4j.LoggerFactory;
  * pauses, and reports pauses that end without an operator. Thread-safe: decisions are
  * made under the lock of the registry.
  * <p>
- * A session with an inbox stores its pauses in its store directory, since its backlog
- * must not wait for a database. A session without an inbox stores them in its ledger if
- * that is outside the directory, and otherwise in the directory too. Both places are
- * read, and a pause in the wrong place is moved.
+ * A session with an inbox stores its pauses in its store directory, so that it can handle
+ * its backlog while a database is down. A session without an inbox stores them in its
+ * ledger, unless the ledger is in the directory. In that case it uses the directory too.
+ * Both places are read, and a pause in the wrong place is moved.
  * <p>
- * A pause must be in force before the route's first call. So a damaged file fails the
- * start, and an unreadable ledger keeps the session from connecting. A pause in a ledger
- * no longer applies once the client identifier changes, or the session stops using that
- * ledger.
+ * A pause must be in force before the route's handler is first called. A damaged file
+ * therefore fails the start, and an unreadable ledger keeps the session from connecting.
+ * A pause in a ledger no longer applies once the client identifier changes, or the
+ * session stops using that ledger.
  */
 public final class OperatorPauses implements RouteHold {
 
@@ -67,8 +67,8 @@ public final class OperatorPauses implements RouteHold {
 	private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * Incremented whenever the ledger has to be read again. The pauses are current while
-	 * it equals {@link #loadedTerm}.
+	 * Incremented whenever the ledger has to be read again. The pauses in memory are
+	 * current while this counter equals {@link #loadedTerm}.
 	 */
 	private final AtomicInteger terms = new AtomicInteger();
 
@@ -93,8 +93,10 @@ public final class OperatorPauses implements RouteHold {
 	}
 
 	/**
-	 * Restores the pauses of the directory. Called before the routes are activated.
-	 * @param hasInbox whether an inbox feeds the routes, even if only until it is drained
+	 * Restores the pauses that are stored in the directory. Called before the routes are
+	 * activated.
+	 * @param hasInbox whether the routes get their messages from an inbox. A disabled
+	 * inbox counts until it is empty
 	 * @throws io.gobridge.mqtt.store.StoreException if the pauses cannot be read
 	 */
 	public void open(boolean hasInbox) {
@@ -136,7 +138,8 @@ public final class OperatorPauses implements RouteHold {
 
 	/**
 	 * Stores again the pauses and resumes that the database has lost in a failover.
-	 * @return completes with the first attempt; if that fails, the write is repeated
+	 * @return completes when the first attempt to write has ended; if that attempt fails,
+	 * the write is repeated
 	 */
 	public CompletableFuture<Void> storeAgain() {
 		return (this.stores.ledger != null) ? this.book.storeAgain(this.stores.ledger).exceptionally((failure) -> null)
@@ -233,8 +236,9 @@ public final class OperatorPauses implements RouteHold {
 	}
 
 	/**
-	 * Copies the pause of a route's former id to the route. The old pause stays, in case
-	 * the deployment is rolled back or the route was split into several.
+	 * Lets a renamed route inherit the pause that is stored under its former id. The old
+	 * pause stays, in case the deployment is rolled back or the route was split into
+	 * several.
 	 */
 	private void inherit(RouteRegistration route, String former) {
 		Pause old = persistent(former);
@@ -268,7 +272,7 @@ public final class OperatorPauses implements RouteHold {
 
 	/**
 	 * Writes the changes on the session's thread, outside the lock of the registry, since
-	 * a store may call back at once.
+	 * a store may run the write's callbacks on the calling thread.
 	 */
 	private void flushSoon() {
 		if (this.book.hasChanges()) {
@@ -278,7 +282,7 @@ public final class OperatorPauses implements RouteHold {
 
 	/**
 	 * Pauses a route until an operator resumes it.
-	 * @return completes when that is stored; if it fails, the write is repeated
+	 * @return completes when the pause is stored; if the write fails, it is repeated
 	 */
 	public CompletableFuture<Void> pausePersistently(RouteRegistration route) {
 		this.registry.atomically(() -> {
@@ -355,7 +359,10 @@ public final class OperatorPauses implements RouteHold {
 		return awaited ? written : CompletableFuture.completedFuture(null);
 	}
 
-	/** An operator's pause of a route of this session, or {@code null}. */
+	/**
+	 * Returns an operator's pause of a route of this session, or {@code null} if the
+	 * route has no such pause.
+	 */
 	public @Nullable Status status(String route) {
 		Pause pause = persistent(route);
 		if (pause != null && pause.session().equals(this.session)) {
@@ -367,8 +374,8 @@ public final class OperatorPauses implements RouteHold {
 
 	/**
 	 * Drops the unstored pauses and resumes, and the temporary pauses, when another
-	 * replica takes the lead. If this replica led again, they would override newer
-	 * decisions.
+	 * replica becomes the leader. Otherwise they would override operators' newer
+	 * decisions if this replica led again.
 	 */
 	public void abandonUnstored() {
 		List<String> routes = Stream
@@ -376,8 +383,8 @@ public final class OperatorPauses implements RouteHold {
 					this.book.unstoredResumes().stream())
 			.toList();
 		this.book.abandonChanges();
-		// End the temporary pauses silently. The next leader reports the end of those
-		// that are stored.
+		// End the temporary pauses silently. The next leader reports the end of each
+		// temporary pause that was stored.
 		this.registry.atomically(() -> List.copyOf(this.temporary.keySet()).forEach((id) -> {
 			this.temporary.remove(id);
 			if (exists(id)) {

@@ -17,14 +17,14 @@ import io.gobridge.mqtt.store.StoreException;
  *
  * @param route the id of the route
  * @param session the name of its session
- * @param persistent whether it lasts until an operator resumes. A temporary one is stored
- * only so that the next process can report its end
- * @param declared whether the route is declared, and not registered at run time, so that
- * its absence at a start is final
- * @param since when the operator asked, in whole milliseconds
+ * @param persistent whether the pause lasts until an operator resumes the route. A
+ * temporary pause is stored only so that the next process can report its end
+ * @param declared whether the route is declared, and not registered at run time. A
+ * declared route that is missing at a start will not appear later
+ * @param since when the operator asked for the pause, in whole milliseconds
  * @param successors routes that list this route as a former id ({@code formerly}) but
  * must not inherit the pause, because they have inherited it already, or existed before
- * it
+ * the pause began
  */
 record Pause(String route, String session, boolean persistent, boolean declared, Instant since,
 		List<String> successors) {
@@ -57,7 +57,7 @@ record Pause(String route, String session, boolean persistent, boolean declared,
 
 	/**
 	 * Reads a stored pause.
-	 * @param location where it is from, for messages
+	 * @param location where the pause is stored, for error messages
 	 * @throws StoreException if it is damaged, or of a later format
 	 */
 	static Pause decode(String text, String location) {

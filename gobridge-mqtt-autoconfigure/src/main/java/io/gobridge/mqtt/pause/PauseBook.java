@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the pause of each route in memory, and writes changes to the stores. A change
- * takes effect at once, and its write is retried until it succeeds, since operators pause
- * routes when their database is down. A record is removed only after its replacement is
- * durable. Thread-safe.
+ * takes effect at once, and its write is retried until it succeeds, since an operator may
+ * pause a route precisely because the database is down. A record is removed only after
+ * its replacement is durable. Thread-safe.
  */
 final class PauseBook {
 
@@ -60,8 +60,8 @@ final class PauseBook {
 	private CompletableFuture<Void> writing = CompletableFuture.completedFuture(null);
 
 	/**
-	 * A store that may have lost changes in a failover. The next flush first compares it
-	 * with the pauses in memory.
+	 * A store that may have lost changes in a failover, or {@code null}. The next flush
+	 * first compares it with the pauses in memory.
 	 */
 	private volatile @Nullable PauseStore doubtful;
 
@@ -257,7 +257,8 @@ final class PauseBook {
 			if (entry.pause.persistent()) {
 				return CompletableFuture.failedFuture(failure);
 			}
-			// A temporary pause must work without a writable store.
+			// Ignore the failure, since a temporary pause must work without a writable
+			// store.
 			logger.debug("Session '{}': the record of a temporary pause was not changed", this.session, failure);
 			return CompletableFuture.completedFuture(null);
 		}).thenRun(() -> this.lock.run(() -> pending.remove(entry)));

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * A set of pauses. A future completes when its change is durable, and repeating a change
- * does no harm.
+ * A stored set of route pauses. A future completes when its change is durable, and
+ * repeating a change does no harm.
  */
 interface PauseStore {
 
@@ -17,8 +17,8 @@ interface PauseStore {
 	CompletableFuture<Void> remove(Pause pause);
 
 	/**
-	 * Returns a view for a replica, whose writes fail unless that replica is certainly
-	 * the leader.
+	 * Returns a view of this store for a replica. Its writes fail unless the replica is
+	 * certainly the leader.
 	 */
 	default PauseStore fencedBy(BooleanSupplier leads) {
 		return this;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class PauseStores {
 
 	/**
-	 * No stores, for a session that no operator can reach, such as a session that is
-	 * being retired.
+	 * An instance without stores, for a session that no operator can reach, such as a
+	 * session that is being retired.
 	 */
 	public static final PauseStores NONE = new PauseStores(null, null);
 
@@ -36,7 +36,8 @@ public final class PauseStores {
 	 * @param directory the store directory
 	 * @param keys the prefix of the session's property keys
 	 * @param threads the executor that writes the files
-	 * @param ledger the session's ledger if it is outside the directory
+	 * @param ledger the session's ledger if it is outside the directory, otherwise
+	 * {@code null}
 	 */
 	public static PauseStores of(Path directory, String keys, Executor threads, @Nullable SubscriptionLedger ledger,
 			String clientId) {
@@ -78,8 +79,8 @@ public final class PauseStores {
 	}
 
 	/**
-	 * Returns the stores for a replica, whose ledger writes fail unless that replica is
-	 * certainly the leader.
+	 * Returns a view of these stores for a replica. Writes to the ledger fail unless the
+	 * replica is certainly the leader.
 	 */
 	public PauseStores fencedBy(BooleanSupplier leads) {
 		return new PauseStores(this.directory, (this.ledger != null) ? this.ledger.fencedBy(leads) : null);

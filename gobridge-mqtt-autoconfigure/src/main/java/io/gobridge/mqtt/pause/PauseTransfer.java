@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 
 /**
- * Moves pauses out of a store that a session no longer uses for them. A pause is removed
- * once its copy is durable. Methods block.
+ * Moves pauses out of a store in which a session no longer keeps its pauses. A pause is
+ * removed once its copy is durable. Methods block.
  */
 public final class PauseTransfer {
 

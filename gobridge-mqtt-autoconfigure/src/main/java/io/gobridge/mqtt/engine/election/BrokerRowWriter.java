@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the {@link BrokerRow}, in which the leading replica records its broker and the
- * state of its connection, whenever that row changes. Thread-safe.
+ * Writes the {@link BrokerRow} to the database whenever its content changes. In that row,
+ * the leading replica records its broker and the state of its connection. Thread-safe.
  */
 final class BrokerRowWriter {
 
@@ -41,7 +41,8 @@ final class BrokerRowWriter {
 
 	/**
 	 * Stores a changed row in the background, unless a write is already running. A new
-	 * lease number counts as a change, since the database may then have lost the row.
+	 * lease number counts as a change, since it may follow a failover in which the
+	 * database has lost the row.
 	 */
 	void store(BrokerRow row, long leaseNumber) {
 		List<Object> wanted = List.of(leaseNumber, row);

@@ -50,7 +50,7 @@ public final class ClientIdProbe {
 				session.expirySeconds(), second.connectTimeout()), wanted);
 	}
 
-	/** Begins to connect with exactly this request. */
+	/** Begins to connect with the given request, without changing it. */
 	ClientIdProbe(BrokerConnector connector, ConnectRequest request, BooleanSupplier wanted) {
 		this.connector = connector;
 		this.request = request;
@@ -95,7 +95,7 @@ public final class ClientIdProbe {
 	}
 
 	/**
-	 * Whether a connection that was not accepted may have been refused for its client
+	 * Whether the broker may have refused a failed connection because of its client
 	 * identifier.
 	 */
 	boolean isRefusal(TrackedConnection unanswered) {
@@ -115,9 +115,10 @@ public final class ClientIdProbe {
 	}
 
 	/**
-	 * Whether the peer keeps a connection open while no CONNECT is sent. This tells a
-	 * broker that hangs up on our CONNECT from a load balancer without a broker, which
-	 * hangs up in any case.
+	 * Whether the peer keeps a connection open while no CONNECT is sent. This
+	 * distinguishes two reasons for a hang-up. A broker that rejects our CONNECT hangs up
+	 * only after receiving it, whereas a load balancer without a broker hangs up in any
+	 * case.
 	 */
 	private boolean awaitsConnect() {
 		CompletableFuture<Boolean> keptOpen = new CompletableFuture<>();
@@ -144,8 +145,9 @@ public final class ClientIdProbe {
 	}
 
 	/**
-	 * Closes the probe, unless its CONNECT may have been sent. The broker may then create
-	 * a session, which {@link #disconnect} has to end.
+	 * Closes the probe, unless its CONNECT may have been sent. After a CONNECT, the
+	 * broker may create a session. The probe then has to stay open, so that
+	 * {@link #disconnect} can end that session.
 	 */
 	void withdraw() {
 		if (!this.tracked.mayHaveSentConnect()) {

@@ -9,8 +9,8 @@ import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProblemKind;
 
 /**
- * A problem with reaching the broker that an {@link ElectionDecision} finds, with the
- * text and the remedy that operators see.
+ * A problem with reaching the broker, as found by an {@link ElectionDecision}. Supplies
+ * the text and the remedy that operators see.
  */
 enum ConnectionProblem {
 

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionTrial {
 
 	/**
-	 * The Session Expiry Interval of the test. If the CONNECT resumes an existing
-	 * session, it replaces that session's expiry, so only "never" is certain not to
-	 * shorten it.
+	 * The Session Expiry Interval of the test. If the test's CONNECT resumes an existing
+	 * session, this value replaces that session's expiry. Only "never" is certain not to
+	 * shorten the expiry.
 	 */
 	private static final long NEVER = 0xFFFF_FFFFL;
 

@@ -2,8 +2,8 @@ package io.gobridge.mqtt.engine.election;
 
 /**
  * Whether and how the second connection, which is only for publishing, may connect. A
- * {@link ClientIdProbe} first checks that its Clean Start cannot discard the durable
- * session.
+ * {@link ClientIdProbe} first checks that the second connection's Clean Start cannot
+ * discard the durable session.
  */
 enum DialMode {
 
@@ -24,14 +24,15 @@ enum DialMode {
 	CLAIM_FIRST_PROBE,
 
 	/**
-	 * Only probe, to learn whether the broker accepts this instance. Do not open the
-	 * second connection.
+	 * Only run the probe, to learn whether the broker accepts this instance. Do not open
+	 * the second connection.
 	 */
 	PROBE_ONLY,
 
 	/**
-	 * Connect while the probe is still connected. The durable session may not exist yet,
-	 * so a probe that finds no session proves nothing.
+	 * Connect while the probe is still connected, so that the Clean Start can discard
+	 * only the probe's session. This is needed when the durable session may not exist
+	 * yet, since a probe that finds no session then proves nothing.
 	 */
 	BESIDE_PROBE,
 

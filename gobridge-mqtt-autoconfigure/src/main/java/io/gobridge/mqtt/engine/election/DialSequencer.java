@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the session's connection and the second connection (for publishing) one after the
- * other, since the {@link ClientIdProbe} that precedes the second connection could take
- * the session over. The session has priority. Thread-safe.
+ * other. The second connection begins with a {@link ClientIdProbe}, and a broker that
+ * ignores client identifiers would close the session's connection for that probe. The
+ * session's connection has priority. Thread-safe.
  */
 public final class DialSequencer {
 
@@ -52,8 +53,8 @@ public final class DialSequencer {
 	 * when the session may connect.
 	 */
 	public CompletableFuture<Void> makeWayForSession() {
-		// Report first, so that an attempt that begins after the check below sees that it
-		// must wait.
+		// Tell the coordinator before checking for a running attempt. An attempt that
+		// begins after the check then sees that it must wait.
 		this.coordinator.report(ElectionFacts::sessionDialling);
 		ProbedAttempt attempt = this.second;
 		if (attempt == null) {
@@ -65,7 +66,7 @@ public final class DialSequencer {
 			.completeOnTimeout(null, MAX_WAIT_FOR_PROBE.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
-	/** Dials the session's own connection. */
+	/** Begins to open the session's own connection. */
 	public BrokerConnection dialSession(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
 		TrackedConnection tracked = TrackedConnection.dial(this.connector, request, identifiers,
@@ -82,7 +83,7 @@ public final class DialSequencer {
 		return tracked.connection();
 	}
 
-	/** Dials the second connection, after a probe. */
+	/** Begins an attempt that runs a probe and then opens the second connection. */
 	public BrokerConnection dialSecond(ConnectRequest request, PacketIdentifiers identifiers,
 			ConnectionListener listener) {
 		ProbedAttempt attempt = new ProbedAttempt(this.connector, request, this.coordinator);
@@ -92,8 +93,8 @@ public final class DialSequencer {
 	}
 
 	/**
-	 * Turns a "session taken over" that our own probe may have caused into an ordinary
-	 * close, so that no other client is blamed.
+	 * Replaces the disconnect reason "session taken over" with an ordinary close if our
+	 * own probe may have caused it. Otherwise another client would be blamed.
 	 */
 	private Disconnection explained(Disconnection reason) {
 		ProbedAttempt attempt = this.second;
@@ -104,7 +105,7 @@ public final class DialSequencer {
 				: reason;
 	}
 
-	/** The session's connection, if it is up. */
+	/** The session's connection, or {@code null} if it is not up. */
 	private @Nullable TrackedConnection connectedSession() {
 		TrackedConnection tracked = this.session;
 		return (tracked != null && tracked.isUp()) ? tracked : null;

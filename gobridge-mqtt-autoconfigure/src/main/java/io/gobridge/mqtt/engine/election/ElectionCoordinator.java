@@ -25,13 +25,16 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * An event is a function from the old facts to the new facts. Events are applied one at a
  * time, in the order in which they were reported, so a later caller sees the effect of
- * all earlier events. A caller that waits for the result applies the queued events
- * itself; otherwise a shared thread does. No event waits for the broker, the database or
- * the session.
+ * all earlier events. A caller that waits for the result applies the queued events on its
+ * own thread. If no caller waits, a shared thread applies them. No event waits for the
+ * broker, the database or the session.
  */
 public final class ElectionCoordinator {
 
-	/** Few threads serve all sessions, since no event blocks. */
+	/**
+	 * The threads that apply the events of all sessions. A few suffice, since no event
+	 * blocks.
+	 */
 	private static final Executor THREADS = new StorePool(4);
 
 	private final @Nullable SecondConnection second;
@@ -54,7 +57,8 @@ public final class ElectionCoordinator {
 	private volatile ElectionFacts facts;
 
 	/**
-	 * Does not call the port yet, so the session may still be under construction.
+	 * Creates the coordinator without calling the port, so the session may still be under
+	 * construction.
 	 * @param connector opens both the session's connection and the second connection, or
 	 * is {@code null} if there is no second connection
 	 */

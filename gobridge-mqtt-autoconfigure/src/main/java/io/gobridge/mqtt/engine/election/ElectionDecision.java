@@ -39,31 +39,33 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 		Set<ConnectionProblem> problems) {
 
 	/**
-	 * How long a replica waits for a new leader to write its broker row. Also how long it
-	 * leaves a free lease to the standbys whose settings are
-	 * {@linkplain #isProven known to work}.
+	 * How long a replica waits for a new leader to write its broker row. Also how long a
+	 * replica with unproven settings leaves a free lease to the standbys whose settings
+	 * are {@linkplain #isProven known to work}.
 	 */
 	static final Duration HEAD_START = Lease.DURATION.dividedBy(3);
 
 	/**
 	 * After this time without a leader, even a replica whose probe was refused may try to
-	 * lead, since it would displace no working leader.
+	 * lead. The attempt does no harm, since there is no working leader to displace.
 	 */
 	private static final Duration LONG_VACANCY = Duration.ofMinutes(1);
 
 	/** Applies the rules. Has no side effects. */
 	static ElectionDecision of(ElectionFacts facts) {
-		// An instance stays ready once the broker has accepted it. A later refusal may
-		// hit all instances at once, and then no instance would take HTTP traffic.
+		// An instance stays ready once the broker has accepted it. The broker may later
+		// refuse all instances at once. If that made them unready, no instance would
+		// serve HTTP requests.
 		boolean ready = !(facts.isRefused() && !facts.has(ACCEPTED)) && !isUnreached(facts);
 		return new ElectionDecision(dialMode(facts), mayLead(facts), mustYield(facts), ready, problems(facts));
 	}
 
 	private static DialMode dialMode(ElectionFacts facts) {
 		TransportState transport = facts.observed().transport();
-		// If the broker was found not to allow the second connection, probe again only
-		// where that is harmless: a probe that the broker refuses disturbs no session,
-		// and a new session has no messages to lose.
+		// If the broker was found not to allow the second connection, probe again only in
+		// two harmless cases. Either the broker has refused the last probe, which
+		// disturbs no session. Or the broker has just begun a new session, which has no
+		// messages to lose.
 		boolean recheck = facts.has(RECHECK_DUE)
 				&& (facts.verdict() == Verdict.REFUSED || transport == TransportState.NEW);
 		if (!facts.has(SECOND_ENABLED) || (facts.verdict().closes() && !recheck)) {
@@ -85,7 +87,7 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 		return (facts.lease().leader() != null) ? besideLeader(facts.lease()) : withoutLeader(facts);
 	}
 
-	/** Whether a session that is not connected is dialling, or is about to. */
+	/** Whether a session that is not connected is trying to connect, or is about to. */
 	private static boolean isSessionDialling(ElectionFacts facts) {
 		return switch (facts.observed().state()) {
 			case STANDBY, MIGRATION_REQUIRED, FAILED -> false;
@@ -141,9 +143,9 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 	}
 
 	/**
-	 * Whether this replica's settings count as working: the broker has accepted the
-	 * replica and does not refuse it now, or allows no second connection with which to
-	 * test them.
+	 * Whether this replica's settings count as working. They do if the broker has
+	 * accepted the replica and does not refuse it now. They also do if the broker allows
+	 * no second connection, since they cannot be tested then.
 	 */
 	private static boolean isProven(ElectionFacts facts) {
 		return facts.verdict().closes() || (facts.has(ACCEPTED) && !facts.isRefused());
@@ -177,9 +179,10 @@ record ElectionDecision(DialMode dialMode, boolean mayLead, boolean mustYield, b
 	}
 
 	/**
-	 * Whether this replica has never reached the broker, and no outage explains that. A
-	 * wrong address looks like an outage, so an outage is assumed only if the address has
-	 * worked before, and the leader is absent or disconnected too.
+	 * Whether this replica has never reached the broker, and no outage of the broker
+	 * explains that. A wrong address looks like an outage. An outage is therefore assumed
+	 * only if the address has worked before, and there is no leader or the leader is
+	 * disconnected too.
 	 */
 	private static boolean isUnreached(ElectionFacts facts) {
 		LeaseSnapshot lease = facts.lease();

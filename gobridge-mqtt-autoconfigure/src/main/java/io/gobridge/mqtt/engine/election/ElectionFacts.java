@@ -36,7 +36,8 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
  * @param verdict how the broker treats the second connection, as a {@link ClientIdProbe}
  * has found
  * @param flags the conditions that events have set
- * @param failure why the second connection is down, or {@code null} if that is no problem
+ * @param failure why the second connection is down, or {@code null} if there is no
+ * failure to report
  * @param lease the result of the last successful read of the lease
  * @param adoptedRow the leader's {@link BrokerRow} whose verdict this replica has last
  * copied
@@ -46,8 +47,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		@Nullable String failure, LeaseSnapshot lease, @Nullable BrokerRow adoptedRow, Deadlines deadlines) {
 
 	/**
-	 * The facts before the first event. Their observation is a placeholder, which the
-	 * first event replaces.
+	 * The facts before the first event. Their {@link SessionObservation} is a
+	 * placeholder, which the first event replaces.
 	 */
 	static ElectionFacts initial(boolean enabled, long now) {
 		SessionObservation none = new SessionObservation(now, ReplicaRole.STANDBY, SessionState.STOPPED, false, 0,
@@ -61,8 +62,8 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	/**
-	 * Whether the broker refuses the second connection. Always {@code false} while the
-	 * verdict keeps that connection closed anyway.
+	 * Whether the broker refuses the second connection. Always {@code false} while a
+	 * probe's verdict forbids that connection anyway.
 	 */
 	boolean isRefused() {
 		return has(REFUSED) && !this.verdict.closes();
@@ -77,14 +78,14 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 				this.deadlines);
 	}
 
-	/** The second connection is started. */
+	/** Records that the second connection has been started. */
 	ElectionFacts secondStarted() {
 		return roleChanged().withoutFailure().withFlagSetTo(STARTING, !this.verdict.closes());
 	}
 
 	/**
-	 * The startup no longer waits for the broker, which has answered or is not expected
-	 * to answer.
+	 * Records that the startup no longer waits for the broker, because the broker has
+	 * answered or is not expected to answer.
 	 */
 	public ElectionFacts startEnded() {
 		return withoutFlags(STARTING);
@@ -94,13 +95,13 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		return (has(STARTING) && !this.observed.secondConnected()) ? secondLost(why).startEnded() : startEnded();
 	}
 
-	/** The second connection is down. */
+	/** Records that the second connection is down. */
 	public ElectionFacts secondLost(String why) {
 		return this.verdict.closes() ? this : withFailure(why);
 	}
 
 	/**
-	 * The second connection has failed at every address.
+	 * Records that the second connection has failed at every address.
 	 * @param hopeless whether waiting alone is unlikely to help
 	 */
 	public ElectionFacts secondRoundFailed(Disconnection reason, boolean hopeless) {
@@ -112,7 +113,7 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		return hopeless ? down.withFlags(REFUSED).withFlagSetTo(TLS_FAILED, tls) : down;
 	}
 
-	/** The broker has accepted some connection of this process. */
+	/** Records that the broker has accepted some connection of this process. */
 	ElectionFacts accepted() {
 		return withFlags(ACCEPTED);
 	}
@@ -130,7 +131,7 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	/**
-	 * The broker has not accepted a probe.
+	 * Records that the broker has not accepted a probe.
 	 * @param turnedAway whether the probe's client identifier may be the reason
 	 * @param besideSession whether the session is connected with the same credentials
 	 */
@@ -141,9 +142,9 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 
 	/**
 	 * Records that the broker has closed one of our connections when it accepted another.
-	 * That suggests that it treats both as one client. Unless the broker gave the reason
-	 * "session taken over", this must happen twice to count, since a restart of a broker
-	 * or proxy also closes connections.
+	 * This suggests that the broker treats both connections as one client. Unless the
+	 * broker gave the reason "session taken over", this must happen twice to count, since
+	 * a restart of a broker or proxy also closes connections.
 	 * @param takeover whether the broker gave the reason "session taken over"
 	 */
 	ElectionFacts evicted(boolean takeover) {
@@ -151,11 +152,13 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	}
 
 	/**
-	 * An attempt of this process has shown how the broker treats the second connection.
+	 * Records what a connection attempt of this process has shown about how the broker
+	 * treats the second connection.
 	 */
 	ElectionFacts verdictFound(Verdict found) {
-		// Once both connections have worked together, a refusal more likely means that
-		// the credentials have changed.
+		// Ignore a refusal if both connections have worked together before. It more
+		// likely means that the credentials have changed than that the broker forbids a
+		// second connection.
 		if (found == Verdict.REFUSED && has(COEXISTED)) {
 			return this;
 		}
@@ -169,28 +172,31 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		return next.closes() ? facts.problemResolved() : facts;
 	}
 
-	/** It is time to probe again whether the broker allows the second connection. */
+	/**
+	 * Records that it is time to probe again whether the broker allows the second
+	 * connection.
+	 */
 	ElectionFacts recheckDue() {
 		return withFlags(RECHECK_DUE);
 	}
 
-	/** The durable session is about to connect. */
+	/** Records that the durable session is about to connect. */
 	ElectionFacts sessionDialling() {
 		return withoutFlags(SESSION_BACKING_OFF);
 	}
 
-	/** The durable session has failed at every address. */
+	/** Records that the durable session has failed at every address. */
 	public ElectionFacts sessionFailed() {
 		return withFlags(SESSION_BACKING_OFF, SESSION_FAILED);
 	}
 
-	/** A standby has read the lease. */
+	/** Records that this standby has read the lease. */
 	ElectionFacts leaseRead(LeaseSnapshot next) {
 		ElectionFacts facts = withLease(next).withFlags(LEASE_READ, WATCHING_LEASE)
 			.withoutFlags(LEASE_READ_FAILED)
 			.adoptVerdict(next.rowOfSameBroker());
 		// The standby waits for the leader's verdict before it probes. A disconnected
-		// leader will record none, so the startup stops waiting.
+		// leader will record no verdict, so the startup must not wait for the probe.
 		return (next.leaderIs(Connection.DISCONNECTED) && next.leaderForbidsProbes()) ? facts.startEnded() : facts;
 	}
 
@@ -213,12 +219,15 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		return withFlags(LEASE_READ_FAILED).startEnded();
 	}
 
-	/** The replica begins or ceases to lead, or stops. */
+	/** Records that the replica begins or ceases to lead, or stops. */
 	ElectionFacts roleChanged() {
 		return withoutFlags(WATCHING_LEASE, PROBE_TURNED_AWAY, SESSION_BACKING_OFF).withFlags(RECHECK_DUE);
 	}
 
-	/** The replica stops, and has to read the lease again after its next start. */
+	/**
+	 * Records that the replica stops. It has to read the lease again after its next
+	 * start.
+	 */
 	ElectionFacts stopped() {
 		return roleChanged().withoutFlags(LEASE_READ);
 	}
@@ -233,20 +242,23 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		return withDeadlines(due).withoutFlags(SESSION_FAILED);
 	}
 
-	/** The leader has renewed its lease. */
+	/** Records that this leader has renewed its lease. */
 	ElectionFacts leaseRenewed() {
 		return this.observed.connected() ? withoutFlags(SESSION_FAILED) : this;
 	}
 
-	/** The leader gives up its lease, so that another replica tries. */
+	/**
+	 * Records that this leader gives up its lease, so that another replica can try to
+	 * connect.
+	 */
 	ElectionFacts yielded() {
 		return withDeadlines(new Deadlines(this.observed.now() + Lease.DURATION.toNanos(), this.deadlines.connectBy(),
 				this.deadlines.epochAtTakeover()));
 	}
 
 	/**
-	 * Builds the row with which this leader informs its standbys. What earlier leaders
-	 * have found is taken from the row that this replica read before its takeover.
+	 * Builds the row with which this leader informs its standbys. The findings of earlier
+	 * leaders are copied from the row that this replica read before its takeover.
 	 */
 	BrokerRow ownRow() {
 		BrokerRow earlier = this.lease.rowOfSameBroker();
@@ -315,9 +327,9 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 	/**
 	 * The time limits of the election, in nanoseconds of the monotonic clock.
 	 *
-	 * @param yieldUntil until when a replica that has given up the lease does not take it
-	 * again
-	 * @param connectBy when the session of a new leader must have connected
+	 * @param yieldUntil the time before which a replica that has given up the lease must
+	 * not take it again
+	 * @param connectBy the time by which the session of a new leader must have connected
 	 * @param epochAtTakeover the session's connection number when the lease was taken; a
 	 * different number shows that the session has connected since
 	 */

@@ -13,8 +13,9 @@ enum ElectionFlag {
 	ACCEPTED,
 
 	/**
-	 * The broker has last refused the second connection for a reason that waiting is
-	 * unlikely to cure, such as a wrong password.
+	 * The broker has refused the second connection for a reason that waiting is unlikely
+	 * to cure, such as a wrong password. Cleared when that connection succeeds, or is no
+	 * longer attempted.
 	 */
 	REFUSED,
 
@@ -35,14 +36,14 @@ enum ElectionFlag {
 	COEXISTED,
 
 	/**
-	 * The broker has once ended one of our connections when it accepted the next, which
-	 * may have been a coincidence.
+	 * The broker has ended one of our connections when it accepted another. This has
+	 * happened only once, and may have been a coincidence.
 	 */
 	EVICTED_ONCE,
 
 	/**
-	 * If the broker was found not to allow the second connection, a new probe should
-	 * check that again.
+	 * A new probe is due. This matters only if an earlier probe has found that the broker
+	 * does not allow the second connection.
 	 */
 	RECHECK_DUE,
 

@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks for a standby which replica leads, and reports a {@link LeaseSnapshot} to the
- * coordinator after each read of the lease. Reads the {@link BrokerRow}, in which the
- * leader records its broker, as seldom as possible. For the thread that reads the lease,
- * unless a method says otherwise.
+ * coordinator after each read of the lease. It also reads the {@link BrokerRow}, in which
+ * the leader records its broker, but as seldom as possible. Only the thread that reads
+ * the lease may call a method, unless the method says otherwise.
  */
 public final class LeaderTracker {
 
@@ -85,8 +85,8 @@ public final class LeaderTracker {
 	 * run out
 	 * @param eligible whether this replica meets all conditions for leading that do not
 	 * concern the broker
-	 * @param guard takes whether this replica wants to write the lease or the broker row,
-	 * and returns whether it may
+	 * @param guard returns whether this replica may write to the database. Its argument
+	 * says whether the replica wants to write the lease or the broker row
 	 * @return whether this replica may take the lease
 	 */
 	public boolean leaseRead(@Nullable String leader, boolean eligible, Predicate<Boolean> guard) throws SQLException {
@@ -125,8 +125,9 @@ public final class LeaderTracker {
 				|| (facts.has(ElectionFlag.SECOND_ENABLED) && !this.coordinator.isSecondConnected());
 		boolean changed = !Objects.equals(leader, facts.lease().leader());
 		if (changed) {
-			// If the lease has become free and the row is known, another read would only
-			// delay the takeover.
+			// Read the row again after a change of leader. Skip that read if the lease
+			// has become free and the row is known, since it would only delay the
+			// takeover.
 			this.outdated |= leader != null || awaiting;
 			this.sawLeader = true;
 			this.whileAwaited.reset();
@@ -153,7 +154,7 @@ public final class LeaderTracker {
 
 	/**
 	 * Reports that this replica has stopped reading the lease, and marks the broker row
-	 * as outdated. Any thread.
+	 * as outdated. May be called from any thread.
 	 * @param running {@code true} if the replica only changes its role, {@code false} if
 	 * it stops
 	 */

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param broker the broker that this replica is configured for
  * @param leader the holder of the lease, or {@code null} if the lease is free or has run
  * out
- * @param leaderAge for how long {@code leader} has been the same
- * @param sawLeader whether the lease has had a leader in the life of this process
+ * @param leaderAge for how long the lease has had this leader, or has had no leader
+ * @param sawLeader whether any replica has led since this process started
  * @param brokerRow the latest broker row, which a former leader may have written
- * @param tableMissing whether the table of broker rows is missing or forbidden
+ * @param tableMissing whether the table of broker rows is missing, or the database user
+ * may not use it
  * @param eligible whether this replica meets all conditions for leading that do not
  * concern the broker
  */
@@ -28,8 +29,8 @@ record LeaseSnapshot(String replicaName, BrokerName broker, @Nullable String lea
 		boolean sawLeader, @Nullable BrokerRow brokerRow, boolean tableMissing, boolean eligible) {
 
 	/**
-	 * The placeholder before the first read of the lease, and for an instance that is no
-	 * replica.
+	 * The placeholder before the first read of the lease, and for an instance that is not
+	 * a replica.
 	 */
 	static final LeaseSnapshot NONE = new LeaseSnapshot("", new BrokerName("", null), null, Duration.ZERO, false, null,
 			false, false);

@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to open the second connection, which is only for publishing. Its Clean
- * Start is sent only after a {@link ClientIdProbe} has shown that it cannot discard the
- * durable session. The result of the probe is reported as a {@link Verdict}. Each attempt
+ * One attempt to open the second connection, which is only for publishing. That
+ * connection's CONNECT has Clean Start, which could discard the durable session. The
+ * CONNECT is therefore sent only after a {@link ClientIdProbe} has shown that the session
+ * is not at risk. The result of the probe is reported as a {@link Verdict}. Each attempt
  * has a thread, which ends with the probe.
  */
 final class ProbedAttempt implements BrokerConnection {
@@ -37,13 +38,16 @@ final class ProbedAttempt implements BrokerConnection {
 			"The session's own connection comes first", null);
 
 	/**
-	 * The wait for the session's PINGRESP if both connections are known to coexist. It is
-	 * short, since the answer may be queued behind messages that the session has not
-	 * read.
+	 * How long to wait for a PINGRESP on the session's connection, if the broker is
+	 * already known to allow both connections. A longer wait could delay the second
+	 * connection, since the PINGRESP may be queued behind messages that the session has
+	 * not read.
 	 */
 	private static final Duration SHORT_PING_TIMEOUT = Duration.ofMillis(250);
 
-	/** Completes when the probe has disconnected, or has turned out not to be allowed. */
+	/**
+	 * Completes when the probe has disconnected, or the election has not allowed a probe.
+	 */
 	private final CompletableFuture<Void> probed = new CompletableFuture<>();
 
 	private final BrokerConnector connector;
@@ -176,8 +180,8 @@ final class ProbedAttempt implements BrokerConnection {
 
 					@Override
 					public void closed(Disconnection reason) {
-						// Do not forward the close yet. begin() does so after the verdict
-						// that explains it has been reported.
+						// Do not tell the listener yet. begin() tells it later, after the
+						// verdict that explains the close has been reported.
 					}
 
 				}, wanted);
@@ -200,8 +204,8 @@ final class ProbedAttempt implements BrokerConnection {
 	}
 
 	/**
-	 * Reports an eviction if the broker has ended the older connection and kept the newer
-	 * connection.
+	 * Tells the coordinator if the broker has ended the older connection and kept the
+	 * newer connection, as it would if it took both for one client.
 	 */
 	private void reportIfEvicted(TrackedConnection older, TrackedConnection newer) {
 		Disconnection end = older.endReason();

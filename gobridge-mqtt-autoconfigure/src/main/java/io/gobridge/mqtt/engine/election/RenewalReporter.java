@@ -27,7 +27,8 @@ public final class RenewalReporter {
 	/**
 	 * Reports that the lease has been taken or renewed. Does not wait, since the calling
 	 * thread reports the renewals of other sessions too.
-	 * @param release gives up the lease, if this replica has to yield
+	 * @param release gives up the lease, and is called if this replica cannot connect to
+	 * the broker
 	 */
 	public void renewed(long leaseNumber, Runnable release) {
 		if (isUnchanged(leaseNumber)) {
@@ -40,12 +41,15 @@ public final class RenewalReporter {
 		});
 	}
 
-	/** Whether a report would change nothing, and so need not wake a thread. */
+	/**
+	 * Whether reporting this renewal would change nothing. Skipping the report avoids
+	 * waking a thread.
+	 */
 	private boolean isUnchanged(long leaseNumber) {
 		ElectionFacts last = this.reported;
-		// A leader that does not connect by a deadline must give up its lease, and no
-		// event marks that deadline. So report every renewal while the session waits to
-		// reconnect.
+		// A leader that does not connect by a deadline must give up its lease. No timer
+		// fires at that deadline, and only a reported renewal checks it. So report every
+		// renewal while the session waits to reconnect.
 		return last != null && !last.has(ElectionFlag.SESSION_BACKING_OFF) && this.coordinator.isCurrent(last)
 				&& this.rowWriter.isStored(last.ownRow(), leaseNumber);
 	}

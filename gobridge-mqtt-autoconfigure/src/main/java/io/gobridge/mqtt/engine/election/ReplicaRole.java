@@ -9,10 +9,10 @@ public enum ReplicaRole {
 	/** A replica that has no lease, or is still taking over. */
 	STANDBY,
 
-	/** A leader that cannot renew its lease, so that another replica may have it. */
+	/** A leader that cannot renew its lease. Another replica may have taken it. */
 	LAPSED,
 
-	/** A leader with a confirmed lease, or any instance that is no replica. */
+	/** A leader with a confirmed lease, or any instance that is not a replica. */
 	LEADER
 
 }

@@ -40,9 +40,9 @@ public final class SecondConnection {
 	private final SessionPort port;
 
 	/**
-	 * The pauses between probes while the broker refuses the second connection. Like
-	 * {@link #warned}, only used while the coordinator applies an event, so it needs no
-	 * lock.
+	 * The pauses between probes while the broker refuses the second connection. This
+	 * field and {@link #warned} need no lock, since they are used only while the
+	 * coordinator applies an event.
 	 */
 	private final Backoff whileRefused = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
@@ -55,12 +55,12 @@ public final class SecondConnection {
 	private volatile @Nullable CompletableFuture<Void> pending;
 
 	/**
-	 * Completes when the broker has first answered after the start, or no answer is
-	 * expected any more.
+	 * Completes when the broker first answers the second connection after its start, or
+	 * no answer is expected any more.
 	 */
 	private volatile CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
 
-	/** Completes when the latest attempt may connect. */
+	/** Completes when the latest connection attempt may connect. */
 	private volatile CompletableFuture<Void> permission = CompletableFuture.completedFuture(null);
 
 	SecondConnection(ElectionCoordinator coordinator, SessionSettings session, SessionPort port,
@@ -88,7 +88,10 @@ public final class SecondConnection {
 		this.port.schedule(() -> this.coordinator.report((facts) -> facts.startTimedOut(why)), bound);
 	}
 
-	/** Returns when the broker has answered, since readiness depends on that. */
+	/**
+	 * Waits for the broker's first answer to the second connection, since the instance's
+	 * readiness depends on that answer.
+	 */
 	public void awaitAnswer() {
 		// This wait needs its own timeout, since a stop cancels the timer that start()
 		// has set.
@@ -99,7 +102,7 @@ public final class SecondConnection {
 		this.coordinator.await(UnaryOperator.identity());
 	}
 
-	/** Completes when the next attempt may begin. */
+	/** Completes when the next connection attempt may begin. */
 	public CompletableFuture<Void> permission() {
 		CompletableFuture<Void> next = new CompletableFuture<>();
 		this.permission = next;
@@ -127,8 +130,8 @@ public final class SecondConnection {
 	 */
 	private void dialSoonAfter(UnaryOperator<ElectionFacts> event) {
 		CompletableFuture<Void> awaited = this.permission;
-		// Note whether the permission was already given before reporting the event, since
-		// the event may give it.
+		// Check the permission before reporting the event, since the event itself may
+		// give the permission.
 		boolean given = awaited.isDone();
 		this.coordinator.report(event);
 		if (given) {
@@ -138,8 +141,9 @@ public final class SecondConnection {
 	}
 
 	/**
-	 * Reacts to an event: diverts publishes after a new verdict, lets a waiting attempt
-	 * connect, and ends the startup's wait. Called for one event at a time.
+	 * Reacts to an event: chooses the connection for publishes after a new verdict, lets
+	 * a waiting attempt connect, and ends the startup's wait. Called for one event at a
+	 * time.
 	 */
 	void factsChanged(ElectionFacts before, ElectionFacts after) {
 		if (after.verdict() != before.verdict()

@@ -16,7 +16,7 @@ import io.gobridge.mqtt.session.SessionState;
 record SessionObservation(long now, ReplicaRole role, SessionState state, boolean connected, long epoch,
 		TransportState transport, boolean secondConnected) {
 
-	/** The connection of the durable session in this process. */
+	/** The state of the durable session's connection in this process. */
 	enum TransportState {
 
 		DOWN,

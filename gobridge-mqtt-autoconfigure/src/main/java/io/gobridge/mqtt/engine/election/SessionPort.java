@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives the election access to a durable session and to its second connection, which is
  * only for publishing. Any thread may call the methods, and none blocks unless it says
- * so. The last four are only called if there is a second connection.
+ * so. The last four methods are called only if there is a second connection.
  */
 public interface SessionPort {
 
@@ -37,7 +37,8 @@ public interface SessionPort {
 	}
 
 	/**
-	 * Asks the leading replica for its last error. Blocks, and throws without an answer.
+	 * Asks the leading replica for its last error. Blocks, and throws if the leader does
+	 * not answer. Returns {@code null} if the leader has no error.
 	 */
 	default @Nullable String askLeaderForError() {
 		return null;

@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the last error to show for a session that stands by, and so does not try to
- * connect. Normally that is the failure of its second connection.
+ * Finds the last error to show for a session that stands by. Such a session does not try
+ * to connect, so the failure of its second connection is normally shown instead.
  * <p>
  * For a provided session, the leader may be disconnected for a reason that the second
- * connection does not reveal. The leader is then asked for its error, since the
- * customer's request for the status may reach any replica. Thread-safe.
+ * connection does not reveal. The standby then asks the leader for its error, since a
+ * customer who asks for the session's status may reach any replica. Thread-safe.
  */
 final class StandbyError {
 
@@ -34,7 +34,7 @@ final class StandbyError {
 
 	private final Backoff pauses = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
 
-	/** When the leader may be asked again, or {@code null} for at once. */
+	/** When the leader may be asked again, or {@code null} if it may be asked at once. */
 	private @Nullable Long due;
 
 	private boolean asking;

@@ -106,8 +106,9 @@ final class TrackedConnection extends ForwardingListener {
 
 	@Override
 	public boolean mayConnect() {
-		// Set the flag before asking whether the connection is wanted. A thread that
-		// cancels the attempt too late then sees that CONNECT may be sent.
+		// Set the flag before asking whether the connection is wanted. If another thread
+		// cancels the attempt just after that question, it then sees that CONNECT may be
+		// sent.
 		this.connectBegun = true;
 		if (!this.wanted.getAsBoolean()) {
 			// Close the connection, or it would wait for a CONNACK until its timeout.

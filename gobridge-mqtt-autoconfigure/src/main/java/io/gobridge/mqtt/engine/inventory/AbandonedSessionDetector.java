@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
  * session's subscriptions and when the session was last connected. Used by one thread.
  * <p>
  * At startup, a former client identifier cannot be told from that of another running
- * instance. So a session counts as abandoned only once it has missed two renewals of its
- * {@link LastSeen} while this instance has renewed its own. That rules out restarts,
- * outages and clock skew.
+ * instance. A connected session renews its {@link LastSeen} regularly. A session counts
+ * as abandoned only once it has missed two such renewals while this instance has renewed
+ * its own. This keeps a restart, an outage of all instances or clock skew from being
+ * mistaken for abandonment.
  * <p>
  * An instance that is merely offline for that long is reported too. An abandoned session
  * is not found if it was last used before schema version 4, or if the application's name
@@ -73,8 +74,8 @@ public final class AbandonedSessionDetector {
 	}
 
 	private List<Candidate> register(Instant now) {
-		// Read the ledger first, since that runs any schema migration that was postponed
-		// while the database was unavailable.
+		// Read the ledger before the other tables, because reading it runs any schema
+		// migration that was postponed while the database was unavailable.
 		List<LedgerHistory> own = ownHistories();
 		String application = this.inventory.application();
 		RecordedAddresses addresses = new RecordedAddresses(this.store);
@@ -158,8 +159,8 @@ public final class AbandonedSessionDetector {
 		}
 
 		/**
-		 * Checks the session once, and warns if it is abandoned. Returns whether it needs
-		 * no further checks.
+		 * Checks the session once, and warns if it is abandoned. Returns {@code true} if
+		 * the session needs no further checks.
 		 */
 		boolean resolve(List<LedgerHistory> own, Instant now) {
 			LedgerHistory history = read(this.identity).orElse(null);
@@ -173,8 +174,8 @@ public final class AbandonedSessionDetector {
 			if (!current.equals(this.seen)) {
 				this.missed = 0;
 			}
-			// Count a miss only if all our own sessions were renewed meanwhile, since
-			// just one of several brokers may be down.
+			// Count a missed renewal only if all our own sessions were renewed meanwhile.
+			// Otherwise one of our brokers may be down, which would explain the miss.
 			else if (!ownCurrent.isEmpty() && Collections.disjoint(ownCurrent, this.ownSeen)) {
 				this.missed++;
 			}

@@ -64,7 +64,10 @@ final class DatabaseErasure {
 				? this.outboxDatabase.outbox(this.name) : null;
 	}
 
-	/** Takes or renews the leases. Returns {@code false} if another instance has one. */
+	/**
+	 * Takes or renews the leases. Returns {@code false} if another instance holds any of
+	 * them.
+	 */
 	boolean hold() {
 		return (this.lease == null || this.database.store().<Boolean>callHere(this.lease::hold)) && holdOutbox();
 	}
@@ -73,7 +76,7 @@ final class DatabaseErasure {
 		return this.outbox == null || Futures.join(this.outbox.hold());
 	}
 
-	/** Renews the leases, and fails if another instance has taken one. */
+	/** Renews the leases, and throws if another instance has taken any of them. */
 	void renew() {
 		fenced(this.database, (transaction) -> {
 		});
@@ -119,8 +122,8 @@ final class DatabaseErasure {
 	}
 
 	/**
-	 * Deletes the session's dead letters, including those that a purge has stored under
-	 * {@code <session>/<client identifier>}.
+	 * Deletes the session's dead letters, including those that a purge of its broker
+	 * session has stored under {@code <session>/<client identifier>}.
 	 */
 	private void deleteDeadLetters(String session) {
 		boolean owned = this.database.hasApplicationColumn();
@@ -189,7 +192,7 @@ final class DatabaseErasure {
 	}
 
 	/**
-	 * Deletes rows, unless their table is missing or forbidden.
+	 * Deletes rows, unless their table is missing or the database user may not read it.
 	 */
 	private void deleteOptional(JdbcRecordStore target, String table, String column, Object key) {
 		if (target.hasRows(table, column, key)) {

@@ -63,7 +63,7 @@ final class Erasure {
 				&& (this.database == null || this.database.hold());
 	}
 
-	/** Deletes everything. Called after {@link #hold} has succeeded. */
+	/** Deletes all data of the session. Called after {@link #hold} has succeeded. */
 	void run(ProvidedOwners owners, UnreadDirectories directories) {
 		if (!this.stores.settings().isReplicated()) {
 			deleteFromDirectory(directories);
@@ -125,7 +125,8 @@ final class Erasure {
 
 	/**
 	 * Whether a dead letter's session name belongs to the erased session. That includes
-	 * {@code <session>/<client identifier>}, under which a purge stores dead letters.
+	 * {@code <session>/<client identifier>}, under which a purge of the broker session
+	 * stores dead letters.
 	 */
 	private boolean isOwn(String name) {
 		return SessionSettings.configured(name).equals(this.session);

@@ -17,9 +17,9 @@ import io.gobridge.mqtt.store.DirectoryProbe;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local store directory that a session used before it became replicated, as the
- * source of an import into the database. Nothing is created in a directory that holds
- * nothing to import. For one thread at a time.
+ * The local store directory that a session used before it became replicated. Its content
+ * is imported into the database. Nothing is created in a directory that holds nothing to
+ * import. For one thread at a time.
  */
 final class FormerDirectory {
 
@@ -44,7 +44,8 @@ final class FormerDirectory {
 
 	/**
 	 * Whether the directory has something to import. An embedded store counts only if no
-	 * other session uses the directory, since such a session may have just created it.
+	 * other session uses the directory, since such a session may have just created the
+	 * store for itself.
 	 */
 	boolean exists() {
 		return !inboxes().isEmpty() || (DirectoryProbe.hasStore(path()) && neighbours().isEmpty());
@@ -67,7 +68,8 @@ final class FormerDirectory {
 	}
 
 	/**
-	 * Whether the old process has released its locks on the directory and the inboxes.
+	 * Whether the process that used the directory has released its locks on the directory
+	 * and the inboxes.
 	 */
 	boolean isFree() {
 		return DirectoryProbe.isFree(this.own.directory().store(), inboxes(), keys());
@@ -83,8 +85,8 @@ final class FormerDirectory {
 	 * be read
 	 */
 	Open open() {
-		// Take a separate handle rather than the session's, since only closing a handle
-		// unlocks the directory.
+		// Use a separate handle to the store. Only closing a handle unlocks the
+		// directory, and the session's own handle stays open.
 		EmbeddedStores.Use use = EmbeddedStores.use(path(), keys());
 		try {
 			return new Open(use);
@@ -95,7 +97,7 @@ final class FormerDirectory {
 		}
 	}
 
-	/** The directory while it is locked. */
+	/** Gives access to the directory, and keeps it locked until it is closed. */
 	final class Open implements AutoCloseable {
 
 		private final EmbeddedStores.Use use;

@@ -25,17 +25,17 @@ import org.slf4j.LoggerFactory;
  * Imports the messages of old inboxes that replicas have left in a database. An inbox is
  * abandoned once no replica renews its lease. For one thread at a time.
  * <p>
- * A session's {@code store.import-from} selects such an inbox by the inbox's client
- * identifier. The session's own name also selects the inbox that has the session's client
- * identifier.
+ * A session's {@code store.import-from} selects such an inbox by listing the inbox's
+ * client identifier. If it lists the session's own name, it selects the inbox with the
+ * session's client identifier.
  */
 final class FormerInboxes implements AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(FormerInboxes.class);
 
 	/**
-	 * How many times a start polls the leases: long enough for the lease of a killed
-	 * replica to run out.
+	 * How many times a starting session polls the leases. The polls last long enough for
+	 * the lease of a killed replica to run out.
 	 */
 	private static final int LOOKS_AT_START = 100;
 

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 record ImportNames(List<String> values) {
 
 	/**
-	 * The prefix that limits a name to the database, so that no store directory is
-	 * expected for it.
+	 * The prefix of a name whose records are imported only from the database. The import
+	 * then does not require an old store directory.
 	 */
 	static final String ONLY_DATABASE = "jdbc:";
 
@@ -32,7 +32,7 @@ record ImportNames(List<String> values) {
 	}
 
 	/**
-	 * Whether the inbox that this session has left in the store directory is to be
+	 * Whether the inbox that the given session has left in the store directory is to be
 	 * imported.
 	 */
 	boolean namesInbox(String session) {

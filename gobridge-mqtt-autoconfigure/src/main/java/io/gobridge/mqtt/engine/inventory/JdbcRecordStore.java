@@ -73,8 +73,10 @@ public final class JdbcRecordStore implements RecordStore {
 
 	/**
 	 * Creates the store without opening a connection.
-	 * @param polled the same database, used to poll the replicas' leases
-	 * @param unpooled the same database, bypassing its pool
+	 * @param polled the data source of the same database that is used to poll the
+	 * replicas' leases
+	 * @param unpooled a data source of the same database that bypasses the connection
+	 * pool
 	 * @param name the name of the database in log and error messages
 	 */
 	public JdbcRecordStore(DataSource dataSource, DataSource polled, DataSource unpooled, String name,
@@ -278,9 +280,9 @@ public final class JdbcRecordStore implements RecordStore {
 	}
 
 	/**
-	 * Whether another store reaches the very same tables. URLs cannot show that, since
-	 * one may point at a proxy. So this writes a temporary ledger entry through the other
-	 * store, and looks for it here.
+	 * Whether another store uses the same tables as this store. Comparing URLs is not
+	 * enough, since a URL may point at a proxy. This method therefore writes a temporary
+	 * ledger entry through the other store, and looks for it in this store.
 	 */
 	boolean hasTablesOf(JdbcRecordStore other) {
 		if (!isListed("GOBRIDGE_LEDGER")) {
@@ -327,9 +329,10 @@ public final class JdbcRecordStore implements RecordStore {
 			List<String> ids = template.query("SELECT MESSAGE FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ?",
 					(row, number) -> row.getString(1), JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", name));
 			if (!ids.isEmpty()) {
-				// An import assumes that these messages are already copied, and deletes
-				// their originals. So update a row, which makes the commit wait until the
-				// database's synchronous standby has the copies.
+				// The import takes these messages for finished copies, and deletes their
+				// originals. The copies must therefore survive a failover. Updating a row
+				// makes the commit wait until the database's synchronous standby has
+				// them.
 				JdbcStatements.rewrite(template, "GOBRIDGE_OUTBOX", "STORED_AT", "MESSAGE", ids.get(ids.size() - 1));
 			}
 			return new HashSet<>(ids);

@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports inboxes that hold messages which no session reads. It looks for inboxes in a
- * database whose lease no replica renews, inboxes in the directory of the provided
- * sessions, and the old inbox on disk of a session that has become replicated. It changes
- * no store. The checks are for one thread at a time.
+ * Reports inboxes that hold messages which no session reads. It looks for three kinds:
+ * database inboxes whose lease no replica renews, inboxes in the directory of the
+ * provided sessions, and the old inbox on disk of a session that has become replicated.
+ * It changes no store. Only one thread at a time may run the checks.
  * <p>
  * If a configured session could import the inbox, the report is a problem of that
- * session. Otherwise it is a problem of the whole application, since the remaining
- * sessions may belong to other customers.
+ * session. Otherwise it is a problem of the whole application, and not of a provided
+ * session, which may belong to another customer.
  */
 public final class LeftInboxWatch {
 
@@ -89,8 +89,8 @@ public final class LeftInboxWatch {
 	}
 
 	/**
-	 * Whether the providers have answered, and no other process has their sessions'
-	 * directory.
+	 * Whether the providers have answered, and no other process has locked the directory
+	 * of the provided sessions.
 	 */
 	boolean knowsProvided() {
 		return this.engines.isAnswered() && this.directories != null
@@ -105,7 +105,10 @@ public final class LeftInboxWatch {
 		return this.engines.isDeclared(session) && !this.inventory.sessions().contains(session);
 	}
 
-	/** Checks the directory of the provided sessions. Requires {@link #knowsProvided}. */
+	/**
+	 * Checks the directory of the provided sessions. May be called only if
+	 * {@link #knowsProvided} is true.
+	 */
 	void checkDirectory(Predicate<String> busy) {
 		Map<String, Degradations> current = new HashMap<>();
 		directories().find().forEach((inbox) -> reportToApplication(inbox, directories().isHome(), busy, current));
@@ -114,7 +117,7 @@ public final class LeftInboxWatch {
 
 	/**
 	 * Checks one database, and returns whether it needs further checks.
-	 * @param imported whether the configured sessions have made their imports
+	 * @param imported whether the configured sessions have finished their imports
 	 * @param busy whether a removed session still runs elsewhere, or is being erased
 	 */
 	boolean check(JdbcRecordStore database, boolean imported, Predicate<String> busy) {
@@ -124,8 +127,8 @@ public final class LeftInboxWatch {
 		UnreadLeases unread = Objects.requireNonNull(this.leases.get(database));
 		boolean home = !this.replicas.isEmpty() && this.inventory.isHomeOfReplicas(database);
 		if (home && imported) {
-			// Check the disks together with the replicas' database, since only that
-			// database is checked in every round.
+			// Check the replicas' old inboxes on disk here, since the replicas' database
+			// is the only one whose check is always repeated.
 			this.replicas.forEach(this::checkDisk);
 		}
 		try {
@@ -151,8 +154,8 @@ public final class LeftInboxWatch {
 	}
 
 	/**
-	 * Ends the reports of those inboxes of a store that are not in {@code current},
-	 * because a session reads them again or they were deleted.
+	 * Ends the problem report of each inbox in the store that is not in {@code current}.
+	 * Such an inbox has been deleted, or a session reads it again.
 	 */
 	private void endOthers(RecordStore store, Map<String, Degradations> current) {
 		this.reported.getOrDefault(store, Map.of()).forEach((location, reporter) -> {
@@ -172,7 +175,8 @@ public final class LeftInboxWatch {
 		}
 		Problem problem = new Problem(ProblemKind.INBOX_WITHOUT_SESSION, inbox.location(), inbox.problem("session"),
 				remedy(session, home));
-		// The remedy for a removed session already links to the page on erasing it.
+		// For a removed session, leave out the runbook link, since the remedy already
+		// links to the page on erasing a session.
 		this.problems.begin((session != null && home) ? problem.withRunbook(null) : problem);
 		current.put(inbox.location(), this.problems);
 	}
@@ -242,7 +246,10 @@ public final class LeftInboxWatch {
 		return engine.settings().session().clientId().equals(inbox.clientId());
 	}
 
-	/** Reports an inbox to a configured session, with the advice to import it. */
+	/**
+	 * Reports an unread inbox as a problem of a configured session, with the advice to
+	 * import the inbox.
+	 */
 	static void offerImport(SessionEngine engine, String subject, String problem, String name, String more) {
 		String session = engine.session().name();
 		engine.degradations()

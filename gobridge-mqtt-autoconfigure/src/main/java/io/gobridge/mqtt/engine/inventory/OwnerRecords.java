@@ -20,18 +20,19 @@ import io.gobridge.mqtt.replica.ReplicaIdentity;
  * session. Methods block.
  * <p>
  * Both kinds of record are stored with {@link RecordStore#recordOwner}, under reserved
- * application names. So {@link AbandonedSessionDetector} does not mistake them for former
- * identities of a configured session. Each reserved name ends with the version of its
- * format.
+ * names in place of the application's name. {@link AbandonedSessionDetector} reads only
+ * the real name, and so does not mistake these records for former identities of a
+ * configured session. Each reserved name ends with the version of its format.
  */
 record OwnerRecords(RecordStore store, String application) {
 
 	private static final String HISTORIES = "$gobridge/session/1";
 
 	/**
-	 * The reserved application name for the records of accepted clients. A record's value
-	 * consists of the session's name, the client identifier, the cluster id and the
-	 * addresses, each percent-encoded, with spaces between them.
+	 * The reserved application name for the records of the client identifiers that
+	 * brokers have accepted. A record's value consists of the session's name, the client
+	 * identifier, the cluster id and the addresses, each percent-encoded, with spaces
+	 * between them.
 	 */
 	private static final String ACCEPTED = "$gobridge/accepted/1";
 
@@ -57,7 +58,10 @@ record OwnerRecords(RecordStore store, String application) {
 		this.store.deleteOwner(history, HISTORIES);
 	}
 
-	/** Reads the accepted clients, by the name of their session. */
+	/**
+	 * Reads the client identifier and broker with which each session last connected, by
+	 * session name.
+	 */
 	Map<String, BrokerClient> accepted() {
 		Map<String, BrokerClient> clients = new HashMap<>();
 		this.store.clientIds(ACCEPTED).forEach((key, value) -> {

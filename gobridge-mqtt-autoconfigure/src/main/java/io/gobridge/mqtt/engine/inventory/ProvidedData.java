@@ -54,7 +54,7 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	private final Map<String, RetryStore> retries = new ConcurrentHashMap<>();
 
 	/**
-	 * Call this before the providers first answer.
+	 * Creates an instance. This must happen before the providers' first answer.
 	 * @param refreshInterval how often each instance asks its providers
 	 */
 	public ProvidedData(StoreInventory inventory, SessionEngines engines, LeftInboxWatch inboxes,

@@ -40,8 +40,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	private static final Logger logger = LoggerFactory.getLogger(ProvidedOwners.class);
 
 	/**
-	 * The longest time that a session waits for its owner record before it creates a new
-	 * subscription history.
+	 * Before a session creates a subscription history, it waits at most this long to be
+	 * recorded as the history's owner.
 	 */
 	private static final long HEAD_START_SECONDS = 3;
 
@@ -90,8 +90,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			LeaseCandidate lease = stores.store().lease();
 			engine.onUse(() -> {
 				add(new Change(Kind.OPENED, stores.session(), client, histories, lease));
-				// Use a read to wait for the change: a read completes only after an
-				// attempt to store all earlier changes.
+				// Wait for the change by reading the records. A read completes only after
+				// an attempt to store all earlier changes.
 				return read().completeOnTimeout(Map.of(), HEAD_START_SECONDS, TimeUnit.SECONDS);
 			}, () -> add(new Change(Kind.ACCEPTED, stores.session(), client, withPauses, lease)));
 		}
@@ -103,7 +103,7 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 	@Override
 	public void release(String session, BrokerClient client) {
-		// While another process has the directory, that process keeps the records.
+		// If another process has locked the directory, that process updates the records.
 		if (!this.records.store().isAwaited()) {
 			add(new Change(Kind.RELEASED, session, client, List.of(), null));
 		}
@@ -178,8 +178,8 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 	}
 
 	/**
-	 * Deletes the histories that a removed session owns, and then its records. A history
-	 * that another session uses passes to that session instead.
+	 * Deletes the histories that a removed session owns, and then its owner records. A
+	 * history that another session uses passes to that session instead.
 	 */
 	synchronized void erase(String session, Consumer<LedgerIdentity> deletion) {
 		Stored stored = new Stored(this.records.histories());
@@ -247,8 +247,9 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			BrokerClient recorded = this.accepted.get(change.session);
 			if (change.lease != null && !change.lease.isConfirmed()) {
 				// Without a confirmed lease, write nothing, since another replica may
-				// have erased the session. Keep the change if the lease has only lapsed.
-				// Otherwise drop it: the next leader records the session again.
+				// have erased the session. If this replica still leads and merely cannot
+				// renew its lease, keep the change queued. Otherwise drop the change,
+				// since the next leader records the session again.
 				if (current(change).map(SessionEngine::leadership).filter(Leadership::isHeld).isPresent()) {
 					return;
 				}
@@ -262,14 +263,14 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			else if (change.kind == Kind.RELEASED && recorded != null && recorded.isSameAs(change.client)) {
 				release(change.session);
 			}
-			// Remove by identity. An equal change that was queued meanwhile must stay,
-			// since it may come after a release.
+			// Remove only this very object. An equal change that was queued meanwhile
+			// must stay, since it may have to undo a RELEASED change.
 			ProvidedOwners.this.changes.removeIf((queued) -> queued == change);
 		}
 
 		/**
 		 * Returns the engine of the change's session, unless the session has since been
-		 * removed, or has got another broker or client identifier.
+		 * removed, or has changed its broker or client identifier.
 		 */
 		private Optional<SessionEngine> current(Change change) {
 			return Optional.ofNullable(this.engines.set().find(change.session))
@@ -279,8 +280,9 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 		/**
 		 * Whether the histories of a change may hold the subscriptions of another
 		 * session. That can happen because any customer can enter the address and client
-		 * identifier of another customer. The histories are judged together, since a
-		 * {@code cluster-id} moves subscriptions between them.
+		 * identifier of another customer. One result covers all histories of the change,
+		 * since setting a {@code cluster-id} moves subscriptions from one of them to
+		 * another.
 		 */
 		private boolean touchesAnother(Change change) {
 			List<String> known = change.histories.stream()
@@ -302,10 +304,10 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 
 		/**
 		 * Records a session as the owner of its client identifier and its histories.
-		 * Releases the records of earlier sessions with the same client, which may have
-		 * been removed or changed while no instance ran.
-		 * @return {@code false} if nothing was recorded, because such an earlier session
-		 * is still declared and only its entry is refused
+		 * Deletes the records of earlier sessions with the same client identifier and
+		 * broker. Such sessions may have been removed or changed while no instance ran.
+		 * @return {@code false} if nothing was recorded, because the providers still
+		 * declare such an earlier session, although its settings are refused
 		 */
 		private boolean accept(Change change) {
 			List<String> earlier = this.accepted.entrySet()

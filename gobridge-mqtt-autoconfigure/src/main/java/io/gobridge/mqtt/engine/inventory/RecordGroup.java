@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the kind of messages
  * @param key the owner of retries, the name of an outbox, or the session of dead letters
- * @param application the application of dead letters, empty if it has no name;
- * {@code null} if none was recorded
+ * @param application for dead letters, the name of their application, which is empty for
+ * an unnamed application; {@code null} if no application was recorded
  * @param count the number of messages
  */
 public record RecordGroup(Type type, String key, @Nullable String application, long count) {
@@ -33,9 +33,9 @@ public record RecordGroup(Type type, String key, @Nullable String application, l
 	}
 
 	/**
-	 * Returns the configured session of a group of dead letters. A session that only
-	 * empties a former client identifier, such as {@code default/old-id}, counts as
-	 * {@code default}.
+	 * Returns the configured session of a group of dead letters. Dead letters that were
+	 * taken from a retired broker session are stored under a name such as
+	 * {@code default/old-id}, and count for the session {@code default}.
 	 */
 	String session() {
 		return SessionSettings.configured(this.key);
@@ -68,7 +68,7 @@ public record RecordGroup(Type type, String key, @Nullable String application, l
 			return this.label;
 		}
 
-		/** The property that chooses the store. */
+		/** The property that chooses the store for this type of message. */
 		String property() {
 			return this.property;
 		}

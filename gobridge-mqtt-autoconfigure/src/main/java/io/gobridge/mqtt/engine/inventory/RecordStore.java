@@ -43,7 +43,7 @@ public interface RecordStore {
 	/** The client ids that {@link #recordOwner} has recorded for an application. */
 	Map<LedgerIdentity, String> clientIds(String application);
 
-	/** Deletes what {@link #recordOwner} has recorded. */
+	/** Deletes the owner that {@link #recordOwner} has recorded for a history. */
 	void deleteOwner(LedgerIdentity identity, String application);
 
 	/** Whether a session has recorded its subscriptions under this identity. */
@@ -52,13 +52,16 @@ public interface RecordStore {
 	void deleteHistory(LedgerIdentity identity);
 
 	/**
-	 * Passes the store's ledger to the callback if it is a ledger in a database, which
-	 * can also hold route pauses.
+	 * If this store is a database, passes its ledger to the callback. Unlike an embedded
+	 * ledger, such a ledger can also hold route pauses.
 	 */
 	default void withSharedLedger(Consumer<SubscriptionLedger> work) {
 	}
 
-	/** The dead letters of exactly one application. */
+	/**
+	 * Returns the dead letters of exactly one application. For {@code null}, these are
+	 * the dead letters that were stored without an application.
+	 */
 	DeadLetterStore deadLetters(@Nullable String application);
 
 	RetryStore retries(String owner);
@@ -78,8 +81,8 @@ public interface RecordStore {
 	}
 
 	/**
-	 * Whether another process still has the store, so that this process has yet to take
-	 * it over.
+	 * Whether another process still has the store's lock, so that this process cannot use
+	 * the store yet.
 	 */
 	default boolean isAwaited() {
 		return false;

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the broker addresses of the subscription histories in a database, so that
- * warnings can name them. A history's own identity is only a hash.
+ * warnings can name them. A history's identity does not reveal the address, since it is a
+ * hash.
  * <p>
  * The addresses are stored in the table of the histories' owners, in place of a client
- * identifier, under the reserved application name {@link #FORMAT}. So they need no schema
- * migration, and earlier releases ignore them.
+ * identifier, under the reserved application name {@link #FORMAT}. This way they need no
+ * schema migration, and earlier releases ignore them.
  */
 final class RecordedAddresses {
 
@@ -31,8 +32,8 @@ final class RecordedAddresses {
 	}
 
 	/**
-	 * Returns the addresses of a history, or {@code null} if only earlier releases have
-	 * used it.
+	 * Returns the addresses of a history, or {@code null} if the history was used only by
+	 * releases that did not record addresses.
 	 */
 	@Nullable String of(LedgerIdentity identity) {
 		return this.recorded.get(key(identity));

@@ -32,8 +32,8 @@ final class RemovedRecords {
 	private final Predicate<String> busy;
 
 	/**
-	 * The sessions that have stopped or whose entry is refused. Their leftover records
-	 * are reported once the providers no longer declare them.
+	 * The sessions that have stopped or whose settings were refused. Their leftover
+	 * records are reported once the providers no longer declare them.
 	 */
 	private final Set<String> absent = ConcurrentHashMap.newKeySet();
 
@@ -48,9 +48,9 @@ final class RemovedRecords {
 	}
 
 	/**
-	 * Whether this class reports these unclaimed records, rather than
-	 * {@link UnclaimedRecordsReporter}, which suggests importing them into a configured
-	 * session.
+	 * Whether this class is responsible for reporting these unclaimed records. If not,
+	 * {@link UnclaimedRecordsReporter} reports them, and suggests importing them into a
+	 * configured session.
 	 */
 	static boolean covers(StoreInventory inventory, RecordGroup group) {
 		return inventory.providedOwner(group.name()) != null || inventory.sessions().isEmpty();

@@ -27,9 +27,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out {@code store.import-from} for a replicated session: moves the records of
  * its former stores into its current stores. That happens after the replica has won the
- * lease and before it connects. Until the lease's row records the import as done, only a
- * replica that can perform it may lead. Each step can be repeated, and later takeovers
- * import any leftovers that this replica finds. Used by the thread that polls the lease.
+ * lease and before it connects. The lease's row records when the import is done. Until
+ * then, only a replica that can perform the import may lead. Each step can be repeated,
+ * and at each later takeover this replica imports any records that are left. Used by the
+ * thread that polls the lease.
  */
 final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 
@@ -154,9 +155,9 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	private void lacksDirectory(boolean lacks) {
 		if (this.lacksDirectory != lacks) {
 			this.lacksDirectory = lacks;
-			// Readiness depends on this field, but is only checked when a problem begins
-			// or ends. So end the problem; the caller reports it again if it still
-			// applies.
+			// Readiness depends on this field, but is checked only when a problem begins
+			// or ends. End the problem to trigger that check. The caller reports the
+			// problem again if it still applies.
 			this.degradations.end(ProblemKind.IMPORT_PENDING, "");
 		}
 	}
@@ -230,8 +231,8 @@ final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
 	}
 
 	/**
-	 * Moves the ledger and the stored records, and returns whether no dead letters or
-	 * retries are left for later.
+	 * Moves the ledger and the stored records, and returns {@code false} if some dead
+	 * letters or retries are left to be moved later.
 	 */
 	private boolean moveRecords(List<Source> sources) {
 		long letters = 0;

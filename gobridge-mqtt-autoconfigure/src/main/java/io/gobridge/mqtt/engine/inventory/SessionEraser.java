@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs each {@link Erasure} once no instance uses its session any more. One thread serves
- * all of them, and an erasure that waits does not occupy it. Thread-safe.
+ * Runs each {@link Erasure} once no instance uses its session any more. One thread runs
+ * all erasures, and is free for others while an erasure waits. Thread-safe.
  */
 final class SessionEraser implements AutoCloseable {
 
@@ -36,13 +36,16 @@ final class SessionEraser implements AutoCloseable {
 	private static final Duration PAUSE = Lease.RENEWAL_INTERVAL;
 
 	/**
-	 * How many times an erasure of a replicated session waits for {@link #PAUSE}, while
-	 * holding the session's lease, before it deletes anything. In that time the standbys
-	 * notice the erasure, and stop publishing to the outbox.
+	 * An erasure of a replicated session holds the session's lease for this many
+	 * {@link #PAUSE pauses} before it deletes anything. In that time the standbys notice
+	 * the erasure, and stop publishing to the outbox.
 	 */
 	private static final int NOTICE_PAUSES = 4;
 
-	/** The longest wait for another instance to ask its providers. */
+	/**
+	 * The longest time that an erasure allows for other instances to ask their providers,
+	 * and so to learn that the session is removed.
+	 */
 	private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(1);
 
 	private final StoreInventory inventory;
@@ -77,7 +80,10 @@ final class SessionEraser implements AutoCloseable {
 			.plus(Tenure.STORE_LEASE.multipliedBy(2));
 	}
 
-	/** Begins an erasure, or joins the one that is under way for that session. */
+	/**
+	 * Begins an erasure, or returns the future of the session's erasure that is already
+	 * under way.
+	 */
 	CompletableFuture<Void> erase(String session) {
 		return this.requests.computeIfAbsent(session, (absent) -> {
 			Request request = new Request(session);

@@ -14,7 +14,7 @@ import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which stores one session uses.
+ * Describes which stores one session uses.
  *
  * @param settings the session's settings
  * @param store the stores that it uses
@@ -27,16 +27,17 @@ public record StoreAssignment(EngineSettings settings, SessionStore store, @Null
 		boolean hasLedgerBean, EmbeddedStores.Use directory) {
 
 	/**
-	 * Returns the session's name. A session that only empties a former client identifier,
-	 * such as {@code default/old-id}, counts as {@code default}.
+	 * Returns the session's name. For an internal session that empties a retired broker
+	 * session, such as {@code default/old-id}, that is the name of its main session,
+	 * {@code default}.
 	 */
 	public String session() {
 		return SessionSettings.configured(this.settings.session().name());
 	}
 
 	/**
-	 * Returns the session's identity in the subscription ledger, followed by the
-	 * alternative identities whose recorded subscriptions it takes over.
+	 * Returns the session's identity in the subscription ledger, followed by the other
+	 * identities under which its subscriptions may have been recorded earlier.
 	 */
 	List<LedgerIdentity> identities() {
 		LedgerIdentity identity = this.store.identity();

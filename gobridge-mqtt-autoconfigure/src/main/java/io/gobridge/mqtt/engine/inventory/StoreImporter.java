@@ -30,14 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves unclaimed records, which no session reads, to the session whose
- * {@code store.import-from} names them, before it starts. A record is deleted only after
- * its copy is durable, and copying it again has no effect, so the next start completes an
- * import that was interrupted.
+ * Moves unclaimed records to the session whose {@code store.import-from} names them,
+ * before that session starts. A record is deleted only after its copy is durable, and
+ * copying it again has no effect. The next start can therefore complete an import that
+ * was interrupted.
  * <p>
- * Dead letters keep their identifiers. Retries are due at once, and their count may begin
- * again. Outbox messages keep their order, and go to the broker of the importing session.
- * A subscription history that the target already has is never changed.
+ * Dead letters keep their identifiers. Stored retries become due at once, and their count
+ * of attempts may start over. Outbox messages keep their order, and go to the broker of
+ * the importing session. A subscription history that the target already has is never
+ * changed.
  */
 public final class StoreImporter {
 
@@ -60,8 +61,8 @@ public final class StoreImporter {
 		try {
 			for (RecordStore source : this.inventory.stores()) {
 				if (source.isAwaited()) {
-					// Skip a directory of other sessions that another process still
-					// holds. Its records are reported after its takeover.
+					// Skip the directory of other sessions while another process has its
+					// lock. Its records are reported once this process has taken it over.
 					continue;
 				}
 				moveLedger(source, source);
@@ -83,15 +84,17 @@ public final class StoreImporter {
 				SessionSettings.prefix(this.session) + "store.import-from",
 				"is " + names + ", but the import failed: " + failure.problem(),
 				failure.remedy() + " No record is lost: start again to complete the import.");
-		// Attach the failure as suppressed: given a StoreException as the cause, failure
-		// analysis would report a store that cannot be opened.
+		// Attach the failure as a suppressed exception. If a StoreException were the
+		// cause, Spring Boot's failure analysis would wrongly report a store that cannot
+		// be opened.
 		failed.addSuppressed(failure.cause());
 		return failed;
 	}
 
 	/**
-	 * Returns the unclaimed messages in a store that the names select, and for which the
-	 * session has a store.
+	 * Returns a store's groups of unclaimed messages, limited to the groups that
+	 * {@code store.import-from} names. Leaves out the types of message for which the
+	 * session has no store.
 	 */
 	List<RecordGroup> groups(RecordStore source, ImportNames names) {
 		return this.inventory.unclaimed(source)
@@ -110,8 +113,9 @@ public final class StoreImporter {
 	void moveLedger(RecordStore source, RecordStore access) {
 		this.inventory.unclaimedHistories(source).forEach((history) -> moveHistory(access, history));
 		StoreAssignment own = this.inventory.assignment(this.session);
-		// Leave the pauses if the application has its own ledger bean, which may use the
-		// same tables as the source.
+		// Do not move the pauses if the application has its own ledger bean. That bean
+		// may use the same tables as the source, and the move would then delete the
+		// pauses.
 		if (own.store().ledger() != null && !own.hasLedgerBean() && !this.inventory.hasLedgerIn(own, source)
 				&& !this.inventory.isAlias(source)) {
 			source.withSharedLedger((ledger) -> PauseTransfer.fromLedger(ledger, own.settings().session().clientId(),
@@ -175,8 +179,8 @@ public final class StoreImporter {
 			if (!failure.permanent()) {
 				throw ex;
 			}
-			// Do not fail the import: the embedded store also serves as the fallback for
-			// dead letters that the target refuses, so such a letter can stay there.
+			// Do not fail the import. The letter can stay in the embedded store, which is
+			// the fallback anyway for dead letters that the target store refuses.
 			logger.warn("Session '{}': {} is not imported. {}. {}", this.session, letter, failure.problem(),
 					failure.remedy());
 			return false;
@@ -230,8 +234,8 @@ public final class StoreImporter {
 		LedgerIdentity identity = history.identity();
 		LedgerHistory content = history.content();
 		LedgerHistory existing = target.read(identity).join().orElse(null);
-		// If the target's history has the same entries but no recorded connection, an
-		// earlier import was interrupted. Complete that import.
+		// If the target's history has the same entries but lacks the time of the last
+		// connection, an earlier import was interrupted. Complete that import.
 		if (existing == null || existing.lastSeen() == null && existing.entries().equals(content.entries())) {
 			logger.info("Session '{}': importing {} subscription(s) from the {}", this.session,
 					content.entries().size(), source);

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the records in the stores with the records that the sessions are configured to
- * read. The difference is the unclaimed records, whichever rename or change of settings
- * has caused it.
+ * read. Any record that no session reads is unclaimed, whichever rename or change of
+ * settings has left it behind.
  */
 public final class StoreInventory {
 
@@ -110,8 +110,8 @@ public final class StoreInventory {
 	}
 
 	/**
-	 * Returns the store assignment that all provided sessions inherit. Requires
-	 * {@link #hasProvider}.
+	 * Returns the store assignment that all provided sessions inherit. May be called only
+	 * if {@link #hasProvider} is true.
 	 */
 	StoreAssignment provided() {
 		return Objects.requireNonNull(this.provided);
@@ -133,7 +133,7 @@ public final class StoreInventory {
 		return bySession().values().stream().anyMatch((own) -> own.settings().outbox().name().equals(name));
 	}
 
-	/** The stores of a provided session, while it exists. */
+	/** The stores of a provided session, or empty if that session does not exist now. */
 	Optional<StoreAssignment> provided(String session) {
 		return this.assignments.get()
 			.stream()
@@ -271,8 +271,8 @@ public final class StoreInventory {
 	@Nullable RecordStore storeOf(StoreAssignment assignment, RecordGroup.Type type) {
 		EngineSettings settings = assignment.settings();
 		// Unless dead-letter.store is jdbc, the session's dead letters count as being in
-		// the embedded store. That also holds for the values topic and none, since dead
-		// letters in the embedded store are then still listed.
+		// the embedded store. This includes the values "topic" and "none", with which the
+		// session still lists the dead letters in the embedded store.
 		RecordStore deadLetters = choose(assignment, settings.stores().deadLetters() == DeadLetterStorage.JDBC);
 		return switch (type) {
 			case DEAD_LETTERS -> (assignment.deadLetterBean() == null) ? deadLetters : null;
@@ -359,7 +359,7 @@ public final class StoreInventory {
 		return byIdentity().get(identity);
 	}
 
-	/** The first filters of a history, for the log. */
+	/** Formats the first few filters of a history for the log. */
 	static String shown(List<TopicFilter> filters) {
 		List<String> distinct = filters.stream().map(TopicFilter::value).distinct().sorted().toList();
 		int more = distinct.size() - FILTERS_SHOWN;

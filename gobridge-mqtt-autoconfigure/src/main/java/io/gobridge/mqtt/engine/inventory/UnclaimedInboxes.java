@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the inboxes on disk of sessions that are no longer configured, before the
  * sessions start. If a session's {@code store.import-from} names such an inbox, its
- * messages are moved to that session. Any other inbox with messages degrades a session
- * until the next start, and an inbox that has disappeared with its messages is reported
- * as damage. Inboxes that a replicated session imports are left to its
- * {@link ReplicaImport}.
+ * messages are moved to that session. Any other inbox with messages is reported as a
+ * problem of a session until the next start. An inbox that has disappeared with its
+ * messages is reported as damage. Inboxes that a replicated session imports are left to
+ * its {@link ReplicaImport}.
  */
 public final class UnclaimedInboxes {
 
@@ -54,8 +54,8 @@ public final class UnclaimedInboxes {
 			Function<String, List<String>> importFrom) {
 		this.application = inventory.application();
 		this.hasProvider = inventory.hasProvider();
-		// Sort replicated sessions last, so that a problem is reported by a session that
-		// really uses the directory.
+		// Sort replicated sessions last, so that an unclaimed inbox is reported by a
+		// session that keeps its own inbox in the directory.
 		this.engines = engines.stream().sorted(Comparator.comparing(UnclaimedInboxes::isReplica)).toList();
 		this.all = all;
 		this.importFrom = importFrom;

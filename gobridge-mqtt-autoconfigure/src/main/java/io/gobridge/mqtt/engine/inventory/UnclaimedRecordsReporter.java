@@ -34,7 +34,10 @@ import org.springframework.context.ApplicationListener;
  */
 public final class UnclaimedRecordsReporter implements ApplicationListener<MqttSessionConnectedEvent>, AutoCloseable {
 
-	/** The pause between two checks of the inboxes, which is no shorter than a lease. */
+	/**
+	 * The pause between two checks of the inboxes. It is at least the duration of a
+	 * lease.
+	 */
 	static final Duration WATCH_INTERVAL = Duration.ofSeconds(3);
 
 	private static final Logger logger = LoggerFactory.getLogger(UnclaimedRecordsReporter.class);
@@ -88,8 +91,9 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 			this.watches.add(() -> !inboxes.check(database, this.started.get(), provided::isBusy));
 		}
 		if (inventory.hasProvider()) {
-			// Add these checks after those of the databases, whose leases tell whether a
-			// removed session still runs elsewhere or is being erased.
+			// Add these checks after the checks of the databases. Those read the leases,
+			// which show whether a removed session still runs elsewhere or is being
+			// erased.
 			for (RecordStore store : inventory.stores()) {
 				watchProvided(inboxes, new RemovedRecords(inventory, store, engines, provided::isBusy)::check);
 			}
@@ -106,8 +110,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	}
 
 	/**
-	 * Starts the reporter at the first connection, for sessions that do not start with
-	 * the context.
+	 * Starts the reporter when a session first connects. This is needed if no session
+	 * starts with the context.
 	 */
 	@Override
 	public void onApplicationEvent(MqttSessionConnectedEvent event) {
@@ -122,8 +126,9 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	}
 
 	/**
-	 * Starts the {@link #watcher} thread. Until {@link #start} is called, it reports no
-	 * inbox to a configured session, which may still import that inbox.
+	 * Starts the {@link #watcher} thread. Until {@link #start} is called, that thread
+	 * reports no inbox as a problem of a configured session, since the session may still
+	 * import the inbox.
 	 */
 	public void watch() {
 		if (this.watching.compareAndSet(false, true)) {
@@ -238,8 +243,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 				reportHistory(this.inventory.application(), store, history.owner().session(), history);
 			}
 			else {
-				// Skip entries without a subscription identifier, which this application
-				// has never subscribed itself.
+				// Skip entries without a subscription identifier: this application has
+				// never subscribed to those filters itself.
 				history.content()
 					.entries()
 					.stream()
@@ -258,8 +263,9 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 
 	/**
 	 * Returns advice on abandoned subscriptions for each kind of session that the
-	 * application has, since a subscription history does not say whether its session came
-	 * from the properties or from a topology provider.
+	 * application has. The advice cannot be more specific, since a subscription history
+	 * does not say whether its session came from the properties or from a topology
+	 * provider.
 	 */
 	private String remedyForAbandoned() {
 		String provided = "For a provided session that is removed, refused or changed, provide it as it was, or let it expire. ";

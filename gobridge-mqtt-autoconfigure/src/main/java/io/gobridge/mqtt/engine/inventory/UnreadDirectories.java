@@ -25,9 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the inboxes that no session has open in the store directory of the provided
- * sessions, which topology providers declare. Reads each inbox once, and caches the
- * result. Thread-safe.
+ * Searches the store directory of the provided sessions for inboxes that no session has
+ * open. Reads each inbox once, and caches the result. Thread-safe.
  */
 final class UnreadDirectories {
 
@@ -45,8 +44,9 @@ final class UnreadDirectories {
 	private final boolean alone;
 
 	/**
-	 * The running and finished reads, by inbox. A read locks the inbox, which would fail
-	 * the start of its session, so a session that is added again waits for that read.
+	 * The running and finished reads, by inbox. A read locks the inbox, and the inbox's
+	 * session could not start meanwhile. A session that is added again therefore waits
+	 * for the read to end.
 	 */
 	private final Map<Path, CompletableFuture<@Nullable UnreadInbox>> reads = new ConcurrentHashMap<>();
 
@@ -66,8 +66,8 @@ final class UnreadDirectories {
 	}
 
 	/**
-	 * Deletes an inbox. The deletion is registered in {@link #reads}, which keeps out a
-	 * concurrent read that would create the inbox's directory again.
+	 * Deletes an inbox. The deletion is registered in {@link #reads}, to prevent a
+	 * concurrent read, which would create the inbox's directory again.
 	 * @param first runs under the inbox's lock, before any file is deleted
 	 */
 	void delete(Path inbox, Runnable first) {
@@ -82,7 +82,7 @@ final class UnreadDirectories {
 		}
 	}
 
-	/** Whether another process has the directory. */
+	/** Whether another process has locked the directory. */
 	boolean isAwaited() {
 		return this.provided.directory().store().isRefusing();
 	}
@@ -148,8 +148,8 @@ final class UnreadDirectories {
 		}
 		UnreadInbox content = null;
 		try {
-			// Check only after registering the read, so that a session that is added
-			// meanwhile is either seen here or waits for the read.
+			// Check for the inbox's session only after registering the read. A session
+			// that is added meanwhile is then either seen here or waits for the read.
 			if (isUnread(inbox) && Inbox.hasSegments(inbox)) {
 				content = UnreadInbox.read(inbox.toString(), sessionOf(inbox), inbox, this.provided.settings());
 			}

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  * The content of an inbox that no session has open.
  *
  * @param location the name of the inbox in reports
- * @param session the name of its session, if that came from a topology provider;
+ * @param session the name of its session, if the session came from a topology provider;
  * otherwise {@code null}
  * @param messages the number of messages; negative if the inbox cannot be read
- * @param oldest the arrival of the oldest message that may still reach a handler
+ * @param oldest the arrival time of the oldest message that may still reach a handler, or
+ * {@code null} if there is no such message; {@link Instant#EPOCH} if the inbox cannot be
+ * read
  */
 record UnreadInbox(String location, @Nullable String session, long messages, @Nullable Instant oldest) {
 

@@ -22,20 +22,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds this application's inboxes in one database that belong to no configured session
- * and have no leader. An inbox changes only while a leader renews its lease, so the inbox
- * is read once each time that its lease stops changing.
+ * and have no leader. An inbox changes only while a leader renews its lease. The inbox is
+ * therefore read once after the renewals have stopped, and again only if the lease has
+ * changed since.
  * <p>
  * The age of the messages in these inboxes decides which de-duplication keys must be
- * kept. A provided session never imports messages. So the oldest arrival time that a
- * leader has recorded, or that an earlier read has found, remains a valid lower bound.
+ * kept. A provided session never imports messages, so its inbox cannot gain older
+ * messages. The oldest arrival time that a leader has recorded, or that an earlier read
+ * has found, therefore remains a valid lower bound.
  */
 final class UnreadLeases {
 
 	/**
 	 * The number of consecutive checks, one lease duration apart, in which a lease must
-	 * be unchanged to count as abandoned. Two would not suffice: a database outage
-	 * between them could have kept a live leader from renewing. A handover also counts as
-	 * a change.
+	 * be unchanged to count as abandoned. Two checks would not suffice: a database outage
+	 * between them could have kept a live leader from renewing. Like a renewal, a
+	 * handover to another replica counts as a change.
 	 */
 	static final int UNCHANGED_LOOKS = 3;
 
@@ -91,8 +93,8 @@ final class UnreadLeases {
 			}
 		}
 		catch (RuntimeException ex) {
-			// Restart the count of checks with an unchanged lease, since a live leader
-			// may be unable to reach the database too.
+			// Start counting the unchanged checks again. If this check cannot reach the
+			// database, a live leader may be unable to renew its lease too.
 			this.sightings.forEach((identity, last) -> next.put(identity,
 					new Sighting(last.lease(), UNCHANGED_LOOKS, last.content(), last.noneBefore())));
 			throw ex;
@@ -111,7 +113,10 @@ final class UnreadLeases {
 		return this.sightings.isEmpty();
 	}
 
-	/** Whether a replica or an erasure held a session's lease at the last checks. */
+	/**
+	 * Whether a replica or an erasure may still hold a session's lease, judging by the
+	 * latest checks.
+	 */
 	boolean isHeld(String session) {
 		Sighting last = this.sightings.getOrDefault(ReplicaIdentity.ofProvided(this.inventory.application(), session),
 				Sighting.NONE);
@@ -129,8 +134,9 @@ final class UnreadLeases {
 		}
 		UnreadInbox content = last.content();
 		if (content != null && content.isCounted()) {
-			// The lease is still unchanged, so no leader began during the read. Only now
-			// is the read's result a safe bound for arrival times.
+			// The lease is still unchanged, so no replica took it while the inbox was
+			// read. Only this check makes the result of that read a safe lower bound for
+			// arrival times.
 			return new Sighting(last.lease(), 0, content, Objects.requireNonNullElse(content.oldest(), now));
 		}
 		String session = entry.identity().providedSession();
@@ -150,8 +156,8 @@ final class UnreadLeases {
 						stores.settings()));
 		}
 		catch (IOException | StoreException ex) {
-			// A write torn by a crash can make the inbox unreadable here, since only the
-			// holder of the lease may repair it.
+			// A crash in the middle of a write can make the inbox unreadable here, since
+			// only the holder of the lease may repair the inbox.
 			logger.debug("The inbox {} cannot be counted", location, ex);
 			return UnreadInbox.unreadable(location, identity.providedSession());
 		}
@@ -164,8 +170,8 @@ final class UnreadLeases {
 	 */
 	Map<String, Instant> arrivals(Set<String> except) {
 		this.arrivalsWanted = true;
-		// Take the inbox contents before reading the leases, so that an unchanged lease
-		// proves that the content is still current.
+		// Get the cached inbox contents before reading the leases, so that an unchanged
+		// lease proves that the content is still current.
 		Map<ReplicaIdentity, Sighting> known = this.sightings;
 		Map<String, Instant> arrivals = new HashMap<>();
 		for (ArrivalTable.Entry entry : this.database.arrivals()) {
@@ -183,8 +189,8 @@ final class UnreadLeases {
 	 *
 	 * @param content the content of its inbox, if that was read since the lease last
 	 * changed
-	 * @param noneBefore no message in the inbox is older than this, as the latest
-	 * confirmed read has shown
+	 * @param noneBefore no message in the inbox is older than this, as shown by the
+	 * latest read during which the lease did not change
 	 */
 	private record Sighting(@Nullable LeaseRow lease, long looksUntilRead, @Nullable UnreadInbox content,
 			Instant noneBefore) {
