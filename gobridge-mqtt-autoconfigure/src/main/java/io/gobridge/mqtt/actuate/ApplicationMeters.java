@@ -10,9 +10,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * Reports the problems that belong to no session in the gauge
- * {@code session.degradations}, so that the alerts for a session's problems fire for them
- * too.
+ * Reports the problems that belong to no session. They use the gauge
+ * {@code session.degradations}, like the problems of a session, so that the same alerts
+ * fire for both.
  */
 public final class ApplicationMeters implements MeterBinder, AutoCloseable {
 

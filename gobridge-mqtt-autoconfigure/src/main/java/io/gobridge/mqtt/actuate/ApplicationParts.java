@@ -23,9 +23,10 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Holds the problems that belong to no session, such as a session that was refused. They
- * are shown only in an application with an {@code MqttTopologyProvider}, which declares
- * sessions at run time and may declare none. Internal, thread-safe, and non-blocking.
+ * Holds the problems that belong to no session, such as the refusal of a provided
+ * session. These problems are shown only if the application has an
+ * {@code MqttTopologyProvider}. Such an application may have no session at all on which
+ * to show them. Internal, thread-safe, and non-blocking.
  */
 public final class ApplicationParts implements ApplicationListener<ApplicationReadyEvent> {
 
@@ -100,7 +101,8 @@ public final class ApplicationParts implements ApplicationListener<ApplicationRe
 	}
 
 	/**
-	 * Logs why the started application is not ready, unless a session already logs that.
+	 * Logs why the application is not ready although it has started. Logs nothing if a
+	 * session already logs the reason.
 	 */
 	@Override
 	public void onApplicationEvent(ApplicationReadyEvent event) {

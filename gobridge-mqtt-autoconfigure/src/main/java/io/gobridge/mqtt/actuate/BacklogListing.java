@@ -83,9 +83,9 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 	}
 
 	/**
-	 * Whether a sanitizer masks a value of any selected message. This takes an extra
-	 * pass, because the response header that announces masking is sent before the first
-	 * message.
+	 * Whether a sanitizer masks a value of any selected message. The check reads all
+	 * these messages an extra time, because a response header has to announce masking
+	 * before the first message is sent.
 	 */
 	private boolean anyIsMasked(BacklogCursor cursor) {
 		BacklogPage page;
@@ -132,8 +132,9 @@ record BacklogListing(BacklogTarget target, MessageDescriber describer, boolean 
 	private static final class ExportedLines implements Enumeration<InputStream> {
 
 		/**
-		 * The approximate number of characters per element. Lines are grouped because a
-		 * web server may send each element separately.
+		 * The approximate number of characters in each element of this enumeration. An
+		 * element has several lines, because a web server may send each element
+		 * separately.
 		 */
 		private static final int CHUNK = 32 << 10;
 

@@ -109,8 +109,8 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 	}
 
 	/**
-	 * Waits for the inbox's answer as long as the inbox makes progress, and otherwise
-	 * cancels the request.
+	 * Waits for the inbox's answer. Cancels the request if the inbox makes no progress
+	 * for {@link #PATIENCE}.
 	 * @param progress supplies a value that changes while the inbox makes progress
 	 */
 	static <T> T await(CompletableFuture<T> answer, LongSupplier progress) {

@@ -77,7 +77,8 @@ final class BoundSession {
 	}
 
 	/**
-	 * Removes all meters of a route, including its timers, which would otherwise pile up.
+	 * Removes all meters of a route, including its timers. Otherwise the meters of
+	 * removed routes would pile up.
 	 */
 	private void remove(String route) {
 		this.meters.remove(this.parts.name(), route);

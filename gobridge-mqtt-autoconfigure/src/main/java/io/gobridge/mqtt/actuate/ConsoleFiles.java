@@ -40,8 +40,8 @@ final class ConsoleFiles {
 	private final String version;
 
 	/**
-	 * Loads the page and every file that it links to. Links are followed because not
-	 * every class loader can list a folder.
+	 * Loads the page and every file that it links to. The files are found by following
+	 * the links, because some class loaders cannot list a folder.
 	 * @param reader gives the content of a file
 	 */
 	ConsoleFiles(UnaryOperator<String> reader) {
@@ -85,9 +85,9 @@ final class ConsoleFiles {
 	}
 
 	/**
-	 * Finds a file by its plain or versioned name. During a deployment, a page from
-	 * another build may request a different version. This build's file is served all the
-	 * same, but the browser is not allowed to cache it.
+	 * Finds a file by its plain or versioned name, or returns {@code null} if there is no
+	 * such file. During a deployment, a page from another build may request a different
+	 * version. The browser then gets this build's file, but is not allowed to cache it.
 	 */
 	@Nullable File find(String name) {
 		Matcher parts = NAME.matcher(name);
@@ -96,8 +96,9 @@ final class ConsoleFiles {
 			return null;
 		}
 		String asked = parts.group("version");
-		// Links keep the requested version: a browser would run a script twice if it were
-		// loaded under two names.
+		// The links in the file get the version that was requested, not this build's
+		// version. Otherwise a browser could load one script under two names, and run it
+		// twice.
 		return new File(parts.group("extension"), (asked != null) ? withVersion(content, ".", asked) : content,
 				this.version.equals(asked));
 	}

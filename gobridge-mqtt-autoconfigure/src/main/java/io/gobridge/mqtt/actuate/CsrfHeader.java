@@ -17,7 +17,7 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param name the name of the header
  * @param token its value
- * @param sent whether the token that the current request has sent in this header is valid
+ * @param sent whether the current request has sent a valid token in this header
  */
 record CsrfHeader(String name, String token, Sent sent) {
 
@@ -37,8 +37,9 @@ record CsrfHeader(String name, String token, Sent sent) {
 	}
 
 	/**
-	 * Removes the mask, if there is one: a masked token is Base64 of random bytes
-	 * followed by the token XOR those bytes.
+	 * Returns this header with the raw token, or unchanged if its token is not masked. A
+	 * masked token is the Base64 encoding of random bytes, followed by the XOR of the raw
+	 * token and those bytes.
 	 */
 	CsrfHeader unmasked() {
 		byte[] bytes;

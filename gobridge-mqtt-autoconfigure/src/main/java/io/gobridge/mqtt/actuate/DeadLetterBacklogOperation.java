@@ -12,9 +12,9 @@ import io.gobridge.mqtt.router.support.RouteBacklog;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Turns the backlog of a route that no longer exists (its unhandled messages in the
- * inbox) into dead letters. The operation waits up to five seconds for the request to be
- * stored as a {@link BacklogOrder}. It needs no confirmation, since no message is lost.
+ * Turns the backlog of a route that no longer exists into dead letters. The operation
+ * waits up to five seconds for the request to be stored as a {@link BacklogOrder}. The
+ * operator need not confirm the request, since no message is lost.
  */
 record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 
@@ -46,9 +46,9 @@ record DeadLetterBacklogOperation(MqttSessionParts parts, String route) {
 	}
 
 	/**
-	 * Waits briefly for the {@link BacklogOrder} to be stored, and ignores a failure or
-	 * timeout. Dead-lettering has begun either way. If the inbox is full, dead-lettering
-	 * may even be what frees the space to store the order.
+	 * Waits briefly for the {@link BacklogOrder} to be stored. A failure or timeout is
+	 * ignored, because the messages already become dead letters. A full inbox may even be
+	 * unable to store the order until those messages have left it.
 	 */
 	private void awaitStored() {
 		for (BacklogOrder order : Objects.requireNonNull(this.parts.router().backlogs()).orders()) {

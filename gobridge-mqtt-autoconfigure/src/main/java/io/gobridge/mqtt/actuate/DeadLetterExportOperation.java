@@ -17,7 +17,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.json.JsonWriter;
 
 /**
- * Exports dead letters as lines of JSON, and says whether their values are masked.
+ * Exports dead letters as lines of JSON. A response header says whether their values are
+ * masked.
  *
  * @param sanitized whether the application has {@code SanitizingFunction} beans
  */
@@ -49,9 +50,9 @@ record DeadLetterExportOperation(MqttDeadLetters deadLetters, DeadLetterDescribe
 	}
 
 	/**
-	 * Whether a sanitizer masks a value of any selected dead letter. This takes an extra
-	 * pass, because the response header that announces masking is sent before the first
-	 * record.
+	 * Whether a sanitizer masks a value of any selected dead letter. The check reads all
+	 * these dead letters an extra time, because a response header has to announce masking
+	 * before the first dead letter is sent.
 	 */
 	private boolean anyIsMasked(DeadLetterQuery query) {
 		ExportedDeadLetters records = new ExportedDeadLetters(this.deadLetters, query, this.describer, true);
@@ -70,9 +71,9 @@ record DeadLetterExportOperation(MqttDeadLetters deadLetters, DeadLetterDescribe
 	/**
 	 * The exported dead letters, as one line of JSON each.
 	 *
-	 * @param masked whether the response header says that values are masked. If it does
-	 * not, any masked dead letter is left out; such a dead letter was stored after the
-	 * header was decided
+	 * @param masked whether the response header says that values are masked. If it is
+	 * {@code false}, a dead letter with masked values is left out. Such a dead letter can
+	 * only have been stored after the header was decided
 	 */
 	private record Lines(ExportedDeadLetters records, boolean masked) implements Enumeration<InputStream> {
 

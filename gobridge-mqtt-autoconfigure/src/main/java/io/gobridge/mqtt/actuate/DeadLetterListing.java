@@ -19,7 +19,8 @@ import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Shows dead letters: a page, the summary, the topics, or one record.
+ * Answers the requests that read dead letters: a page of them, their summary, their
+ * topics, or a single dead letter.
  */
 record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber describer, ValueAccess access) {
 
@@ -102,9 +103,10 @@ record DeadLetterListing(MqttDeadLetters deadLetters, DeadLetterDescriber descri
 	}
 
 	/**
-	 * Describes the progress of the latest bulk redrive or deletion. Call this before
-	 * reading the dead letters, so that a response never shows a finished run without its
-	 * effects.
+	 * Describes the progress of the latest bulk redrive or deletion, or returns
+	 * {@code null} if there has been none. Call this before reading the dead letters.
+	 * Otherwise a response could show a finished run together with dead letters that the
+	 * run has removed.
 	 */
 	private @Nullable Map<String, @Nullable Object> run(boolean shown) {
 		return this.deadLetters.progress().map((run) -> this.describer.run(run, shown)).orElse(null);

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Empties an instance before it is removed: unsubscribes the session, and reports the
- * remaining work. The request is idempotent, so a script can repeat it.
+ * Drains a session before its instance is removed: unsubscribes the session, and reports
+ * the remaining work. The request is idempotent, so a script can repeat it.
  */
 record DrainOperation(MqttSessionParts parts, @Nullable Retirements retirements) {
 
@@ -89,8 +89,9 @@ record DrainOperation(MqttSessionParts parts, @Nullable Retirements retirements)
 	}
 
 	/**
-	 * Counts the remaining messages stage by stage, in the order in which a message
-	 * passes the stages, so that a message that moves on meanwhile is not missed.
+	 * Looks for remaining messages at the broker, in the inbox, among the stored retries
+	 * and in the outbox. Messages move in that same order, so a message that moves during
+	 * the count is not missed.
 	 */
 	private Map<String, Object> progress() {
 		Router router = this.parts.router();
@@ -103,8 +104,9 @@ record DrainOperation(MqttSessionParts parts, @Nullable Retirements retirements)
 		long unsent = (outbox != null) ? outbox.records() : 0;
 		boolean empty = quiet && backlog == 0 && retries == 0 && unsent == 0;
 		if (empty && outbox != null && this.retirements != null) {
-			// The outbox's statistics lag, and may lack the latest publishes of handlers.
-			// So count the stored records before reporting the session as drained.
+			// The outbox's statistics may not yet include what handlers have just
+			// published. Count the records in the store before reporting the session as
+			// drained.
 			Long stored = this.retirements.countStoredWork(this.parts.name()).outboxRecords();
 			unsent = (stored != null) ? stored : 0;
 			empty = stored != null && stored == 0;

@@ -28,14 +28,16 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Validates the arguments of an endpoint's operations, on any web stack. Spring Boot
- * ignores unknown fields and converts empty ones to {@code null}, which would turn a
- * mistyped filter into no filter.
+ * ignores unknown fields, and converts empty fields to {@code null}. Without validation,
+ * a request with a mistyped filter would therefore run without that filter.
  */
 public final class EndpointArgumentValidator implements OperationInvokerAdvisor {
 
 	private static final Logger logger = LoggerFactory.getLogger(EndpointArgumentValidator.class);
 
-	/** Request parameters that are meant for web filters, and so are not validated. */
+	/**
+	 * Request parameters that are not validated, because they are meant for web filters.
+	 */
 	private static final Set<String> IGNORED = Set.of("_csrf", "_method", "access_token");
 
 	/**
@@ -49,7 +51,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 
 	/**
 	 * The fields that may be empty. An empty {@code confirm} is passed to the operation,
-	 * whose response tells the caller the correct confirmation.
+	 * so that its response can tell the caller which value to send.
 	 */
 	private static final Set<String> MAY_BE_EMPTY = Set.of("confirm", "payload");
 
@@ -128,9 +130,9 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	/**
-	 * Whether unknown parameters only cause a warning. Released versions accept any
-	 * parameter, such as a cache buster, in requests that read dead letters, so those
-	 * requests must keep working.
+	 * Whether an unknown parameter causes only a warning instead of a 400. Released
+	 * versions accept any parameter, such as a cache buster, in requests that read dead
+	 * letters. Those requests must keep working.
 	 */
 	private boolean onlyWarns(InvocationContext context) {
 		return "mqttdeadletters".equals(this.endpoint.toLowerCaseString())
@@ -138,8 +140,9 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	/**
-	 * Whether a query parameter may occur more than once. For compatibility, that is
-	 * allowed for the parameters with which released versions read dead letters.
+	 * Whether a query parameter may occur more than once. Released versions accept a
+	 * repeated parameter in requests that read dead letters, so the parameters of those
+	 * versions may still be repeated.
 	 */
 	private boolean takesRepeats(String parameter, InvocationContext context) {
 		return onlyWarns(context) && (isLenient(parameter) || Set.of("after", "limit", "format").contains(parameter));
@@ -208,8 +211,8 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			return SINGLE_VALUE;
 		}
 		if (value == null) {
-			// Clients send null for unset fields. Lenient fields accept that, unless the
-			// request would then delete all dead letters.
+			// Some clients send null for a field that is not set. A lenient field accepts
+			// null, unless the request would then delete all dead letters.
 			return (isLenient(name) && !deletesEverything(arguments)) ? null
 					: "is null; give it a value or leave it out";
 		}
@@ -221,12 +224,12 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 	}
 
 	private boolean hasValidType(OperationParameter parameter, Map<String, Object> arguments) {
-		// A query parameter has no JSON type, and so takes the default branch.
+		// A query parameter has no JSON type, so the default branch accepts it.
 		return switch (String.valueOf(arguments.get(EndpointBodyReader.TYPE_OF + parameter.getName()))) {
 			case "OBJECT" -> false;
 			case "ARRAY" -> "filters".equals(parameter.getName());
-			// A message id consists of digits, so it may be sent as a number. The
-			// operation validates it.
+			// The field "message" is a message id, which consists of digits and may
+			// therefore be sent as a number. The operation validates the id.
 			case "NUMBER", "BOOLEAN" -> parameter.getType() != String.class || isLenient(parameter.getName())
 					|| "message".equals(parameter.getName());
 			default -> true;

@@ -18,9 +18,9 @@ import org.springframework.http.MediaType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Turns the JSON body of a write operation into its arguments. Spring Boot's own reading
- * is not enough: it silently converts a number to a string, and refuses an array without
- * naming the field. This reader converts every value to a string, and adds synthetic
+ * Turns the JSON body of a write operation into the operation's arguments. Spring Boot's
+ * own parsing silently converts a number to a string, and refuses an array without naming
+ * the field. This reader converts every value to a string. It also adds synthetic
  * arguments that tell {@link EndpointArgumentValidator} the JSON type of each field.
  */
 public final class EndpointBodyReader {
@@ -38,20 +38,20 @@ public final class EndpointBodyReader {
 	static final String TOO_LARGE = "\0tooLarge";
 
 	/**
-	 * The size limit of a body, in bytes: far more than any real set of filters needs,
-	 * and still cheap to parse.
+	 * The size limit of a body, in bytes. A body of this size is still cheap to parse,
+	 * and has ample room for any real list of filters.
 	 */
 	private static final int MAX_SIZE = 1 << 20;
 
 	/**
-	 * The maximum size of one payload byte in JSON, which is the length of an escaped
-	 * control character.
+	 * The maximum number of bytes that one byte of a payload takes up in JSON. An escaped
+	 * control character has this length.
 	 */
 	private static final int MAX_ESCAPE_SIZE = 6;
 
 	/**
-	 * Caps the size of a body with a corrected dead-letter payload, so that it fits into
-	 * a Java string.
+	 * Caps the size of a body that carries the corrected payload of a dead letter, so
+	 * that the body fits into a Java string.
 	 */
 	private static final int MAX_CORRECTION_SIZE = 1 << 29;
 
@@ -88,7 +88,7 @@ public final class EndpointBodyReader {
 	}
 
 	/**
-	 * How many bytes a body may have.
+	 * Returns how many bytes the body of a request may have.
 	 * @param pattern the path pattern that the request has matched
 	 * @param type the content type of the request
 	 * @return the limit, or {@code null} unless the request sends JSON to a write
@@ -169,8 +169,8 @@ public final class EndpointBodyReader {
 			});
 		}
 		catch (IllegalArgumentException ex) {
-			// If the body was cut off inside the payload, answer 400, as for a payload
-			// that is only slightly too large.
+			// If the size limit was reached inside the field "payload", answer 400
+			// instead of 413. A payload that is only slightly too large gets a 400 too.
 			if ("payload".equals(scanner.field())) {
 				return single(INVALID, "Field 'payload' is larger than session.max-payload-size allows");
 			}

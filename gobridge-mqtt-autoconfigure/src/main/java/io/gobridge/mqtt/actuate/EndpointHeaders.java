@@ -35,8 +35,8 @@ final class EndpointHeaders {
 	/**
 	 * Streams an export, and says in the header {@code GoBridge-Values} whether its
 	 * values are shown or masked.
-	 * @param lines the lines of the export. Each is fetched when the client is ready for
-	 * it, and never on an event loop. An exception aborts the transfer
+	 * @param lines the lines of the export. Each line is fetched when the client is ready
+	 * for it, and never on an event loop. If fetching throws, the transfer is aborted
 	 * @param shown whether the values are shown
 	 */
 	static WebEndpointResponse<Object> export(Enumeration<? extends InputStream> lines, boolean shown) {
@@ -44,7 +44,10 @@ final class EndpointHeaders {
 		}), shown);
 	}
 
-	/** Streams the export of another replica, and closes it at the end. */
+	/**
+	 * Streams an export that another replica has produced, and closes {@code lines} at
+	 * the end.
+	 */
 	static WebEndpointResponse<Object> relay(InputStream lines, boolean shown) {
 		return export(new ExportStream(Collections.enumeration(List.of(lines)), lines), shown);
 	}
@@ -67,8 +70,8 @@ final class EndpointHeaders {
 		final InputStream stream;
 
 		/**
-		 * The body that the adapters send. Text is kept as a byte array, which, unlike a
-		 * stream, can be sent again when Spring Boot caches the response.
+		 * The body that the adapters send. Text is kept as a byte array rather than a
+		 * stream, so that it can be sent again if Spring Boot caches the response.
 		 */
 		private final Object content;
 

@@ -7,9 +7,9 @@ import java.util.Enumeration;
 import java.util.Objects;
 
 /**
- * The lines of an export as one stream. A {@code SequenceInputStream} would fetch all
- * remaining lines when it is closed. That must not happen, since WebFlux closes the
- * stream on an event loop when the client disconnects.
+ * The lines of an export as one stream. A {@code SequenceInputStream} does not fit,
+ * because closing it fetches all remaining lines. WebFlux closes the stream on an event
+ * loop when the client disconnects, and that loop must not block.
  */
 final class ExportStream extends InputStream {
 
@@ -67,9 +67,9 @@ final class ExportStream extends InputStream {
 	}
 
 	/**
-	 * Signals that an export has failed midway. A dedicated type keeps the failure from
-	 * being swallowed: Spring MVC ignores a {@code NullPointerException} from a stream,
-	 * and an application may handle any exception.
+	 * Signals that an export has failed midway. The original exception is wrapped in this
+	 * type so that it is not swallowed. Spring MVC ignores a {@code NullPointerException}
+	 * from a stream, and an application may have a handler for any exception.
 	 */
 	static final class IncompleteExportException extends RuntimeException {
 

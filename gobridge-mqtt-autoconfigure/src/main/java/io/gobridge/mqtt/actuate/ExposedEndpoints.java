@@ -20,8 +20,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Looks up the paths at which Spring Boot exposes the MQTT endpoints, and which of their
- * operations it permits.
+ * Looks up the paths at which Spring Boot exposes the MQTT endpoints, and the operations
+ * that Spring Boot permits on them.
  */
 public final class ExposedEndpoints {
 
@@ -93,7 +93,10 @@ public final class ExposedEndpoints {
 		return "../".repeat(depth - shared) + String.join("/", target.subList(shared, target.size()));
 	}
 
-	/** Names the settings that keep an endpoint from being exposed and writable. */
+	/**
+	 * Tells the user which settings to change so that an endpoint is exposed and
+	 * writable.
+	 */
 	String remedy(String id) {
 		List<String> steps = new ArrayList<>();
 		WebEndpointProperties.Exposure exposure = this.properties.get().getExposure();

@@ -13,10 +13,10 @@ import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why a topic does not match a filter, by the first level at which the two
+ * Explains why a topic does not match a filter, by naming the first level at which they
  * differ.
  *
- * @param level counted from 1
+ * @param level the number of that level, counted from 1
  * @param expected that level of the filter, or {@code null} if the filter has ended
  * @param actual that level of the topic, or {@code null} if the topic has ended
  * @param likeness how many of the filter's literal levels occur in the topic, ignoring

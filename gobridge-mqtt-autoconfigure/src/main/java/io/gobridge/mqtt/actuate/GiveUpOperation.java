@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Lets an operator end a route's inferred outage. The route then gives up the messages
- * that fail with the same cause as the outage. If giving up would drop the messages, the
- * operator must confirm the request by naming that cause.
+ * Lets an operator end a route's inferred outage. The route then gives up each message
+ * whose cause of failure is the outage's cause. If the route would drop these messages
+ * instead of making dead letters, the operator must confirm the request by naming that
+ * cause.
  */
 record GiveUpOperation(BacklogTarget target) {
 
@@ -36,7 +37,7 @@ record GiveUpOperation(BacklogTarget target) {
 		Map<String, @Nullable Object> body = this.target.describe();
 		body.put("cause", SessionDescriber.describe(outage.cause()));
 		body.put("drops", drops);
-		// Do not compare the causes as text: the text of one cause changes if the JVM
+		// Do not compare the causes as text. The text of a cause changes when the JVM
 		// begins to omit the exception's stack trace.
 		if ((confirm != null) ? !FailureCause.parse(confirm).matches(outage.cause()) : drops) {
 			body.put("message",

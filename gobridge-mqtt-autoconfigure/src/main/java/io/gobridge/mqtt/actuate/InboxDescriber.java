@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 record InboxDescriber(MqttSessionParts parts, Instant now) {
 
 	/**
-	 * The most routes that health lists, since health is polled often and a session may
-	 * have thousands of routes.
+	 * The maximum number of routes in the health details. Health is polled often, and a
+	 * session may have thousands of routes.
 	 */
 	private static final int ROUTES_IN_HEALTH = 20;
 

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a JSON object into its fields, each with its type and exact text. Spring Boot's
- * JSON parsers do not report these, and Jackson is an optional dependency. The content of
- * nested objects and arrays is not validated.
+ * JSON parsers report neither the type nor the exact text, and Jackson is an optional
+ * dependency. The content of nested objects and arrays is not validated.
  */
 final class JsonFieldScanner {
 

@@ -23,13 +23,16 @@ final class JsonNormalizer {
 	private JsonNormalizer() {
 	}
 
-	/** The body in standard form, or {@code null} if the mapper finds no object in it. */
+	/**
+	 * Returns the body as standard JSON, or {@code null} if the mapper cannot read it as
+	 * a JSON object.
+	 */
 	static byte @Nullable [] normalize(byte[] body, Charset charset, BeanFactory beans) {
 		ObjectReader reader = beans.getBeanProvider(JsonMapper.class)
 			.getIfUnique(JsonMapper::shared)
 			.reader()
-			// Refuse duplicate fields: silently taking the last value could widen a
-			// filter.
+			// Refuse duplicate fields. If the last value silently won, the request could
+			// select more than the caller meant.
 			.with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 		try {
 			JsonNode tree = charset.name().startsWith("UTF-") ? reader.readTree(body)

@@ -9,8 +9,9 @@ import io.micrometer.core.instrument.config.MeterFilterReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Denies the timers of sessions that have been removed. A handler or publish that ends
- * later would register its timer again, and nothing would remove it. Thread-safe.
+ * Keeps Micrometer from registering timers for sessions that have been removed. A handler
+ * or publish may end after its session's removal. It would then register its timer again,
+ * and nothing would ever remove that timer. Thread-safe.
  */
 public final class LateTimerFilter implements MeterFilter {
 

@@ -26,7 +26,8 @@ import org.springframework.util.MimeTypeUtils;
  * says whether values are shown or masked.
  *
  * @param json the body, or empty
- * @param export for an export, the unread streaming response, which replaces {@code json}
+ * @param export the streaming response of an export, not yet read, which is sent instead
+ * of {@code json}. It is {@code null} for any other answer
  */
 record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Object> export) {
 
@@ -37,9 +38,10 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 	static final String UNKNOWN = "UNKNOWN";
 
 	/**
-	 * The {@code Retry-After} header, in seconds: the time until a dead leader's lease
-	 * runs out. Some clients repeat a request automatically when they get this header, so
-	 * it is sent only with the outcome {@link #NOT_RUN}.
+	 * The value of the {@code Retry-After} header, in seconds. It is the time after which
+	 * a dead leader's lease has run out. The header is sent only with the outcome
+	 * {@link #NOT_RUN}, because some clients react to it by repeating the request
+	 * automatically.
 	 */
 	private static final String RETRY_AFTER = "3";
 
@@ -63,7 +65,10 @@ record LeaderAnswer(int status, String json, @Nullable WebEndpointResponse<Objec
 		return new LeaderAnswer(status, (body != null) ? mapper.writeValueAsString(body) : "", null);
 	}
 
-	/** A 503 that says whether the request may have had an effect. */
+	/**
+	 * Returns a 503 whose field {@code outcome} says whether the request may have had an
+	 * effect.
+	 */
 	static LeaderAnswer unavailable(String message, boolean mayHaveRun) {
 		return of(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE,
 				JSON.createObjectNode().put("message", message).put(OUTCOME, mayHaveRun ? UNKNOWN : NOT_RUN));

@@ -30,9 +30,9 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Lets any replica answer endpoint requests, although only a session's leader can run
- * most operations. Such an operation returns a {@link Referral} on a standby. This
- * advisor then forwards the request to the leader, which applies its own access rules,
+ * Lets any replica answer endpoint requests, although most operations can run only on a
+ * session's leader. On a standby, such an operation returns a {@link Referral}, and this
+ * advisor forwards the request to the leader. The leader applies its own access rules,
  * validation and logging. Requests that concern several leaders are passed to
  * {@link LeaderView} or {@link ReplicatedRuns}.
  */
@@ -194,7 +194,8 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 	}
 
 	private @Nullable Object run(LeaderRequest request) {
-		// Spring Boot leaves out the operations that this instance does not permit.
+		// The discovered endpoint lacks the operations that this instance does not
+		// permit, so a forbidden operation is not found.
 		WebOperation operation = ExposedEndpoints
 			.operations(this.beans.getBean(WebEndpointsSupplier.class), request.endpoint())
 			.filter(request::isFor)

@@ -14,24 +14,24 @@ import org.springframework.util.StringUtils;
 
 /**
  * An endpoint request that a standby replica has authorised and forwards to the leader,
- * as JSON in the database. The leader identifies the operation by its type, its number of
- * selectors and whether it has a body. Unlike the operation's parameters, these stay the
- * same when a later version adds a field.
+ * as JSON in the database. The leader identifies the operation by three properties: its
+ * type, its number of selectors and whether it has a body. It does not use the
+ * operation's parameters, because a later version may add a parameter.
  *
  * @param format the version of this JSON format and of the {@link LeaderAnswer}
  * @param selectors how many path segments follow the endpoint's own path
  * @param hasBody whether the operation is a write that takes fields in its body
  * @param arguments only the arguments that the operation declares, so that no access
  * token is stored
- * @param partOf the bulk redrive of which this request starts one leader's part, or
- * {@code null} for any other request
+ * @param partOf the divided bulk redrive, if this request starts one leader's part of it;
+ * otherwise {@code null}
  */
 record LeaderRequest(int format, String endpoint, OperationType type, int selectors, boolean hasBody,
 		Map<String, String> arguments, Caller caller, RunParts.@Nullable Whole partOf) {
 
 	/**
-	 * The current format. A new format must not use the number 2, which identifies
-	 * {@code RequestRelay.errorRequest()}.
+	 * The current version of the format. A new version must not use the number 2, because
+	 * {@code RequestRelay.errorRequest()} uses it.
 	 */
 	static final int FORMAT = 1;
 
@@ -62,9 +62,10 @@ record LeaderRequest(int format, String endpoint, OperationType type, int select
 	 * The user of a request.
 	 *
 	 * @param name the user's name, or {@code null} for an anonymous user
-	 * @param roles the user's roles, limited to the endpoint's configured {@code roles}
-	 * @param masking why the standby masks values for this user, or {@code null} if it
-	 * shows them
+	 * @param roles those of the user's roles that the endpoint's property {@code roles}
+	 * lists
+	 * @param masking the text that tells the user how to get unmasked values from the
+	 * standby, or {@code null} if the standby shows values to this user
 	 */
 	record Caller(@Nullable String name, List<String> roles, @Nullable String masking) {
 	}

@@ -14,13 +14,13 @@ import tools.jackson.databind.node.ObjectNode;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Answers one request with {@code view=leader}, which describes each replicated session
- * as its leader sees it. The leaders' answers also add provided sessions that this
- * replica does not know yet.
+ * Answers one request with {@code view=leader}. The response describes each replicated
+ * session as its leader sees it. It also includes the provided sessions that a leader
+ * knows and this replica does not know yet.
  * <p>
- * If a session's leader cannot be asked, the response has this replica's description of
- * the session, and the status 503. A provided session that no replica leads does not
- * cause a 503.
+ * If a session's leader cannot be asked, the response has the status 503, and contains
+ * this replica's own description of the session. A provided session that no replica leads
+ * does not cause a 503.
  */
 final class LeaderView {
 
@@ -35,8 +35,8 @@ final class LeaderView {
 	private final Leaders leaders;
 
 	/**
-	 * The request that asks a leader for all its sessions. It is {@code null} while
-	 * answering a standby, whose request must not be forwarded again.
+	 * The request that asks a leader for all its sessions. It is {@code null} if this
+	 * view answers a standby, because a forwarded request must not be forwarded again.
 	 */
 	private final @Nullable LeaderRequest question;
 
@@ -44,8 +44,8 @@ final class LeaderView {
 	private final Map<String, JsonNode> answers = new HashMap<>();
 
 	/**
-	 * The leaders whose first failed answer has been ignored, so that a further failure
-	 * is cached; see {@link #askOnce}.
+	 * The leaders for which {@link #askOnce} has already left one failed answer out of
+	 * the cache. Their next failed answer is cached.
 	 */
 	private final Set<String> excused = new HashSet<>();
 
@@ -64,13 +64,14 @@ final class LeaderView {
 		ObjectNode view = tree(own);
 		ObjectNode sessions = view.withObjectProperty(SESSIONS);
 		for (MqttSessionParts parts : this.leaders.replicated()) {
-			// A session that was added after the description was made is missing from it.
+			// The description lacks any session that was added after the description was
+			// made.
 			JsonNode leader = (sessions.get(parts.name()) instanceof ObjectNode session) ? replace(parts, session)
 					: null;
 			if (leader != null) {
-				// Only the leader ends the broker sessions of retired client identifiers,
-				// so use its list of them. If the leader masks values, also copy its
-				// field "values", which says so.
+				// Take the session's retired client identifiers from the leader, because
+				// only the leader ends their sessions at the broker. If the leader masks
+				// values, also copy its field "values", which reports the masking.
 				ArrayNode retired = view.withArrayProperty("retired").removeIf((entry) -> isOf(parts, entry));
 				leader.path("retired").valueStream().filter((entry) -> isOf(parts, entry)).forEach(retired::add);
 				if (!leader.path("values").path("shown").asBoolean(true)) {
@@ -133,8 +134,8 @@ final class LeaderView {
 	}
 
 	/**
-	 * Replaces the description of a session by its leader's, or records why that is not
-	 * possible.
+	 * Replaces this replica's description of a session with the leader's description. If
+	 * that is not possible, records the reason.
 	 * @return the leader's whole answer, or {@code null} if nothing was replaced
 	 */
 	private @Nullable JsonNode replace(MqttSessionParts parts, ObjectNode session) {
@@ -162,10 +163,10 @@ final class LeaderView {
 	}
 
 	/**
-	 * Returns the cached answer of a session's leader, asking the leader if necessary.
-	 * The request is addressed to the leader of one session, so it fails if a topology
-	 * provider has just removed that session there. The leader may still answer for its
-	 * other sessions, so the first such failure is not cached.
+	 * Returns the cached answer of a session's leader, and asks the leader if necessary.
+	 * The request is addressed by way of one session, and fails if the leader has just
+	 * removed that provided session. The same leader may still answer by way of its other
+	 * sessions. Its first such failure is therefore not cached.
 	 */
 	private JsonNode askOnce(MqttSessionParts parts, LeaderRequest request) {
 		String leader = Leaders.leaderName(parts);

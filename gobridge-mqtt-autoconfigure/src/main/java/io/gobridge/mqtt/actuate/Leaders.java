@@ -35,7 +35,7 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 
 	/**
 	 * Returns the replicated sessions that this replica does not lead. A provided session
-	 * that has no leader at all is included only if its name is {@code named}.
+	 * without any leader is left out, unless it is the session given as {@code named}.
 	 */
 	List<MqttSessionParts> ledElsewhere(@Nullable String named) {
 		return this.sessions.all()
@@ -44,7 +44,7 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 			.toList();
 	}
 
-	/** Picks one session per leader. All sessions without a leader count as one group. */
+	/** Picks one session for each leader, and one of the sessions that have no leader. */
 	static Stream<MqttSessionParts> onePerLeader(List<MqttSessionParts> sessions) {
 		Set<String> leaders = new HashSet<>();
 		return sessions.stream().filter((parts) -> leaders.add(leaderName(parts)));

@@ -17,8 +17,8 @@ final class ManyRoutesWarning {
 	private static final int MOST_ROUTES = 1000;
 
 	/**
-	 * The meter by which routes are counted. Each route has exactly one, unless route
-	 * meters are disabled.
+	 * The meter that is used to count the routes. Each route has exactly one meter of
+	 * this name, unless route meters are disabled.
 	 */
 	private static final String COUNTED = MeterBinding.PREFIX + "route.silence";
 
@@ -27,8 +27,9 @@ final class ManyRoutesWarning {
 	/** Counts the routes that get meters in this registry from now on. */
 	void watch(MeterRegistry registry) {
 		if (registry instanceof CompositeMeterRegistry composite) {
-			// Watch the members instead. Spring Boot's composite registry has no meter
-			// filters, so it also contains the meters that are disabled.
+			// Watch the member registries instead. Spring Boot applies meter filters only
+			// to the members, so the composite also contains the meters that the user has
+			// disabled.
 			composite.getRegistries().forEach(this::watch);
 			return;
 		}

@@ -19,7 +19,9 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /** Tells which routes of a session would get a message on a topic, or why none would. */
 record MatchOperation(MqttSessionParts parts) {
 
-	/** The most non-matching routes that a response explains. */
+	/**
+	 * The maximum number of routes for which a response explains why they do not match.
+	 */
 	private static final int DIFFERENCES = 100;
 
 	WebEndpointResponse<Object> run(@Nullable String topic) {
@@ -74,8 +76,8 @@ record MatchOperation(MqttSessionParts parts) {
 	}
 
 	/**
-	 * Returns each route's filter that comes closest to matching the topic, closest
-	 * first.
+	 * Returns, for each route, the filter that comes closest to matching the topic. The
+	 * list begins with the closest of these filters.
 	 */
 	private static List<Miss> misses(List<RouteRegistration> routes, String topic) {
 		List<Miss> misses = new ArrayList<>();

@@ -21,9 +21,10 @@ import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 
 /**
- * Describes the properties and payload of a message. Payload, correlation data and the
- * values of user properties pass through the sanitizer, with the keys {@code payload},
- * {@code correlationData} and the names of the properties.
+ * Describes the properties and payload of a message. The payload, the correlation data
+ * and the values of user properties pass through the sanitizer. The sanitizer sees them
+ * under the keys {@code payload}, {@code correlationData} and the name of each user
+ * property.
  */
 final class MessageDescriber {
 
@@ -65,9 +66,9 @@ final class MessageDescriber {
 	}
 
 	/**
-	 * Describes a payload of which only the first bytes, or none, were recorded. If the
-	 * application has sanitizers, a truncated payload is masked, since they may not
-	 * recognise a secret that was cut off.
+	 * Describes a payload of which only the first bytes were recorded, or no bytes if
+	 * {@code start} is {@code null}. If the application has sanitizers, a truncated
+	 * payload is masked, since a sanitizer may not recognise a secret that was cut off.
 	 * @param size the size of the whole payload
 	 */
 	Map<String, @Nullable Object> describeStart(byte @Nullable [] start, int size, boolean shown) {
@@ -135,9 +136,9 @@ final class MessageDescriber {
 	}
 
 	/**
-	 * Describes a chain of exceptions when the MQTT message is not at hand. If the
-	 * application has sanitizers, the texts of the inner causes are masked, since they
-	 * might quote a value that a sanitizer would hide.
+	 * Describes a chain of exceptions without access to the MQTT message that caused
+	 * them. If the application has sanitizers, the texts of all but the outermost
+	 * exception are masked. Those texts might quote a value that a sanitizer would hide.
 	 */
 	List<Map<String, @Nullable Object>> causes(List<DeadLetterCause> chain, boolean shown) {
 		return causes(chain, shown, shown && !this.sanitized);
@@ -167,7 +168,7 @@ final class MessageDescriber {
 	}
 
 	/**
-	 * Sanitizes the values of one message, and notes whether that changed any.
+	 * Sanitizes the values of one message, and records whether any value was changed.
 	 */
 	private final class Masking {
 

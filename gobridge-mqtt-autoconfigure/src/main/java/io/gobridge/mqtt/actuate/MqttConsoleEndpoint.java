@@ -19,9 +19,9 @@ import org.springframework.util.MimeTypeUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The endpoint {@code mqttconsole}: a static page that operates the endpoints
- * {@code mqtt} and {@code mqttdeadletters}. It permits nothing that those endpoints do
- * not permit.
+ * The endpoint {@code mqttconsole}: a static web page that calls the endpoints
+ * {@code mqtt} and {@code mqttdeadletters}. The page lets a user do only what those
+ * endpoints permit.
  */
 @WebEndpoint(id = MqttConsoleEndpoint.ID)
 public final class MqttConsoleEndpoint {
@@ -67,7 +67,8 @@ public final class MqttConsoleEndpoint {
 	 */
 	@ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
 	public WebEndpointResponse<Object> page() {
-		// The endpoint may be mapped to another path than its id.
+		// Look the path up, since the application may map this endpoint to a path other
+		// than its id.
 		String own = this.endpoints.relativePath(ID, ID);
 		return EndpointHeaders.respond(WebEndpointResponse.STATUS_OK, HTML, HEADERS,
 				this.files.obtain().page(own.isEmpty() ? "." : own));

@@ -39,9 +39,9 @@ public record MqttHealthContributor(SessionSet<MqttSessionParts> sessions, Appli
 		List<MqttSessionParts> all = this.sessions.all();
 		Stream<Entry> ofSessions = all.stream()
 			.map((parts) -> new Entry(parts.name(), new MqttSessionHealthIndicator(parts, this.clock)));
-		// If there are sessions, list the application's component only if it has
-		// problems. Otherwise its status UP would hide the UNKNOWN of sessions that are
-		// still connecting.
+		// If there are sessions, list the application's component only while it has
+		// problems. A component without problems is UP, and would make the overall status
+		// UP while all sessions are still connecting and UNKNOWN.
 		Optional<Entry> own = ofApplication().filter((any) -> all.isEmpty() || !this.application.problems().isEmpty())
 			.map((indicator) -> new Entry(Degradations.APPLICATION, indicator));
 		return Stream.concat(own.stream(), ofSessions);

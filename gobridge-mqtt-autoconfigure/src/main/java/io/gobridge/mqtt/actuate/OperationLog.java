@@ -36,7 +36,8 @@ public final class OperationLog implements OperationInvokerAdvisor, Ordered {
 
 	/**
 	 * Requests that end with one of these HTTP statuses are not logged, because they have
-	 * changed nothing. The console sends such a request to check the user's access.
+	 * changed nothing. The console deliberately sends a request that is refused, in order
+	 * to check the user's access.
 	 */
 	private static final Set<Integer> REFUSALS = Set.of(400, 403, 404, 413);
 
@@ -47,14 +48,15 @@ public final class OperationLog implements OperationInvokerAdvisor, Ordered {
 	private static final Set<String> HIDDEN = Set.of("payload", "confirm", "broker");
 
 	/**
-	 * The response fields that may hold the number of affected messages, in order of
-	 * preference. The response to a discard has both {@code count} and {@code backlog}.
+	 * The response fields that may hold the number of affected messages. The first field
+	 * that a response has is used. The order matters, because the response to a discard
+	 * has both {@code count} and {@code backlog}.
 	 */
 	private static final List<String> COUNTS = List.of("count", "total", "backlog");
 
 	/**
-	 * Makes this advisor wrap {@link LeaderForwarding}, and see the response before a web
-	 * adapter converts it.
+	 * Places this advisor outside {@link LeaderForwarding} and inside the web adapter, so
+	 * that it sees each response before the adapter converts it.
 	 */
 	@Override
 	public int getOrder() {

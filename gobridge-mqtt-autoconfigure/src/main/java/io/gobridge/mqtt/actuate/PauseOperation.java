@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Pauses or resumes a route. A persistent pause outlasts restarts, so its request waits
- * until the change is stored; a temporary pause is kept in memory only.
+ * Pauses or resumes a route. A persistent pause outlasts restarts, and its request waits
+ * until the change is stored. A temporary pause is kept in memory only.
  */
 record PauseOperation(MqttSessionParts parts, String id) {
 
@@ -61,8 +61,8 @@ record PauseOperation(MqttSessionParts parts, String id) {
 			return askTheLeader();
 		}
 		if (!isActive()) {
-			// An inactive instance cannot see the stored pauses. Warn rather than refuse,
-			// since released versions accept this request.
+			// An inactive instance cannot see the stored pauses, so it cannot end them.
+			// It warns instead of refusing, since released versions accept this request.
 			logger.warn(
 					"Session '{}': route '{}' is resumed on an instance that is not active. A persistent pause "
 							+ "stays, also after a takeover: resume the route on the active instance",
@@ -82,11 +82,11 @@ record PauseOperation(MqttSessionParts parts, String id) {
 
 	/**
 	 * Whether another replica may have become the leader without learning of this
-	 * request. The check is needed because a request that writes nothing to the database
-	 * cannot notice a lost lease. For example, resuming a route that only the new leader
-	 * has paused would wrongly report success.
-	 * @param holds whether the pause or resume is still in effect here; losing and
-	 * regaining the lease may undo it
+	 * request. A replica notices a lost lease when it writes to the database, but some
+	 * requests write nothing. Without this check, a former leader would report success
+	 * for resuming a route that only the new leader has paused.
+	 * @param holds whether the requested pause or resume is still in effect on this
+	 * replica. It may have been undone if the replica has lost and regained the lease
 	 */
 	private boolean mayBeDeposed(boolean holds) {
 		ReplicaStatus replica = this.parts.replica();
@@ -129,7 +129,10 @@ record PauseOperation(MqttSessionParts parts, String id) {
 				+ "restart would undo it. The write is repeated. " + problem);
 	}
 
-	/** Waits for a write, and returns why it is not durable, or {@code null} if it is. */
+	/**
+	 * Waits for a write to the store. Returns {@code null} if the write is durable, and
+	 * otherwise the reason why it is not.
+	 */
 	private static @Nullable String await(CompletableFuture<Void> write) {
 		try {
 			write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);

@@ -20,9 +20,9 @@ import org.springframework.web.server.ServerWebExchange;
 
 /**
  * Lets {@link EndpointBodyReader} read the request bodies of the endpoints on WebFlux.
- * The resulting arguments are passed on as query parameters instead of a body. WebFlux's
- * codecs limit a body to 256 KiB by default, and the corrected payload of a dead letter
- * may be larger.
+ * The resulting arguments are passed on as query parameters instead of a body, which
+ * bypasses WebFlux's codecs. The codecs limit a body to 256 KiB by default, and the
+ * corrected payload of a dead letter may be larger.
  */
 final class ReactiveBodyDecorator extends ServerHttpRequestDecorator {
 

@@ -16,7 +16,8 @@ import org.springframework.security.web.server.csrf.ServerCsrfTokenRequestHandle
 import org.springframework.web.server.ServerWebExchange;
 
 /**
- * Finds the {@link CsrfHeader} of a WebFlux request. Loaded only with Spring Security.
+ * Finds the {@link CsrfHeader} of a WebFlux request. This class is loaded only if Spring
+ * Security is present.
  */
 final class ReactiveCsrfLookup {
 

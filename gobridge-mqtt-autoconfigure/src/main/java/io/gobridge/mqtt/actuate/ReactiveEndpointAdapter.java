@@ -21,8 +21,8 @@ import org.springframework.web.server.ServerWebExchange;
  * simply return a {@code ResponseEntity} with headers, since Spring Boot would serialize
  * that entity as JSON.
  * <p>
- * This class is a {@link HandlerAdapter} because the child context of a separate
- * management port inherits handler adapters.
+ * This class is a {@link HandlerAdapter} so that it also applies on a separate management
+ * port. That port has a child context, which inherits the handler adapters.
  */
 public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 
@@ -59,7 +59,8 @@ public final class ReactiveEndpointAdapter implements HandlerAdapter, Ordered {
 		if (ReactiveOriginGuard.isRefused(exchange, this.endpoints)) {
 			return ReactiveOriginGuard.refuse(exchange.getResponse()).then(Mono.empty());
 		}
-		// The management port has a context of its own, with its own codecs.
+		// Take the delegate from the request's context, because a separate management
+		// port has its own context with its own codecs.
 		HandlerAdapter delegate = Objects.requireNonNull(exchange.getApplicationContext())
 			.getBean("requestMappingHandlerAdapter", RequestMappingHandlerAdapter.class);
 		return ReactiveBodyDecorator.decorate(exchange, this.bodyReader)

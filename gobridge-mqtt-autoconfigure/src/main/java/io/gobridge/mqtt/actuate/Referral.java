@@ -9,7 +9,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /**
  * The response body of an operation that has done nothing, because it must run on the
  * session's leader. {@link LeaderForwarding} replaces this body by the leader's answer.
- * Without forwarding, the client gets the body as the message of a 503.
+ * If the request is not forwarded, the client gets this body in a 503.
  */
 final class Referral extends AbstractMap<String, String> {
 

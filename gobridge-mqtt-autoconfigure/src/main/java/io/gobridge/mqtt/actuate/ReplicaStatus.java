@@ -19,7 +19,7 @@ public interface ReplicaStatus {
 	/** Whether this replica has the lease, and has renewed it in time. */
 	boolean isConfirmed();
 
-	/** The name by which {@link #leader} identifies this replica when it leads. */
+	/** This replica's name, as {@link #leader} returns it while this replica leads. */
 	String name();
 
 	/**
@@ -29,9 +29,10 @@ public interface ReplicaStatus {
 	boolean leads();
 
 	/**
-	 * Lets the leader run a request, at most once. Blocks.
-	 * @param write whether it may change something
-	 * @return the answer, which has to be closed
+	 * Asks the leader to run a request, and blocks for the answer. The request runs at
+	 * most once.
+	 * @param write whether the request may change something
+	 * @return the answer, which the caller has to close
 	 * @throws IllegalArgumentException if the request is too large
 	 */
 	InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException;

@@ -19,14 +19,14 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /**
  * Coordinates a bulk run (a background redrive or deletion of dead letters) across
  * replicas, so that operators see a single run. The run executes on the sessions'
- * leaders, since every replica can forward requests to a leader. With several leaders, a
- * redrive is divided into parts, and each leader redrives the dead letters of its own
- * sessions. Thread-safe.
+ * leaders. Every replica can forward requests to a leader, and can therefore show and
+ * stop the run. With several leaders, a redrive is divided into parts, and each leader
+ * redrives the dead letters of its own sessions. Thread-safe.
  * <p>
  * Each leader gets a share of the rate. A dead letter that belongs to none of the
- * leaders' sessions is redriven by the leader of the first session. For that, sessions
- * are sorted by name, with configured sessions before provided sessions. If a leader
- * changes, its part ends, and the run shows as {@code STOPPED}.
+ * leaders' sessions is redriven by the leader of the first session. Configured sessions
+ * come before provided sessions, and each kind is sorted by name. If a leader changes,
+ * its part ends, and the run shows as {@code STOPPED}.
  */
 final class ReplicatedRuns {
 
@@ -39,8 +39,8 @@ final class ReplicatedRuns {
 	private final Leaders leaders;
 
 	/**
-	 * The JSON description of the part of a divided run that this replica has started
-	 * last, or {@code null} if it has started none.
+	 * The JSON description of this replica's part in its latest divided run, or
+	 * {@code null} if it has not taken part in a divided run.
 	 */
 	private volatile @Nullable JsonNode ownPart;
 
@@ -51,8 +51,8 @@ final class ReplicatedRuns {
 	/**
 	 * Replaces the field {@code run} in a response of this replica by the combined run of
 	 * all leaders.
-	 * @param request the request, or {@code null} if it came from a standby, which
-	 * combines the runs itself
+	 * @param request the request, or {@code null} if a standby has forwarded it. The
+	 * standby then combines the runs itself
 	 * @param required whether to fail unless every leader reports its run
 	 */
 	@Nullable Object complete(@Nullable Object result, @Nullable LeaderRequest request, boolean required) {
@@ -110,7 +110,7 @@ final class ReplicatedRuns {
 	@Nullable Object act(LeaderRequest request, boolean forwarded, Function<LeaderRequest, @Nullable Object> here) {
 		String action = request.arguments().getOrDefault("action", "");
 		Function<LeaderRequest, LeaderAnswer> own = (part) -> actHere(part, here);
-		// Take one snapshot, since leadership can change at any time.
+		// Read the sessions' leaders only once, since they can change at any time.
 		List<MqttSessionParts> elsewhere = this.leaders.ledElsewhere(request.arguments().get("session"));
 		boolean alone = forwarded || elsewhere.isEmpty() || !List.of("redrive", DELETE, STOP).contains(action);
 		LeaderAnswer answer = alone ? own.apply(request) : actOnLeaders(request, action, elsewhere, own);
@@ -160,16 +160,17 @@ final class ReplicatedRuns {
 				: (named != null && elsewhere.contains(named)) ? leaderOf(named) : own;
 		if (DELETE.equals(action)) {
 			LeaderAnswer answer = one.apply(request);
-			// If the leader was not reached, delete here. That is second best, since only
-			// this standby can then show and stop the run.
+			// If the leader was not reached, run the deletion on this standby. This is
+			// only a fallback, because no other replica can then show or stop the run.
 			return answer.has(LeaderAnswer.NOT_RUN) ? own.apply(request) : answer;
 		}
 		if (local != null) {
 			return here(Responses.conflict("Only this instance can redrive its dead letters of session '" + local.name()
 					+ "', and only another replica some others. Give the 'session'"));
 		}
-		// A redrive of one session needs only one replica, unless it has a target route,
-		// which may be in a session with another leader.
+		// A redrive of one session needs only one replica. The exception is a redrive
+		// with a target route, because that route may belong to a session with another
+		// leader.
 		if (named != null && (named.replica() == null || !request.arguments().containsKey("targetRoute"))) {
 			return one.apply(request);
 		}
@@ -184,8 +185,8 @@ final class ReplicatedRuns {
 	}
 
 	/**
-	 * Finds a session that is not replicated, and whose dead letters the leaders
-	 * therefore cannot see or redrive. Returns {@code null} if there is no such session.
+	 * Finds a session whose dead letters the leaders cannot see or redrive, because the
+	 * session is not replicated. Returns {@code null} if there is no such session.
 	 */
 	private @Nullable MqttSessionParts onlyHere() {
 		List<MqttSessionParts> replicated = this.leaders.replicated();
@@ -208,8 +209,8 @@ final class ReplicatedRuns {
 	}
 
 	/**
-	 * Sends a request to all given replicas, and combines their answers. A 404, from a
-	 * replica that has no run to stop, does not count as a failure.
+	 * Sends a request to all given replicas, and combines their answers. A 404 does not
+	 * count as a failure, since it only means that the replica has no run to stop.
 	 */
 	private LeaderAnswer onAll(List<Function<LeaderRequest, LeaderAnswer>> runners, LeaderRequest request) {
 		List<LeaderAnswer> answers = runners.stream().map((runner) -> runner.apply(request)).toList();

@@ -62,8 +62,8 @@ final class Responses {
 			if (refusal != null) {
 				return unavailable(refusal.getMessage());
 			}
-			// The standby of an exclusive session already has its stores: it only waits
-			// to be elected, not for the store directory.
+			// The standby of an exclusive session is not refused, because it already has
+			// its stores. It waits only to be elected.
 			if (parts.session().state() == SessionState.STANDBY
 					&& parts.session().settings().mode() != SessionMode.EXCLUSIVE) {
 				return unavailable("This instance is still taking over its store directory. Try again");

@@ -9,8 +9,9 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Merges several replicas' descriptions of their latest bulk run (a redrive or deletion
- * of dead letters) into one. A run may be divided into parts, one for each leader.
+ * Merges several replicas' descriptions of their latest bulk run into one description. A
+ * bulk run is a redrive or deletion of dead letters, and may be divided into one part for
+ * each leader.
  */
 final class RunParts {
 
@@ -22,8 +23,8 @@ final class RunParts {
 	private static final String STARTED_AT = "startedAt";
 
 	/**
-	 * The states by precedence: the whole run has the first of these states that any of
-	 * its parts has.
+	 * The states of a run, in order of precedence. If the parts of a run have different
+	 * states, the whole run gets the state that comes first in this list.
 	 */
 	private static final List<String> STATES = List.of("RUNNING", "FAILED", "STOPPED", "COMPLETED");
 

@@ -22,7 +22,7 @@ import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
 
 /**
- * Lets {@link EndpointBodyReader} read the bodies of the endpoints on Spring MVC.
+ * Lets {@link EndpointBodyReader} read the request bodies of the endpoints on Spring MVC.
  */
 @ControllerAdvice
 public final class ServletBodyAdvice extends RequestBodyAdviceAdapter {

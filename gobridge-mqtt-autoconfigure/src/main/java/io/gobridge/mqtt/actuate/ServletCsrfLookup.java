@@ -15,7 +15,8 @@ import org.springframework.security.web.csrf.CsrfTokenRequestHandler;
 import org.springframework.security.web.csrf.DefaultCsrfToken;
 
 /**
- * Finds the {@link CsrfHeader} of a servlet request. Loaded only with Spring Security.
+ * Finds the {@link CsrfHeader} of a servlet request. This class is loaded only if Spring
+ * Security is present.
  */
 final class ServletCsrfLookup {
 

@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * Skips one waiting or hanging message of a route by making it a dead letter, and answers
- * when that is durable. It needs no confirmation, since the message is not lost. Given
- * the id of a dead letter or a stored retry, it abandons the handler call for that record
- * instead.
+ * Skips one message of a route by making it a dead letter, and answers once the skip is
+ * durable. The message may be waiting, or its handler may hang. The operator need not
+ * confirm the skip, since the message is not lost.
+ * <p>
+ * If the id belongs to a dead letter that is being redriven or to a stored retry, the
+ * operation abandons the handler call for that record instead.
  */
 record SkipOperation(MqttSessionParts parts, String route) {
 
@@ -35,8 +37,8 @@ record SkipOperation(MqttSessionParts parts, String route) {
 	private static final Duration PATIENCE = Duration.ofSeconds(15);
 
 	/**
-	 * How long to wait for the dead letter to reach the dead-letter store, where the
-	 * endpoint can show it. The skip is already durable before then.
+	 * How long to wait for the dead letter to reach the dead-letter store, so that the
+	 * endpoint can show it. The skip itself is durable before this wait begins.
 	 */
 	private static final Duration PATIENCE_WITH_STORE = Duration.ofSeconds(3);
 
@@ -46,8 +48,8 @@ record SkipOperation(MqttSessionParts parts, String route) {
 
 	private WebEndpointResponse<Object> perform(@Nullable String message, boolean routeExists) {
 		boolean stored = message != null && STORED_ID.matcher(message).matches();
-		// Try this before checking that the route exists, since a removed route may still
-		// have a running handler call.
+		// Try to abandon the call before checking that the route exists, since a removed
+		// route may still have a running handler call.
 		if (message != null && stored
 				&& this.parts.router().abandon(this.route, message) instanceof SkipResult.Skipped skipped) {
 			return respond(skipped, message);

@@ -26,7 +26,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * Lists one page of a route's recent messages or of its topics.
  *
  * @param topics selects the topic names to list
- * @param after the {@code next} of the previous page
+ * @param after the field {@code next} of the previous page, or {@code null} for the first
+ * page
  */
 record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic, Predicate<String> topics,
 		@Nullable String after, int limit) {
@@ -35,7 +36,8 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 
 	/**
 	 * The paging cursor of the topic list: the time of a topic's last message, and the
-	 * topic's ordinal. The topic name itself may be too long for a URL.
+	 * topic's ordinal. The cursor does not contain the topic name, which may be too long
+	 * for a URL.
 	 */
 	private static final Pattern TOPIC_CURSOR = Pattern.compile("(\\d{1,18})-(\\d{1,9})");
 
@@ -70,8 +72,9 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 
 	private static Predicate<String> filter(@Nullable String topic) {
 		if (topic != null && List.of(topic.split("/")).contains(" ")) {
-			// An unescaped + in a URL arrives as a space. Refuse it, since an empty
-			// result would suggest that the devices have sent nothing.
+			// An unescaped + in a URL arrives as a space. Refuse such a filter. It would
+			// match nothing, and the empty result would suggest that the devices have
+			// sent nothing.
 			throw new IllegalArgumentException("Field 'topic' has a space for a level. In a URL, write + as %2B");
 		}
 		try {
@@ -116,8 +119,9 @@ record TrafficListing(MqttSessionParts parts, String route, RouteTraffic traffic
 	}
 
 	/**
-	 * Lists the topics, longest silent first. A topic that gets a message between two
-	 * page requests moves to the end of the list.
+	 * Lists the topics, beginning with the topic that has been silent for the longest
+	 * time. A topic that gets a message between two page requests moves to the end of the
+	 * list.
 	 */
 	Map<String, @Nullable Object> topicActivity() {
 		List<TopicActivity> chosen = new ArrayList<>(

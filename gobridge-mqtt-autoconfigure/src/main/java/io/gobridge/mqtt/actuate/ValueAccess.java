@@ -27,10 +27,11 @@ final class ValueAccess {
 	private final Set<String> roles;
 
 	/**
-	 * Creates the rule of one endpoint.
+	 * Creates the access rule of one endpoint.
 	 * @param endpoint the id of the endpoint
-	 * @param show its {@code show-values}
-	 * @param roles its {@code roles}; empty for all authenticated users
+	 * @param show the endpoint's property {@code show-values}
+	 * @param roles the endpoint's property {@code roles}; empty to allow all
+	 * authenticated users
 	 */
 	ValueAccess(String endpoint, Show show, Set<String> roles) {
 		this.prefix = "management.endpoint." + endpoint + ".";
@@ -47,8 +48,8 @@ final class ValueAccess {
 	}
 
 	/**
-	 * Describes the caller of a request that is forwarded to the leading replica, so that
-	 * the leader can apply both this replica's rule and its own.
+	 * Describes the caller of a request that is forwarded to the leader. The leader then
+	 * shows values only if both this replica's access rule and its own rule allow it.
 	 */
 	LeaderRequest.Caller caller(SecurityContext security) {
 		Principal principal = security.getPrincipal();
@@ -57,7 +58,10 @@ final class ValueAccess {
 				isShown(security) ? null : remedy(security));
 	}
 
-	/** The {@code values} object of a response. */
+	/**
+	 * Returns the field {@code values} of a response. It says whether the caller may see
+	 * values, and otherwise what the caller lacks.
+	 */
 	Map<String, @Nullable Object> describe(SecurityContext security) {
 		boolean shown = isShown(security);
 		Map<String, @Nullable Object> described = new LinkedHashMap<>();
@@ -67,8 +71,8 @@ final class ValueAccess {
 	}
 
 	/**
-	 * Tells a caller whose values are masked which setting, role or login would show
-	 * them.
+	 * Returns the advice for a caller who may not see values. The advice names the
+	 * setting, role or login that is missing.
 	 */
 	String remedy(SecurityContext security) {
 		String ofStandby = standbysMasking(security);

@@ -13,9 +13,9 @@ import org.springframework.http.HttpHeaders;
 
 /**
  * Decides whether a request to a write or delete operation is refused as cross-origin, on
- * any web stack. Any web page can make a browser send a plain POST to another origin,
- * without the preflight that CORS would refuse. The page cannot read the answer, but the
- * operation would have run.
+ * any web stack. CORS alone does not stop such a request, because any web page can make a
+ * browser send a plain POST to another origin without a preflight. The page cannot read
+ * the answer, but the operation would still run.
  *
  * @param method the method that the client has sent, before any filter replaced it
  * @param headers the headers of the request
@@ -33,15 +33,17 @@ record WriteRequest(String method, HttpHeaders headers, String authority, @Nulla
 
 	/**
 	 * The JSON content types, which a browser sends to another origin only after a CORS
-	 * preflight. Excluding the content types of forms would not be enough, since browsers
-	 * also send pings and reports without a preflight, with types of their own.
+	 * preflight. It would not be enough to refuse only the content types of forms.
+	 * Browsers also send pings and reports without a preflight, and those have other
+	 * content types.
 	 */
 	private static final Pattern JSON = Pattern
 		.compile("(?i)application/(vnd\\.spring-boot\\.actuator\\.v\\d\\+)?json\\s*(;.*)?");
 
 	/**
-	 * Headers that only a script sets, and that therefore prove a CORS preflight.
-	 * {@code Authorization} is not among them, since a proxy may add it.
+	 * Headers that only a script can set. A cross-origin request with such a header must
+	 * have passed a CORS preflight. {@code Authorization} is not listed, since a proxy
+	 * may add it.
 	 */
 	private static final List<String> SCRIPT_HEADERS = List.of("X-Requested-By", "X-CSRF-TOKEN", "X-XSRF-TOKEN");
 
@@ -103,8 +105,8 @@ record WriteRequest(String method, HttpHeaders headers, String authority, @Nulla
 	 * origin has already been allowed, perhaps by a proxy that answers preflights itself.
 	 */
 	private boolean neededPreflight() {
-		// Check the value of X-Requested-With: Android's WebView adds that header by
-		// itself, with the name of its app.
+		// The mere presence of X-Requested-With proves nothing. Android's WebView adds
+		// that header by itself, with the name of its app as the value.
 		return !"POST".equals(this.method)
 				|| JSON.matcher(String.valueOf(this.headers.getFirst(HttpHeaders.CONTENT_TYPE))).matches()
 				|| "XMLHttpRequest".equalsIgnoreCase(this.headers.getFirst("X-Requested-With"))

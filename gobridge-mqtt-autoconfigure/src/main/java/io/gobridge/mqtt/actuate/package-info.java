@@ -1,5 +1,6 @@
 /**
- * Health, meters and endpoints. Internal, except for the types of its beans.
+ * Health, meters and endpoints. Internal, except for the classes that are the types of
+ * beans.
  */
 @NullMarked
 package io.gobridge.mqtt.actuate;

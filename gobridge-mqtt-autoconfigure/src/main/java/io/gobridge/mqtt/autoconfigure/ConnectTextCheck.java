@@ -18,9 +18,10 @@ import org.springframework.util.StringUtils;
 
 /**
  * Checks credentials and client identifiers for control characters, such as the line feed
- * that {@code echo} appends to a secret, and for any {@link Garbling}. A value that
- * cannot be sent is refused, and a value that a broker may accept causes one warning.
- * Errors and warnings name the character, but never quote the value. Thread-safe.
+ * that {@code echo} appends to a secret, and for any {@link Garbling}. A faulty value is
+ * refused if it cannot be sent at all. If a broker might accept it, it causes one warning
+ * instead. Errors and warnings name the character, but never quote the value.
+ * Thread-safe.
  */
 final class ConnectTextCheck {
 
@@ -51,8 +52,8 @@ final class ConnectTextCheck {
 
 	/**
 	 * Creates a check that does not repeat the warnings of earlier checks.
-	 * @param warned the subjects that have already had a warning; this check adds to the
-	 * set
+	 * @param warned the properties and other values that have already had a warning; this
+	 * check adds to the set
 	 */
 	ConnectTextCheck(String title, String prefix, SessionProtocol protocol, Set<String> warned) {
 		this.title = title;
@@ -108,17 +109,17 @@ final class ConnectTextCheck {
 	}
 
 	/**
-	 * Whether a value has a control character that Paho's MQTT 5 encoder would refuse.
-	 * With MQTT 3.1.1, such a value only causes a warning here, and then fails each
-	 * attempt to connect.
+	 * Whether the session uses MQTT 5 and the value has a control character, which Paho's
+	 * MQTT 5 encoder would refuse. With MQTT 3.1.1, this class only warns of such a
+	 * value, and each attempt to connect then fails.
 	 */
 	private boolean cannotBeSent(@Nullable String value) {
 		return this.protocol == SessionProtocol.MQTT_5 && findControlCharacter(value) != null;
 	}
 
 	/**
-	 * Warns of a garbled value or a trailing line break. Other control characters pass,
-	 * since a password may be binary data.
+	 * Warns of a garbled value or a trailing line break. Other control characters cause
+	 * no warning, since a password may be binary data.
 	 */
 	private void warnOfSecret(String subject, @Nullable String value) {
 		String lineBreak = null;
@@ -197,9 +198,9 @@ final class ConnectTextCheck {
 			Finding finding = diagnose(credentials.username(), findControlCharacter(credentials.username()));
 			if (finding != null) {
 				warn("The user name" + origin + "username", finding);
-				// Throw here, so that the failed connection attempt is blamed on the
-				// credentials, not on the broker. Only a provider whose mayBlock() is
-				// true is allowed to throw.
+				// Throw here, so that the failed connection attempt is reported as a
+				// problem of the credentials, not of the broker. A provider may throw
+				// only if its mayBlock() is true.
 				if (cannotBeSent(credentials.username()) && mayBlock()) {
 					throw new InvalidSettingException("username", finding.problem(), finding.remedy());
 				}

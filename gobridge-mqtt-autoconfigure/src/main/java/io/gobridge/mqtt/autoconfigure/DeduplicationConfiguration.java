@@ -44,8 +44,8 @@ final class DeduplicationConfiguration {
 	@DependsOnDatabaseInitialization
 	JdbcDeduplication mqttDeduplication(ConfigurableListableBeanFactory beanFactory, Environment environment,
 			MqttProperties properties, MqttSessionNames mqttSessionNames, SessionClock clock) {
-		// All sessions share one table, so it is created if the jdbc.initialize-schema of
-		// any session asks for that.
+		// All sessions share one table. It is created if any session's
+		// jdbc.initialize-schema allows that.
 		List<DatabaseInitializationMode> modes = mqttSessionNames.withCommonKeys()
 			.stream()
 			.map((session) -> properties.connectionOrCommon(session).getJdbc().getInitializeSchema())
@@ -60,9 +60,10 @@ final class DeduplicationConfiguration {
 	}
 
 	/**
-	 * Supplies the arrival time of the oldest unhandled message, whose de-duplication
-	 * keys must not be deleted yet. The supplier does not trigger the creation of the
-	 * session engines, since routes are registered before the engines exist.
+	 * Supplies the arrival time of the oldest unhandled message. The de-duplication keys
+	 * that this message may need must not be deleted yet. The supplier uses the session
+	 * engines only if they already exist, and never triggers their creation, because
+	 * routes are registered before the engines are created.
 	 */
 	private static Supplier<@Nullable ExpiryHold> oldestWaiting(ConfigurableListableBeanFactory beanFactory,
 			SessionClock clock) {

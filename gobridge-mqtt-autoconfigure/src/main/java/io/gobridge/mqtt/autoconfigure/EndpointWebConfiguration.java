@@ -15,8 +15,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The endpoint support beans that Spring MVC and WebFlux share. Jersey gets none of them,
- * and therefore no console, since it could not send the console's response headers.
+ * The endpoint support beans that Spring MVC and WebFlux share. An application on Jersey
+ * gets none of these beans, and therefore no console. The console's response headers
+ * cannot be sent on Jersey.
  */
 @Configuration(proxyBeanMethods = false)
 class EndpointWebConfiguration {

@@ -27,7 +27,7 @@ import org.springframework.util.PropertyPlaceholderHelper;
 /**
  * Warns of a client identifier that will differ in the next container, because it is
  * random or contains the host name. Messages that wait under the old identifier would be
- * lost unnoticed, since both instances are healthy.
+ * lost. Nobody would notice, since the old and the new instance both report good health.
  */
 record IdentityWarnings(Environment environment) {
 
@@ -75,7 +75,7 @@ record IdentityWarnings(Environment environment) {
 	/**
 	 * Whether the client identifier contains the host name. A host name that equals the
 	 * application's name is ignored, since the identifier may well be derived from the
-	 * latter.
+	 * application's name.
 	 */
 	private boolean hasHostName(String clientId) {
 		String application = this.environment.getProperty("spring.application.name", "");

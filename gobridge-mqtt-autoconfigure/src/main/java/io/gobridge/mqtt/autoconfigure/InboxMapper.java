@@ -14,8 +14,8 @@ import io.gobridge.mqtt.session.SessionMode;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Maps and validates the properties of a session's inbox, the durable store of received
- * messages, and the properties that require an inbox.
+ * Maps and validates the properties of a session's inbox, and the other properties that
+ * require an inbox.
  */
 final class InboxMapper {
 

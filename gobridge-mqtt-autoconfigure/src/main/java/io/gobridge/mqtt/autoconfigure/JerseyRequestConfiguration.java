@@ -12,8 +12,8 @@ import org.springframework.web.filter.RequestContextFilter;
 
 /**
  * Registers a {@link RequestContextFilter}, so that {@link ServletOriginGuard} can see
- * the request on Jersey. Spring Boot registers that filter only for an application with
- * Jersey resources of its own, and never on the management port.
+ * the request on Jersey. Spring Boot registers that filter only if the application has
+ * Jersey resources of its own, and never registers it on the management port.
  */
 @ManagementContextConfiguration(proxyBeanMethods = false)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)

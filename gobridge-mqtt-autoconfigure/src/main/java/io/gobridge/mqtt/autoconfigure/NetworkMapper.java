@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Creates the proxy and ALPN settings of a connection from its properties. Each method
- * throws an {@link InvalidSettingException} that names the key.
+ * Creates the proxy and ALPN settings of a connection from its properties. For an invalid
+ * value, each method throws an {@link InvalidSettingException} that names the key.
  */
 final class NetworkMapper {
 
@@ -29,10 +29,10 @@ final class NetworkMapper {
 	}
 
 	/**
-	 * Maps the settings of the connection that ends a retired session. A retired session
-	 * is the broker session of a former client identifier or address. Its proxy defaults
-	 * to the current session's proxy. ALPN is specific to a broker, so it is inherited
-	 * only if the retired session has no URL of its own.
+	 * Maps the settings of the connection that ends a retired session, which is the
+	 * broker session of a former client identifier or address. The proxy defaults to the
+	 * current session's proxy. The ALPN protocols are specific to a broker. They default
+	 * to those of the current session only if the retired session has no URL of its own.
 	 */
 	static NetworkSettings map(RetiredProperties retired, NetworkSettings used, SessionSettings session) {
 		boolean sameAlpn = retired.getUrl() == null && retired.getSsl().getAlpn().isEmpty();

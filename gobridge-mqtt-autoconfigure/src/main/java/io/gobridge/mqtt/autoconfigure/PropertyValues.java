@@ -11,8 +11,9 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicNames;
 
 /**
- * Checks and converts the kinds of value that several properties have. Each method throws
- * an {@link InvalidSettingException} that names the key.
+ * Checks and converts values that occur in several properties: QoS levels, topic names
+ * and topic filters. For an invalid value, each method throws an
+ * {@link InvalidSettingException} that names the key.
  */
 final class PropertyValues {
 

@@ -69,9 +69,9 @@ final class SettingsFactory {
 	private final @Nullable LaneTurns turns;
 
 	/**
-	 * The subjects that have already had a warning, keyed by the hash of a provided
-	 * session's name and properties. A refused session is checked again at each poll,
-	 * which would otherwise repeat its warnings.
+	 * The properties of each provided session that have already had a warning. The key is
+	 * a hash of the session's name and properties. A refused session is checked again at
+	 * each poll of the providers, and would repeat its warnings without this cache.
 	 */
 	private final ConcurrentLruCache<Integer, Set<String>> warned = new ConcurrentLruCache<>(REMEMBERED_ENTRIES,
 			(entry) -> ConcurrentHashMap.newKeySet());
@@ -90,7 +90,10 @@ final class SettingsFactory {
 		this.turns = turns(properties.getMaxBusyLanes(), Threading.VIRTUAL.isActive(environment));
 	}
 
-	/** Returns {@code null} if any number of lanes may run at once. */
+	/**
+	 * Creates the limit on the lanes that run at once, or returns {@code null} if there
+	 * is no limit.
+	 */
 	static @Nullable LaneTurns turns(@Nullable Integer limit, boolean virtualThreads) {
 		if (limit != null && limit < 0) {
 			throw new MqttConfigurationException("gobridge.mqtt.max-busy-lanes", "is " + limit,
@@ -132,8 +135,9 @@ final class SettingsFactory {
 	}
 
 	/**
-	 * Creates the settings of a provided session. Its broker may belong to a third party,
-	 * so credentials providers, authenticators and customizers apply only if they opt in.
+	 * Creates the settings of a provided session. The session's broker may belong to a
+	 * third party. Credentials providers, authenticators and customizers therefore apply
+	 * only if their {@code appliesToProvidedSession} returns {@code true}.
 	 */
 	EngineSettings provided(String name, Map<String, String> keys) {
 		try {

@@ -14,10 +14,12 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * Tells which build of the starter runs, since several releases share a version number.
+ * Logs which build of the starter is running. The version number is not enough, since
+ * several releases share it.
  * <p>
- * Maven fills in the resource. A build from a source archive has no commit, and an IDE's
- * build may leave out the resource or keep its placeholders.
+ * Maven writes the version, commit and date into a resource. A build from a source
+ * archive has no commit, and an IDE's build may leave out the resource or keep its
+ * placeholders.
  */
 final class StarterBuild {
 

@@ -39,8 +39,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Imports and reports unclaimed records: stored records that no session reads, as after a
- * rename. This happens after schema migrations have run and before the sessions start,
- * or, on a standby or a replica, when it takes over.
+ * rename. The import normally runs after the schema migrations and before the sessions
+ * start. A standby or a replica runs it when it takes over.
  */
 @Configuration(proxyBeanMethods = false)
 final class StoreInventoryConfiguration {
@@ -53,8 +53,9 @@ final class StoreInventoryConfiguration {
 	@Bean
 	StoreInventory mqttStoreInventory(SessionStores mqttSessionStores, ObjectProvider<Retirements> retirements,
 			Environment environment, ConfigurableBeanFactory beanFactory, SessionClock clock) {
-		// Create the beans of the current and the retired (former) sessions first. That
-		// assigns their stores, which the inventory needs to know.
+		// Create the beans of the current and the retired (former) sessions first.
+		// Creating a session assigns its stores, and the inventory needs to know these
+		// assignments.
 		SessionEngines engines = beanFactory.getBean(SessionBeans.ENGINES, SessionEngines.class);
 		retirements.getIfAvailable();
 		DatabaseStores stores = beanFactory.getBeanProvider(DatabaseStores.class).getIfAvailable();
@@ -63,8 +64,8 @@ final class StoreInventoryConfiguration {
 		// since a provided session can be removed at any time.
 		boolean replica = engines.configured().anyMatch((engine) -> engine.leadership() != null);
 		DataSource shared = (stores != null && replica) ? stores.replicaConnections() : null;
-		// In a native image, looking the class up by name may fail although JDBC is
-		// present. So a DatabaseStores bean also counts as proof of JDBC.
+		// In a native image, looking the class up by name may fail although Spring JDBC
+		// is present. A DatabaseStores bean also proves that it is present.
 		boolean jdbc = stores != null || ClassUtils.isPresent("org.springframework.jdbc.core.simple.JdbcClient",
 				beanFactory.getBeanClassLoader());
 		DataSource dataSource = jdbc ? beanFactory.getBeanProvider(DataSource.class).getIfUnique() : null;

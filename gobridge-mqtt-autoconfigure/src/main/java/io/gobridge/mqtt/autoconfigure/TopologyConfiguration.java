@@ -24,13 +24,17 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** The beans that ask the application's {@link MqttTopologyProvider providers}. */
+/**
+ * The beans that poll the application's {@link MqttTopologyProvider topology providers}
+ * for routes and sessions.
+ */
 @Configuration(proxyBeanMethods = false)
 class TopologyConfiguration {
 
 	/**
-	 * Creates the poll of the providers. It is enabled before any session exists, since
-	 * an application's bean may start a session during its own initialization.
+	 * Creates the poll of the providers. If there is a provider, the poll is enabled
+	 * here, before any session exists. Enabling it later would be too late for an
+	 * application's bean that starts a session during its own initialization.
 	 */
 	@Bean
 	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,

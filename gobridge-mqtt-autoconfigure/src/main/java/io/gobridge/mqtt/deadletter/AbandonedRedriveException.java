@@ -20,8 +20,8 @@ public final class AbandonedRedriveException extends RuntimeException {
 	/**
 	 * Creates the exception for a skipped message.
 	 * @param called whether the handler had been called with the message
-	 * @param handlerStack the handler's stack at the skip; empty if it was not on a
-	 * thread
+	 * @param handlerStack the handler's stack at the time of the skip; empty if the
+	 * handler was not running on a thread
 	 */
 	public AbandonedRedriveException(boolean called, List<StackTraceElement> handlerStack) {
 		super(called ? "An operator has abandoned the call of the handler. Check what it did before you redrive"

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts an exception and its causes to the size-limited form that a dead letter
- * stores. The application's exceptions may override any method, so each call is guarded
- * against failures and endless chains. Internal.
+ * stores. An application's exception may override any method. This class therefore
+ * tolerates getters that throw, and chains of causes that never end. Internal.
  */
 public final class CauseChain {
 
@@ -26,7 +26,10 @@ public final class CauseChain {
 
 	private static final int MAX_CAUSES = 6;
 
-	/** Ends a chain whose {@code getCause()} creates a new exception each time. */
+	/**
+	 * The maximum number of causes that are read. Without it, a chain would never end if
+	 * {@code getCause()} created a new exception each time.
+	 */
 	private static final int MAX_DEPTH = 10_000;
 
 	private static final int CLASS_BYTES = 160;
@@ -56,9 +59,10 @@ public final class CauseChain {
 	/** The causes of a failure, outermost first. */
 	static List<DeadLetterCause> of(Throwable failure, DeadLetterCode code) {
 		List<Throwable> chain = chain(failure);
-		// Count the engine's own exceptions at the beginning of the chain. Only their
-		// messages are marked as free of payload data. An engine exception that is the
-		// cause of an application's exception may quote data derived from the payload.
+		// Count the engine's own exceptions at the beginning of the chain. Only these
+		// exceptions are marked as quoting no payload data. An engine exception that
+		// follows an application's exception in the chain may quote data derived from the
+		// payload.
 		long valueFree = chain.stream().takeWhile((link) -> MessageSeal.applies(code, link)).count();
 		SortedSet<Integer> kept = choose(chain);
 		List<DeadLetterCause> causes = new ArrayList<>();
@@ -75,7 +79,8 @@ public final class CauseChain {
 	}
 
 	/**
-	 * Copies a dead letter, with the stack of its skipped handler in place of its causes.
+	 * Copies the dead letter of a skipped message, and replaces its causes with the stack
+	 * that the handler had at the skip.
 	 */
 	public static DeadLetter skippedAt(DeadLetter letter, List<StackTraceElement> stack) {
 		return new DeadLetter(letter.metadata(), letter.delivery(), ofSkipped(stack));
@@ -95,7 +100,10 @@ public final class CauseChain {
 		return ofSkipped(stack).stream().flatMap((cause) -> cause.frames().stream()).toList();
 	}
 
-	/** The message of an exception, or {@code null} if it cannot be read. */
+	/**
+	 * Returns the message of an exception, or {@code null} if it has no message or
+	 * {@code getMessage()} throws.
+	 */
 	static @Nullable String message(Throwable failure) {
 		return read(failure::getMessage);
 	}
@@ -113,9 +121,9 @@ public final class CauseChain {
 
 	/**
 	 * Chooses the indexes of the causes to keep. The outermost exception and the root
-	 * cause are always kept. Among the others, a cause is preferred if its stack has
-	 * packages that the kept stacks lack, since the application's code may be on just one
-	 * stack.
+	 * cause are always kept. Among the other causes, a cause is preferred if its stack
+	 * has packages that the kept stacks lack. The reason is that the application's code
+	 * may appear on only one of the stacks.
 	 */
 	private static SortedSet<Integer> choose(List<Throwable> chain) {
 		int root = chain.size() - 1;

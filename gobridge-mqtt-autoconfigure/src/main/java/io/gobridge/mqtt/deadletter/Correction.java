@@ -11,7 +11,7 @@ import org.springframework.util.MimeTypeUtils;
 
 /**
  * An edited payload with which a dead letter is redriven. The original content type is
- * kept, since it may choose the handler method.
+ * kept, since it may determine which handler method is called.
  *
  * @param utf8 the Payload Format Indicator of the edited payload
  */
@@ -26,8 +26,8 @@ record Correction(byte[] payload, boolean utf8) {
 	/**
 	 * Encodes text so that the handler reads the same characters. If the original message
 	 * has a multi-byte charset, such as GBK, that charset is used. Otherwise the text is
-	 * encoded in UTF-8 and gets the Payload Format Indicator, since many UTF-8 sequences
-	 * are also valid GBK.
+	 * encoded in UTF-8, and the Payload Format Indicator is set. Without the indicator,
+	 * the payload could be read as GBK, since many UTF-8 sequences are also valid GBK.
 	 * @throws IllegalArgumentException if the original's charset lacks one of the
 	 * characters
 	 */
@@ -44,8 +44,9 @@ record Correction(byte[] payload, boolean utf8) {
 	}
 
 	/**
-	 * The charset of a content type, if it is multi-byte. A single-byte charset does not
-	 * matter: payload conversion ignores it if the payload is valid UTF-8.
+	 * Returns the charset of a content type if it is multi-byte, and otherwise
+	 * {@code null}. A single-byte charset does not matter, because payload conversion
+	 * ignores such a charset if the payload is valid UTF-8.
 	 */
 	private static @Nullable Charset multiByteCharset(@Nullable String contentType) {
 		try {

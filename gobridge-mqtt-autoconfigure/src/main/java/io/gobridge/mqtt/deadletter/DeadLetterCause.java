@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * in its handler, the class is {@link Thread} and the frames say where the handler was.
  *
  * @param exceptionClass the full name of the exception's class
- * @param message the beginning of its message, or {@code null} if it has none that can be
- * read
+ * @param message the beginning of the exception's message, or {@code null} if it has no
+ * readable message
  * @param frames the top frames of its stack, followed by the lower frames at which the
  * stack enters the application or a library. Each frame is a text such as
  * {@code com.example.A.b(A.java:12)}
  * @param omittedFrames how many frames of the stack are not among the {@code frames}
- * @param valueFree whether the engine wrote the message and quoted no payload,
- * correlation data or user property value, so that the endpoint shows it to everybody
+ * @param valueFree whether the engine wrote the message without quoting a payload,
+ * correlation data or user property value. The endpoint shows such a message to everybody
  */
 public record DeadLetterCause(String exceptionClass, @Nullable String message, List<String> frames, int omittedFrames,
 		boolean valueFree) {

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param run the state of the redrive or deletion
  * @param query selects the dead letters of the run
- * @param total how many dead letters were selected at the start. Once the run is
- * completed, it is the number that were processed. It is {@code null} if unknown
+ * @param total how many dead letters were selected at the start, or {@code null} if that
+ * is unknown. Once the run is completed, it is the number of dead letters that were
+ * processed
  */
 public record DeadLetterProgress(DeadLetterRun run, DeadLetterQuery query, @Nullable Long total) {
 }

@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects dead letters by a {@link DeadLetterFilter}, and by further conditions on their
- * exception and route. These conditions are not part of the filter, since an existing
- * {@link MqttDeadLetters} implementation would ignore them there, and select too many
- * dead letters.
+ * exception and route. These conditions are kept out of the filter for compatibility. An
+ * existing {@link MqttDeadLetters} implementation would ignore new fields of the filter,
+ * and select too many dead letters.
  *
  * @param filter the conditions on session, route, code, topic and time
  * @param exceptionClass the full name of the exception's class; subclasses do not match
- * @param routeAbsent whether to select only those without a route
- * @param exceptionAbsent whether to select only those without an exception class
+ * @param routeAbsent whether to select only dead letters without a route
+ * @param exceptionAbsent whether to select only dead letters without an exception class
  */
 public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptionClass, boolean routeAbsent,
 		boolean exceptionAbsent) {
@@ -21,7 +21,8 @@ public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptio
 
 	/**
 	 * Creates a query.
-	 * @throws IllegalArgumentException if it asks for a value and for its absence
+	 * @throws IllegalArgumentException if the query asks for a route or an exception
+	 * class, and also for its absence
 	 */
 	public DeadLetterQuery {
 		if (routeAbsent && filter.route() != null) {
@@ -53,8 +54,8 @@ public record DeadLetterQuery(DeadLetterFilter filter, @Nullable String exceptio
 	/**
 	 * Narrows the query to the dead letters of one group.
 	 * @param group a group in the summary of this query
-	 * @return a new query for exactly the dead letters that the group counts, and later
-	 * ones of the same kind
+	 * @return a new query that selects the dead letters that the group counts, and any
+	 * that join the group later
 	 */
 	public DeadLetterQuery withGroup(DeadLetterGroup group) {
 		return new DeadLetterQuery(

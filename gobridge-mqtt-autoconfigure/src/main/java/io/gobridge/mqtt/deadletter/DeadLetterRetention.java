@@ -30,13 +30,13 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Deletes the dead letters that are older than the retention of their session, in all
- * stores. Instances that share a database may delete at the same time without a lease,
- * and each instance counts only the rows that it has deleted. Internal.
+ * stores. One pass over the stores for one session is called a sweep. Instances that
+ * share a database may sweep at the same time without a lease, and each instance counts
+ * only the rows that it has deleted. Internal.
  * <p>
- * A standby deletes nothing. Dead letters are kept if their session is no longer
- * configured, or while this instance redrives them. A forward jump of the system clock
- * does not age dead letters while the application runs. One pass over the stores for one
- * session is called a sweep.
+ * A standby deletes nothing. A dead letter is kept if its session is no longer
+ * configured, or while this instance redrives it. A forward jump of the system clock does
+ * not count towards a dead letter's age while the application runs.
  */
 public final class DeadLetterRetention implements SmartLifecycle {
 
@@ -58,14 +58,18 @@ public final class DeadLetterRetention implements SmartLifecycle {
 
 	private volatile boolean running;
 
-	/** Exists only while the retention is running and at least one session has a rule. */
+	/**
+	 * Runs the sweeps. It is {@code null} unless this component is running and at least
+	 * one session has a rule.
+	 */
 	private @Nullable ScheduledThreadPoolExecutor scheduler;
 
 	/**
 	 * Creates the retention without accessing any store.
-	 * @param stores the stores that can be read, each once
+	 * @param stores the dead-letter stores that can be read, without duplicates
 	 * @param rules one rule for each session that has a retention
-	 * @param deadLetters knows which dead letters are being redriven, or {@code null}
+	 * @param deadLetters tells which dead letters are being redriven; if it is
+	 * {@code null}, none are
 	 */
 	public DeadLetterRetention(Collection<DeadLetterStore> stores, Collection<Rule> rules,
 			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
@@ -88,7 +92,10 @@ public final class DeadLetterRetention implements SmartLifecycle {
 		adjustScheduler();
 	}
 
-	/** How many dead letters of a session this instance has deleted for their age. */
+	/**
+	 * Returns how many dead letters of a session this instance has deleted because they
+	 * were too old.
+	 */
 	public long expired(String session) {
 		return this.sweeps.stream()
 			.filter((sweep) -> sweep.rule.session.equals(session))
@@ -128,11 +135,14 @@ public final class DeadLetterRetention implements SmartLifecycle {
 		}
 	}
 
-	/** Sweeps for the sessions that are due. Called by one thread at a time. */
+	/**
+	 * Runs a sweep for each session whose sweep is due. Only one thread at a time calls
+	 * this method.
+	 */
 	void sweep(BooleanSupplier stopped) {
-		// Let ClockSteps check for a jump of the clock on every call, so that it detects
-		// a jump early. Records that are written between a jump and its detection are
-		// mistaken for records from before the jump.
+		// This call only makes ClockSteps check for a jump of the clock. A jump should be
+		// detected early, because records that are written between a jump and its
+		// detection are mistaken for records from before the jump.
 		this.steps.since(Instant.EPOCH);
 		for (SessionSweep sweep : this.sweeps) {
 			if (this.clock.nanoTime() - sweep.dueAt >= 0 && sweep.rule.active.getAsBoolean()) {
@@ -144,9 +154,10 @@ public final class DeadLetterRetention implements SmartLifecycle {
 	/**
 	 * The retention of one session.
 	 *
-	 * @param session its name
+	 * @param session the session's name
 	 * @param retention how long after its failure a dead letter is kept
-	 * @param active whether the session may use its stores now, which a standby may not
+	 * @param active whether the session may use its stores now; {@code false} on a
+	 * standby
 	 * @param losses counts the deleted dead letters
 	 */
 	public record Rule(String session, Duration retention, BooleanSupplier active, Losses losses) {
@@ -195,8 +206,9 @@ public final class DeadLetterRetention implements SmartLifecycle {
 			}
 			report(this.expired.get() - before, stopped.getAsBoolean() ? null : failure);
 			Duration tenth = this.rule.retention.dividedBy(10);
-			// Each sweep also reads the old rows of other sessions and applications. If
-			// that is slow, sweep less often.
+			// Each sweep also reads the old rows of other sessions and applications, and
+			// deletes none of them. The longer that reading takes, the longer the pause
+			// before the next sweep.
 			Duration rest = Collections.max(List.of(USUAL_INTERVAL, Duration.ofNanos(PollPace.restAfter(this.wasted))));
 			Duration interval = Collections.min(List.of(tenth, rest));
 			this.dueAt = DeadLetterRetention.this.clock.nanoTime() + interval.toNanos();
@@ -218,8 +230,9 @@ public final class DeadLetterRetention implements SmartLifecycle {
 		}
 
 		/**
-		 * Deletes from the table slice by slice. Identifiers sort by time of failure, so
-		 * the search ends at {@code end}, beyond which nothing has expired.
+		 * Deletes from the table slice by slice. Identifiers sort by the time of the
+		 * failure. The search stops at the identifier {@code end}, since no later dead
+		 * letter has expired.
 		 */
 		private void sweepSlices(JdbcDeadLetterStore store, DeadLetterFilter old, String end, BooleanSupplier stopped) {
 			SessionClock clock = DeadLetterRetention.this.clock;

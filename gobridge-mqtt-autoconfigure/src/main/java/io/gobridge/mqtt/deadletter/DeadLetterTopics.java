@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The topics with the most dead letters, among those that a query selects.
  *
- * @param topics largest first
+ * @param topics the topics with their counts, highest count first
  * @param matching how many dead letters the query selects, on any topic
  */
 public record DeadLetterTopics(List<Count> topics, long matching) {

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param at when it failed, with millisecond precision
  * @param message why it failed, in the engine's words
  * @param exceptionClass the class of the exception, or {@code null} if there was none
- * @param exceptionMessage what the exception or the rejection said
- * @param valueFree whether the engine wrote the exception's message and quoted no
- * payload, correlation data or user property value, so that the endpoint shows it to
+ * @param exceptionMessage the message of the exception or the reason of the rejection, or
+ * {@code null} if there is none
+ * @param valueFree whether the engine wrote the exception's message without quoting a
+ * payload, correlation data or user property value. The endpoint shows such a message to
  * everybody
  */
 public record FailedRedrive(Instant at, String message, @Nullable String exceptionClass,

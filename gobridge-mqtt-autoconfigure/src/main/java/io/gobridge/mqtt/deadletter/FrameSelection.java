@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses which stack frames of a chain of causes to keep within a size limit.
  * <p>
- * The top of a stack may be all driver and framework code, and the application's packages
- * are unknown. So frames are grouped by their owner, which is the first two parts of the
- * package name, such as {@code com.example}. The topmost frame of each owner has the
- * highest priority. One of these frames is the line where the application failed.
+ * The most useful frame is the line at which the application failed. Keeping the top of a
+ * stack may miss that line, because the top may be all driver and framework code. The
+ * application's packages are unknown too. Frames are therefore grouped by their owner,
+ * which is the first two parts of the package name, such as {@code com.example}. The
+ * topmost frame of each owner has the highest priority, and one of these frames is the
+ * application's line.
  */
 final class FrameSelection {
 
@@ -46,8 +48,9 @@ final class FrameSelection {
 				+ "|io\\.(netty|grpc|opentelemetry)|org\\.(apache|eclipse)|okhttp3)\\.");
 
 	/**
-	 * Sorts frames by rank. Within a rank, the first frames of all causes come before
-	 * their second frames, and so on. Ties go to the cause nearest the root.
+	 * Sorts frames by their {@link Rank}. Within a rank, the causes alternate: each cause
+	 * contributes its first frame, then each contributes its second frame, and so on. In
+	 * each round, the cause nearest the root comes first.
 	 */
 	private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::rank)
 		.thenComparingInt(Candidate::turn)
@@ -81,11 +84,13 @@ final class FrameSelection {
 	}
 
 	/**
-	 * Returns the line at which the application failed, which is the application's
-	 * innermost frame. The application is assumed to be the owner of the frame that the
-	 * engine has called. On a thread that is not the engine's, the lowest frame that is
-	 * not in a known library is used instead. A bean's proxy is in the bean's package, so
-	 * a library's aspect is not mistaken for the application.
+	 * Returns the application's innermost frame, which is the line at which it failed, or
+	 * {@code null} if no stack has a frame of the application.
+	 * <p>
+	 * The application's package is taken from the frame that the engine has called. On a
+	 * thread that is not the engine's, the package is taken from the lowest frame outside
+	 * the known libraries. If a library's aspect wraps the handler, the engine still
+	 * calls the bean's proxy first, and that proxy is in the application's package.
 	 * @param stacks outermost cause first
 	 */
 	static @Nullable String applicationLine(List<List<StackTraceElement>> stacks) {
@@ -112,8 +117,8 @@ final class FrameSelection {
 	private static List<Candidate> candidates(List<List<StackTraceElement>> stacks, int cause) {
 		List<StackTraceElement> stack = stacks.get(cause);
 		int unshared = stack.size() - ((cause > 0) ? shared(stack, stacks.get(cause - 1)) : 0);
-		// People read the root cause first, so it shows the application's line even if
-		// the enclosing exception has the same frame.
+		// People read the root cause first. Its stack therefore keeps the topmost frame
+		// of each owner, even if the enclosing exception's stack has the same frame.
 		boolean root = cause == stacks.size() - 1;
 		List<Candidate> candidates = new ArrayList<>();
 		int[] turns = new int[Rank.values().length];
@@ -140,7 +145,10 @@ final class FrameSelection {
 		return candidates;
 	}
 
-	/** How many frames at the bottom a stack has in common with the enclosing one. */
+	/**
+	 * Returns how many frames at the bottom of a stack are also at the bottom of the
+	 * enclosing exception's stack.
+	 */
 	private static int shared(List<StackTraceElement> stack, List<StackTraceElement> enclosing) {
 		int count = 0;
 		while (count < Math.min(stack.size(), enclosing.size())
@@ -155,8 +163,8 @@ final class FrameSelection {
 	}
 
 	/**
-	 * The owner of a frame, or {@code null} for platform code and for generated proxies,
-	 * which have no line to show.
+	 * Returns the first two parts of a frame's package name. Returns {@code null} for the
+	 * {@link #PLATFORM} packages, and for a generated proxy, which has no source line.
 	 */
 	private static @Nullable String owner(StackTraceElement frame) {
 		String type = frame.getClassName();
@@ -180,8 +188,8 @@ final class FrameSelection {
 	}
 
 	/**
-	 * Formats a frame without class loader and module. A long text loses its beginning,
-	 * so that file and line remain.
+	 * Formats a frame without class loader and module. A text that is too long is cut at
+	 * its beginning, so that the file name and line number remain.
 	 */
 	private static String text(StackTraceElement frame) {
 		return StoredText.end(new StackTraceElement(frame.getClassName(), frame.getMethodName(), frame.getFileName(),
@@ -195,12 +203,12 @@ final class FrameSelection {
 		FIRST,
 
 		/**
-		 * A frame at which the stack reenters an owner seen before, such as the handler
-		 * behind a proxy.
+		 * A frame at which the stack returns to an owner that already has a frame higher
+		 * up. An example is the handler behind a proxy.
 		 */
 		RETURN,
 
-		/** The other frames at the top. */
+		/** Any other frame among the topmost frames of a stack. */
 		TOP
 
 	}

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the dead letters of a database for the gauges of all sessions. Counting reads
- * the whole table. If that is slow, the table is counted less often, and the sessions
- * reuse the last result. Internal. Thread-safe.
+ * the whole table. If counting is slow, it is done less often, and the sessions reuse the
+ * last result in between. Internal. Thread-safe.
  */
 public final class JdbcDeadLetterGauge {
 
@@ -37,8 +37,8 @@ public final class JdbcDeadLetterGauge {
 	}
 
 	/**
-	 * Counts the dead letters of any kind of store; only a JDBC store may answer with an
-	 * earlier count. Blocks.
+	 * Counts the dead letters of any kind of store. For a JDBC store, the result may be
+	 * an earlier count. This method blocks.
 	 */
 	public static Reading read(DeadLetterStore store) {
 		return (store instanceof JdbcDeadLetterStore jdbc) ? jdbc.gauge.readPaced(store) : readNow(store);
@@ -61,7 +61,10 @@ public final class JdbcDeadLetterGauge {
 		return new Reading(store.count(), oldest.isEmpty() ? null : oldest.get(0).failedAt());
 	}
 
-	/** How many dead letters there are, and when the oldest failed. */
+	/**
+	 * How many dead letters there are, and when the oldest of them failed. That time is
+	 * {@code null} if there are no dead letters.
+	 */
 	public record Reading(long stored, @Nullable Instant oldest) {
 	}
 

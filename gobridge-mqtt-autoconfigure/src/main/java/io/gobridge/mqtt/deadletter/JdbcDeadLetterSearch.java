@@ -106,7 +106,8 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	private void requireText(String column, @Nullable String value) {
 		if (value != null) {
 			JdbcText text = JdbcDeadLetterTable.text(column, value);
-			// MySQL and MariaDB ignore trailing spaces in a comparison.
+			// Compare the lengths too, because MySQL and MariaDB ignore trailing spaces
+			// when they compare texts.
 			require(column + " = ? AND CHAR_LENGTH(" + column + ") = CHAR_LENGTH(?)", text, text);
 		}
 	}
@@ -122,8 +123,9 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 	}
 
 	/**
-	 * Translates a topic filter into LIKE conditions. A {@code +} becomes {@code %},
-	 * which also matches slashes, so the number of levels has to be checked too.
+	 * Translates a topic filter into LIKE conditions. A {@code +} becomes {@code %}.
+	 * Unlike {@code +}, a {@code %} also matches slashes, so the number of levels has to
+	 * be checked too.
 	 */
 	private void requireTopic(String filter) {
 		if (filter.startsWith("+") || filter.startsWith("#")) {
@@ -146,7 +148,10 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 		return JdbcDeadLetterTable.text("TOPIC", pattern);
 	}
 
-	/** Adds a condition on the time, rounded up since rows have whole milliseconds. */
+	/**
+	 * Adds a condition on the time of the failure. The given time is rounded up to whole
+	 * milliseconds, which is the precision of the column.
+	 */
 	private void requireTime(String condition, @Nullable Instant time) {
 		if (time != null) {
 			long seconds = Math.max(-MAX_SECONDS, Math.min(time.getEpochSecond(), MAX_SECONDS));
@@ -243,17 +248,18 @@ final class JdbcDeadLetterSearch implements DeadLetterSearch {
 			largest = this.store.call((template) -> topics(template, key, limit));
 		}
 		catch (StoreException ex) {
-			// The exact ranking is one statement over the whole table and may time out,
-			// so count slice by slice instead. If the failure was not a timeout, the
-			// first slice fails in the same way and reports it.
+			// Ranking in the database is one statement over the whole table, and may time
+			// out. Count slice by slice instead. If the failure was not a timeout, the
+			// query of the first slice throws it again.
 			return DeadLetterSearch.super.topics(limit);
 		}
 		return TopicTally.largest(largest, limit, count());
 	}
 
 	/**
-	 * Has the database rank the topics. The ranking returns one row identifier for each
-	 * topic, and the topics, which may be long, are then read a page at a time.
+	 * Lets the database rank the topics by their number of dead letters. Topics may be
+	 * long, so the ranking returns only one row identifier for each topic. The topics are
+	 * then read from these rows, a page at a time.
 	 */
 	private List<Count> topics(JdbcTemplate template, String key, int limit) {
 		Map<String, Long> counts = new LinkedHashMap<>();

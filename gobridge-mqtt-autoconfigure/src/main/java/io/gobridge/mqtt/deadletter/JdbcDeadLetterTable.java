@@ -15,8 +15,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
  * Gives access to one application's rows in the table of dead letters, with any schema
- * version of that table. While a column is missing, each use checks for it again, since
- * another instance may upgrade the schema.
+ * version of that table. As long as a column of a newer version is missing, each access
+ * checks for that column again, since another instance may upgrade the schema.
  */
 final class JdbcDeadLetterTable {
 
@@ -63,8 +63,9 @@ final class JdbcDeadLetterTable {
 	}
 
 	/**
-	 * Whether the table has the columns for failed redrives. Schema version 5 adds them,
-	 * with {@code REDRIVE_AT} last.
+	 * Whether the table has the columns for failed redrives. Schema version 5 adds
+	 * {@code REDRIVE_AT} as the last of these columns, so its presence proves that the
+	 * others exist.
 	 */
 	boolean recordsRedrives(JdbcTemplate template) {
 		if (!this.hasRedriveColumns && hasColumn(template, "REDRIVE_AT")) {
@@ -84,7 +85,7 @@ final class JdbcDeadLetterTable {
 
 	/**
 	 * Prepares a statement that is restricted to the rows of this application.
-	 * @param statement all that comes before WHERE
+	 * @param statement the part of the statement before WHERE
 	 * @param parameters the parameters of that part
 	 */
 	JdbcClient.StatementSpec restrict(JdbcTemplate template, String statement, String condition, Object... parameters) {

@@ -23,7 +23,8 @@ public record JdbcSlice(String after, @Nullable String last) {
 	private static final int ROWS = 10_000;
 
 	/**
-	 * Divides the rows after an identifier into slices, each looked up when it is needed.
+	 * Divides the rows after an identifier into slices. The end of each slice is queried
+	 * only when the stream reaches that slice.
 	 */
 	public static Stream<JdbcSlice> all(JdbcStore store, String after) {
 		return Stream
@@ -47,7 +48,7 @@ public record JdbcSlice(String after, @Nullable String last) {
 		return (this.last != null) ? "ID > ? AND ID <= ?" : "ID > ?";
 	}
 
-	/** The bounds, for the {@link #condition}. */
+	/** Returns the bounds of this slice, as the parameters of the {@link #condition}. */
 	public Object[] arguments() {
 		return (this.last != null) ? new Object[] { this.after, this.last } : new Object[] { this.after };
 	}

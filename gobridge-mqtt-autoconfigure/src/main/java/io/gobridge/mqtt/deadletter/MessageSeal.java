@@ -8,12 +8,12 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that a dead letter's exception message quotes no payload or other sensitive
- * value ({@link ValueFreeText}), and so may be shown to everybody. The record, called the
- * seal, is a checksum of the exception message that is appended to the dead letter's
- * identifier. Every store keeps the identifier, so even a custom store keeps the seal. If
- * the exception message is replaced, the checksum does not match any more. Dead letters
- * of earlier versions have no seal.
+ * Marks a dead letter whose exception message quotes no payload or other sensitive value
+ * ({@link ValueFreeText}), and may therefore be shown to everybody. The mark, called the
+ * seal, is a checksum of the exception message, and is appended to the dead letter's
+ * identifier. Every store keeps the identifier, so even a custom store keeps the seal.
+ * Replacing the exception message invalidates the seal, because the checksum then
+ * differs. Dead letters of earlier versions have no seal.
  * <p>
  * An identifier of form 1 has 28 hexadecimal digits: 16 that sort by the time of the
  * failure, and 12 random ones. Form 2 adds the seal: {@code v} and the CRC-32 of the

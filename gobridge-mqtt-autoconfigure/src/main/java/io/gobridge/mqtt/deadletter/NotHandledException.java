@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.deadletter;
 
 /**
- * Internal. Reports the step at which a redrive has failed, such as conversion or
- * validation. Only the route knows that step.
+ * Internal. Carries the step at which a redrive has failed, such as conversion or
+ * validation, from the route to the caller of the redrive.
  */
 public final class NotHandledException extends RuntimeException {
 

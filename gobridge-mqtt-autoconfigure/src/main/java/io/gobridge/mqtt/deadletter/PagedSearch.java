@@ -62,8 +62,9 @@ record PagedSearch(Source source, Predicate<DeadLetterMetadata> meant,
 	}
 
 	/**
-	 * Reads pages until the last one.
-	 * @param visitor gets the selected records of each, and returns whether to continue
+	 * Reads pages until the last page, or until the visitor returns {@code false}.
+	 * @param visitor gets the selected records of each page, and returns whether to
+	 * continue
 	 */
 	private void scan(@Nullable String after, int firstSize, Predicate<List<DeadLetterMetadata>> visitor) {
 		int size = firstSize;

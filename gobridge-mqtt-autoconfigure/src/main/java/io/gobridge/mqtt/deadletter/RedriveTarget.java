@@ -3,10 +3,10 @@ package io.gobridge.mqtt.deadletter;
 /**
  * A session into which dead letters can be redriven. Internal.
  *
- * @param session its name
- * @param provided whether the application has defined the session at run time, through a
- * topology provider. It may then belong to one user, so its routes are not offered for
- * other sessions' dead letters
+ * @param session the session's name
+ * @param provided whether a topology provider has declared the session at run time. Such
+ * a session may belong to one end user, so its routes are not offered as targets for the
+ * dead letters of other sessions
  */
 public record RedriveTarget(String session, boolean provided, Redrive redrive) {
 }

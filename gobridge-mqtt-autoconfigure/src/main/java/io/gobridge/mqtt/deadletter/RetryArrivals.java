@@ -9,17 +9,18 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Caches when the messages in a retry store were received. That time is only in the
- * encoded message, so each message is read once.
+ * Caches when the messages in a retry store were received. That time can only be found by
+ * reading and decoding a whole message. With this cache, each message is read only once.
  */
 final class RetryArrivals {
 
 	private volatile Map<String, Instant> known = Map.of();
 
 	/**
-	 * Finds the earliest arrival.
+	 * Returns the earliest time at which any of the stored retries was received.
 	 * @param ids the identifiers of all stored retries
-	 * @param content reads a retry, unless it has been removed
+	 * @param content reads the encoded retry with an identifier; its result is empty if
+	 * the retry has been removed
 	 */
 	Optional<Instant> oldest(List<String> ids, Function<String, Optional<byte[]>> content) {
 		Map<String, Instant> arrivals = new HashMap<>();

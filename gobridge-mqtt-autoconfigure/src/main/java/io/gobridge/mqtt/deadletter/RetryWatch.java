@@ -49,8 +49,9 @@ public final class RetryWatch {
 	}
 
 	/**
-	 * Whether a recent poll has found retries of this owner; {@code false} during the
-	 * pause that follows a slow poll.
+	 * Whether a recent poll has found stored retries of an owner, which is a session's
+	 * value in the column {@code OWNER}. The result is {@code false} during the pause
+	 * that follows a slow poll.
 	 */
 	CompletableFuture<Boolean> hasMessages(JdbcText owner) {
 		return this.poll.next(owner, INTERVAL, this::withMessages).thenApply((found) -> found.contains(owner));

@@ -1,6 +1,9 @@
 package io.gobridge.mqtt.deadletter;
 
-/** Internal. A redrive was not begun, because this instance stands by for its session. */
+/**
+ * Internal. Reports that a redrive was not begun, because this instance is a standby for
+ * the session that the redrive needs.
+ */
 public final class StandbyException extends RuntimeException {
 
 	private static final long serialVersionUID = 1L;

@@ -28,7 +28,10 @@ final class TopicTally {
 
 	private static final int MAX_BYTES = 8 << 20;
 
-	/** The estimated heap of one counted topic, besides its characters. */
+	/**
+	 * The estimated number of bytes that one counted topic takes on the heap, without its
+	 * characters.
+	 */
 	private static final int ENTRY_BYTES = 160;
 
 	private static final int SLOT_BITS = 20;
@@ -49,12 +52,16 @@ final class TopicTally {
 	 */
 	private int[] sketch = new int[0];
 
-	/** The estimates of the topics that the second pass counts. */
+	/**
+	 * The topics that the second pass is counting, each with its estimate from the
+	 * sketch.
+	 */
 	private final TreeSet<Count> candidates = new TreeSet<>(LARGEST_FIRST);
 
 	/**
-	 * The best candidate that the second pass has evicted for lack of memory. Only topics
-	 * that rank above it are admitted. The initial value ranks below all topics.
+	 * The topic with the highest estimate that the second pass has evicted for lack of
+	 * memory. Only a topic that ranks above it can become a candidate. The initial value
+	 * ranks below all topics.
 	 */
 	private Count refused = new Count("", -1);
 
@@ -62,8 +69,9 @@ final class TopicTally {
 	}
 
 	/**
-	 * Counts topics.
-	 * @param source gives the topic of each dead letter to a consumer; may be asked twice
+	 * Returns the topics with the most dead letters.
+	 * @param source passes the topic of each dead letter to a consumer; it may be called
+	 * twice
 	 */
 	static DeadLetterTopics count(Consumer<Consumer<String>> source, int limit) {
 		TopicTally tally = new TopicTally();
@@ -89,7 +97,8 @@ final class TopicTally {
 			chars += count.topic().length();
 			sum += count.count();
 		}
-		// The total may be below the sum if dead letters were deleted between the two
+		// With a database, the counts and the total come from two queries. The total may
+		// be below the sum of the counts if dead letters were deleted between these
 		// queries.
 		return new DeadLetterTopics(listed, Math.max(matching, sum));
 	}
@@ -123,8 +132,8 @@ final class TopicTally {
 	}
 
 	/**
-	 * Counts a topic in the second pass. An evicted topic is never admitted again, since
-	 * its count would be too low.
+	 * Counts a topic in the second pass. An evicted topic never becomes a candidate
+	 * again, since its count would lack the earlier occurrences.
 	 */
 	private void recount(String topic) {
 		this.matching++;

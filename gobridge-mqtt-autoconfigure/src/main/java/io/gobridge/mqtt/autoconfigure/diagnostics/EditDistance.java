@@ -9,7 +9,8 @@ public final class EditDistance {
 	}
 
 	/**
-	 * How many characters have to be added, left out or changed (Levenshtein).
+	 * Returns the Levenshtein distance: how many characters have to be added, removed or
+	 * changed to turn one text into the other.
 	 */
 	public static int between(String one, String other) {
 		int[] row = new int[other.length() + 1];

@@ -58,8 +58,8 @@ public final class IgnoredKeyReporter {
 		}
 		for (ConfiguredKey key : List.copyOf(ignored)) {
 			List<String> meant = meanings.getOrDefault(key, meaningOutsideMaps(key));
-			// Do not report a key that is bound, or an ambiguous key, which gets its own
-			// warning elsewhere.
+			// Do not report the key as unknown if Spring Boot can bind it. Do not report
+			// an ambiguous key either, since MapEntries has a warning for it.
 			if (meant.size() > 1 || (meant.size() == 1 && property(key.source(), meant.get(0)) != null)) {
 				ignored.remove(key);
 				warnOfGap(key, meant.get(0));
@@ -96,8 +96,8 @@ public final class IgnoredKeyReporter {
 
 	/**
 	 * Finds system properties that are spelled like environment variables, such as
-	 * {@code -DGOBRIDGE_MQTT_URL}. Spring Boot reads such a name as a single word, so it
-	 * has no effect.
+	 * {@code -DGOBRIDGE_MQTT_URL}. Such a property has no effect, because Spring Boot
+	 * does not split its name at the underscores.
 	 */
 	private static List<ConfiguredKey> variablesAmongSystemProperties(Iterable<ConfigurationPropertySource> sources) {
 		List<ConfiguredKey> keys = new ArrayList<>();

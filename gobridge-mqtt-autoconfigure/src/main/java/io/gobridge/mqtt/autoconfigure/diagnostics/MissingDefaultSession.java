@@ -15,8 +15,8 @@ import org.springframework.core.env.Environment;
 
 /**
  * Warns about keys that only the session {@code default} would use, if the application
- * has no such session. Its sessions are then all named or provided, and do not inherit
- * these keys.
+ * has no such session. All sessions are then named or provided sessions, which do not
+ * inherit these keys.
  */
 public final class MissingDefaultSession {
 

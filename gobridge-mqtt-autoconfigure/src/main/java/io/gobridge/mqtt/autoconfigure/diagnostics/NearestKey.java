@@ -24,8 +24,9 @@ final class NearestKey {
 	private static final KnownKeys KEYS = KnownKeys.of(MqttProperties.class);
 
 	/**
-	 * The cost of a missing element of a key. A mistyped character costs 1, and the keys
-	 * with the lowest cost are suggested.
+	 * The cost of each element that the written name lacks, compared with a known key. A
+	 * mistyped character costs 1. The known keys with the lowest total cost are
+	 * suggested.
 	 */
 	private static final int MISSING = 2;
 
@@ -46,7 +47,8 @@ final class NearestKey {
 	}
 
 	/**
-	 * Returns the known keys that are nearest to a name; up to three if they tie.
+	 * Returns the known key that is nearest to a name, or up to three keys if they are
+	 * equally near.
 	 * @param variable whether the name is an environment variable, in which the name of a
 	 * map entry may span several elements
 	 * @param maps the configured map entries, whose names are preferred in suggestions
@@ -88,8 +90,9 @@ final class NearestKey {
 							ofEntry + MISSING);
 				}
 				if (typos == 0) {
-					// Also try the rest of the name as a top-level key: some keys, such
-					// as routes.*, do not exist inside a map entry.
+					// Also try the rest of the name as a top-level key. The user may have
+					// put a key such as routes.* inside a map entry, where it does not
+					// exist.
 					fromRoot(from + i + 1, base + i + 3 * SUPERFLUOUS);
 				}
 			}
@@ -129,9 +132,9 @@ final class NearestKey {
 			String meant = prefix + "." + key.replace("[0]", "[" + index + "]");
 			List<String> elements = List.of(key.split("\\."));
 			compare(meant, whole, "", elements, cost, true);
-			// Also compare the name without its first word. Skip that for the key
-			// 'enabled', which switches the whole starter: it is no good suggestion for
-			// 'ssl.enabled'.
+			// Also compare the name without its first word, except with the key
+			// 'enabled'. That key switches the whole starter on or off, and would be a
+			// bad suggestion for 'ssl.enabled'.
 			if (!key.equals("enabled")) {
 				compare(meant, tail, "", elements, cost + SUPERFLUOUS, false);
 			}

@@ -54,7 +54,7 @@ final class Placeholders {
 		Map<String, Optional<ConfigurationProperty>> found = new LinkedHashMap<>();
 		HELPER.replacePlaceholders(value, (name) -> {
 			Optional<ConfigurationProperty> property = find(name, sources);
-			// Each name is followed once, so that a cycle ends.
+			// Resolve each name only once, so that a cycle of placeholders ends.
 			boolean first = found.putIfAbsent(name, property) == null;
 			return (first && property.isPresent()) ? property.get().getValue().toString() : null;
 		});

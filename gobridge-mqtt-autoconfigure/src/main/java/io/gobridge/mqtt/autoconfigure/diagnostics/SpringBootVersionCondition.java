@@ -8,13 +8,13 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Fails the start on Spring Boot 3 and older, and so must use no API that those versions
- * lack.
+ * Fails the start on Spring Boot 3 and older. This class must use no API that those
+ * versions lack.
  * <p>
- * The check is a condition so that it runs before bean definitions are registered, which
- * would fail with a misleading error. It runs before the other conditions, since the
- * starter's dependencies clash with those versions even with
- * {@code gobridge.mqtt.enabled=false}.
+ * The check is a condition so that it runs before bean definitions are registered. On
+ * those versions, the registration would fail with a misleading error. The check also
+ * runs before the other conditions, since the starter's dependencies clash with those
+ * versions even with {@code gobridge.mqtt.enabled=false}.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 public final class SpringBootVersionCondition implements Condition {

@@ -17,10 +17,10 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.Conventions;
 
 /**
- * The unit in which a duration property is usually written, judged by its default. The
- * author of a number without a unit most likely meant that unit.
+ * The unit in which a duration property is usually written, judged by the property's
+ * default. A user who writes a number without a unit most likely means that unit.
  *
- * @param byDefault the default of the key, if it has one
+ * @param byDefault the property's default, or {@code null} if it has none
  * @param unit the unit in which the default is written
  */
 record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
@@ -36,8 +36,9 @@ record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
 	}
 
 	/**
-	 * Maps a property name to the session-level key that supplies its default, without
-	 * the prefix.
+	 * Returns the key of {@link ConnectionProperties} that supplies a property's default.
+	 * The result lacks the prefix {@code gobridge.mqtt} and the name of any session or
+	 * route.
 	 */
 	private static String keyOfSession(ConfigurationPropertyName name) {
 		int first = KnownKeys.ROOT.getNumberOfElements();
@@ -49,8 +50,8 @@ record UsualDuration(@Nullable Duration byDefault, ChronoUnit unit) {
 	}
 
 	/**
-	 * Returns the largest unit that divides the duration evenly, except that one day is
-	 * written as 24h.
+	 * Returns the largest unit that divides the duration evenly. For exactly one day, the
+	 * unit is hours, as in 24h.
 	 */
 	private static ChronoUnit unitOf(Duration duration) {
 		return Stream.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS)

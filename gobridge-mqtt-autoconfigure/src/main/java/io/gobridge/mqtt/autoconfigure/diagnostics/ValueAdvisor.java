@@ -28,17 +28,18 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.io.Resource;
 
 /**
- * Warns about a value that is bound differently from what its author probably meant. The
- * value is not corrected, since it may be intended, or may already identify a session at
- * the broker.
+ * Warns about a value that is bound differently from what the user probably meant. The
+ * value is not corrected, since it may be intended. It may also be a client identifier
+ * for which the broker already has a session.
  */
 public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdvisor {
 
 	private static final Logger logger = LoggerFactory.getLogger(ValueAdvisor.class);
 
 	/**
-	 * Matches a value that is safe to log: a single placeholder for an environment
-	 * variable or for a key of several words. Any other value may be a password.
+	 * Matches a value that is safe to log, because it is a single placeholder. The
+	 * placeholder must name an environment variable or a key of several words. Any other
+	 * value may be a password.
 	 */
 	private static final Pattern LOGGABLE = Pattern
 		.compile("\\$\\{([A-Z][A-Z0-9_]*|[a-z][a-zA-Z0-9]*([._-][a-zA-Z0-9]+)++)}");
@@ -88,9 +89,9 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 
 	/** Warns of an unresolved placeholder, which Spring Boot binds as literal text. */
 	private static void warnIfUnresolved(ConfigurationPropertyName key, String bound, List<String> unset) {
-		// Look only for the placeholders that the raw value has and that no property
-		// sets. Searching the bound text for any placeholder would also find escaped
-		// placeholders.
+		// Search only for the placeholders in 'unset', which the raw value uses and no
+		// property defines. A search for any placeholder would also find those that the
+		// user has escaped.
 		if (unset.stream().anyMatch((name) -> bound.contains("${" + name + "}"))) {
 			logger.warn(
 					"Property '{}' has an unresolved placeholder{}, which is used as literal text. Set that "
@@ -100,8 +101,8 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 	}
 
 	/**
-	 * Warns of a text property that YAML has read as a number or boolean, which turns
-	 * 012345 into 5349, and OFF into false. The value is never logged.
+	 * Warns of a text property that YAML has read as a number or boolean. YAML turns
+	 * 012345 into 5349, for example, and OFF into false. The value is never logged.
 	 */
 	private static void warnIfUnquoted(ConfigurationPropertyName key, ConfigurationProperty property) {
 		Object value = property.getValue();
@@ -115,8 +116,8 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 	}
 
 	/**
-	 * Whether the configuration file can be read and spells the value exactly as it was
-	 * parsed, as with {@code protocol: 5}.
+	 * Whether the text in the configuration file equals the parsed value, as with
+	 * {@code protocol: 5}. Returns {@code false} if the file cannot be read.
 	 */
 	private static boolean isAsWritten(ConfigurationProperty property) {
 		Origin origin = property.getOrigin();
@@ -146,9 +147,9 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 	}
 
 	/**
-	 * Warns of a duration without a unit, which is read as seconds, if it looks like
-	 * milliseconds ({@code keep-alive=30000}) or like hours or days
-	 * ({@code deduplication-retention=30}).
+	 * Warns of a duration that has no unit and is therefore read as seconds, if the user
+	 * probably meant another unit. Examples are {@code keep-alive=30000} for
+	 * milliseconds, and {@code deduplication-retention=30} for days.
 	 */
 	private static void checkDuration(ConfigurationPropertyName name, Duration duration, BindContext context) {
 		long number = duration.toSeconds();
@@ -160,7 +161,7 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 		if (looksLikeMillis(number, usual.isLong() || name.toString().endsWith(".will.delay"))) {
 			warnOfUnit(name, duration, number + "ms", "milliseconds");
 		}
-		// A value of a thousandth of the default or less was probably meant in the
+		// A value that is at most a thousandth of the default was probably meant in the
 		// default's unit.
 		else if (usual.isLong() && byDefault != null && number <= byDefault.toSeconds() / 1000) {
 			warnOfUnit(name, duration, usual.write(number), usual.unitName());
@@ -176,8 +177,9 @@ public final class ValueAdvisor implements ConfigurationPropertiesBindHandlerAdv
 	static boolean looksLikeMillis(long number, boolean hoursAreOrdinary) {
 		if (hoursAreOrdinary) {
 			// Large numbers of seconds are normal for this key, so suspect milliseconds
-			// in only two cases. Either the number is whole minutes in milliseconds, or
-			// it is a multiple of 1000 but not whole hours in seconds.
+			// in only two cases. Either the number, read as milliseconds, gives whole
+			// minutes. Or it is a multiple of 1000 that, read as seconds, does not give
+			// whole hours.
 			return number % 60_000 == 0 || (number % 1000 == 0 && number % HOUR != 0);
 		}
 		return number % 500 == 0 || number > HOUR;

@@ -18,8 +18,9 @@ import org.springframework.core.env.PropertySource;
 /**
  * Exposes the keys of another property source under the preferred spelling of their map
  * entry's name. For example, it exposes {@code SESSIONS_PLANT_A_URL} as
- * {@code sessions.plant-a.url}, which the binder would not find otherwise. This source is
- * placed directly before the original source, so precedence is unchanged.
+ * {@code sessions.plant-a.url}. Without this alias, the binder would not find that
+ * variable for the session {@code plant-a}. This source is placed directly before the
+ * original source, so precedence is unchanged.
  *
  * @see MapEntries
  */

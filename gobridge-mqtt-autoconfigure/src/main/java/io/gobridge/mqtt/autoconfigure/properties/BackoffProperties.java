@@ -10,9 +10,9 @@ import org.springframework.boot.convert.DurationUnit;
  * class, and {@code additional-spring-configuration-metadata.json} has the descriptions
  * and defaults for each group.
  * <p>
- * For durations of this size, some people think in milliseconds and others in seconds. So
- * a number without a unit is refused, by declaring the default unit {@code FOREVER},
- * which Spring Boot cannot convert.
+ * A delay without a unit is refused, because some users would mean milliseconds and
+ * others seconds. To that end, the fields declare the default unit {@code FOREVER}, which
+ * Spring Boot cannot convert.
  */
 public abstract class BackoffProperties {
 

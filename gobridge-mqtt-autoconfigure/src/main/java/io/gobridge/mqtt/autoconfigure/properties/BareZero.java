@@ -14,8 +14,8 @@ import org.springframework.boot.convert.DurationUnit;
 
 /**
  * Accepts a plain {@code 0} for duration properties that otherwise require a unit, since
- * zero is the same in every unit. The duration attributes of a route's annotation accept
- * it too.
+ * zero is the same in every unit. The duration attributes of a route's annotation also
+ * accept a plain {@code 0}.
  */
 public final class BareZero implements ConfigurationPropertiesBindHandlerAdvisor {
 

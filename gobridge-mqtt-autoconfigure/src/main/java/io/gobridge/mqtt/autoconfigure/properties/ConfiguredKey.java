@@ -22,7 +22,10 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  */
 public record ConfiguredKey(ConfigurationPropertySource source, ConfigurationPropertyName name, String written) {
 
-	/** The keys below a prefix, those with the highest precedence first. */
+	/**
+	 * Returns the keys below a prefix, beginning with the source that has the highest
+	 * precedence.
+	 */
 	public static List<ConfiguredKey> below(ConfigurationPropertyName prefix,
 			Iterable<ConfigurationPropertySource> sources) {
 		List<ConfiguredKey> keys = new ArrayList<>();
@@ -63,8 +66,8 @@ public record ConfiguredKey(ConfigurationPropertySource source, ConfigurationPro
 	}
 
 	/**
-	 * Compares the underlying property sources, since each binder wraps the same source
-	 * in its own adapter.
+	 * Compares the underlying property sources instead of their adapters, since each
+	 * binder wraps the same source in a new adapter.
 	 */
 	@Override
 	public boolean equals(@Nullable Object other) {

@@ -21,9 +21,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 public final class EmptyValues implements ConfigurationPropertiesBindHandlerAdvisor {
 
 	/**
-	 * The string properties for which empty means unset. For other strings and for lists,
-	 * empty is either a real value or refused, since falling back to the default would
-	 * select another broker, session, directory, lock or outbox.
+	 * The string properties for which an empty value means unset. For other strings and
+	 * for lists, an empty value is either used as it is or refused. Treating it as unset
+	 * could silently select another broker, session, directory, lock or outbox.
 	 */
 	private static final List<String> OPTIONAL_TEXTS = List.of(".protocol", ".cluster-id", ".json-mapper",
 			".failure-handler", ".reply-topic", ".will.topic", ".birth.topic");

@@ -14,7 +14,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
  * {@code gobridge.mqtt.sessions.plant-a.url}.
  *
  * @param text the key in the map
- * @param bracketed whether it is written in brackets, where case and punctuation count
+ * @param bracketed whether the name is written in brackets, which makes case and
+ * punctuation significant
  * @param plain the text without case and punctuation
  */
 public record EntryName(String text, boolean bracketed, String plain) {

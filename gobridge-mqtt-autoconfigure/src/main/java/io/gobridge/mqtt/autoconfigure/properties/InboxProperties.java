@@ -61,7 +61,10 @@ public final class InboxProperties {
 		return this.enabledIsSet;
 	}
 
-	/** The value of {@code enabled} if it was set, otherwise that of the preset. */
+	/**
+	 * Returns the value of {@code enabled} if the user has set it, and otherwise the
+	 * preset's value.
+	 */
 	boolean enabledOr(boolean preset) {
 		return this.enabledIsSet ? this.enabled : preset;
 	}

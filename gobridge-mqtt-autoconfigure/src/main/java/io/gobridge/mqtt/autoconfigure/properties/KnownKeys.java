@@ -20,7 +20,7 @@ import org.springframework.core.ResolvableType;
 
 /**
  * The valid keys of a properties class. They are discovered by running Spring Boot's
- * binder over the class, so a new property needs no entry here.
+ * binder over that class, so a new property does not have to be registered here.
  */
 public final class KnownKeys {
 

@@ -22,11 +22,11 @@ import org.springframework.core.env.Environment;
  * spelling: {@code plant-a}, {@code PLANTA} and {@code PLANT_A} would become the three
  * sessions {@code plant-a}, {@code planta} and {@code plant}.
  * <p>
- * The name of a session is part of its client identifier, so overriding a property must
- * not change the name. The preferred spelling is therefore chosen by three rules, in this
- * order. A spelling from a file beats a spelling from an environment variable. Next, the
- * spelling that sets the {@code url} wins. Last, the spelling from the source with the
- * lowest precedence wins.
+ * The merged entry is named by its preferred spelling. Overriding a property must not
+ * change that spelling, because the name of a session is part of its client identifier.
+ * Three rules choose the spelling, in this order. A spelling from a file beats a spelling
+ * from an environment variable. Next, the spelling that sets the {@code url} wins. Last,
+ * the spelling from the source with the lowest precedence wins.
  */
 public final class MapEntries {
 
@@ -38,7 +38,7 @@ public final class MapEntries {
 
 	/**
 	 * The interpretations of all configured keys, highest precedence first. An
-	 * environment variable may have several.
+	 * environment variable may have several interpretations.
 	 */
 	private final List<Reading> readings = new ArrayList<>();
 
@@ -88,9 +88,9 @@ public final class MapEntries {
 	}
 
 	/**
-	 * Interprets a key that is not an environment variable. An unknown key creates no
-	 * entry, unless it comes from a source in which Spring Boot refuses unknown keys. In
-	 * that case the key fails the start anyway.
+	 * Interprets a key that is not an environment variable. An unknown key normally
+	 * creates no entry. It does create an entry if Spring Boot refuses unknown keys from
+	 * its source, but the key then fails the start anyway.
 	 */
 	private List<Reading> literally(ConfiguredKey key) {
 		List<String> words = KnownKeys.words(key.name(), EntryName.INDEX + 1);
@@ -189,8 +189,8 @@ public final class MapEntries {
 		if (other.key.isVariable() || entry.text().equals(other.entry.text())) {
 			return true;
 		}
-		// If one file sets the same key for both 'line-1-1' and 'line-11', these names
-		// are two entries.
+		// Names such as 'line-1-1' and 'line-11' look the same to the binder. They are
+		// two entries nevertheless if one file sets the same key for both.
 		return entry.bindsLike(other.entry)
 				&& chosen.stream().noneMatch((one) -> others.stream().anyMatch(one::competesWith));
 	}
@@ -224,7 +224,7 @@ public final class MapEntries {
 		return prefix() + reading.entry + "." + reading.rest;
 	}
 
-	/** The key of the map itself. */
+	/** Returns the key of the map itself, such as {@code gobridge.mqtt.sessions}. */
 	public String prefix() {
 		return KnownKeys.ROOT + "." + this.map;
 	}
@@ -252,8 +252,8 @@ public final class MapEntries {
 	/**
 	 * Returns the proxy keys that must not be bound, because their environment variable
 	 * has another meaning too. For example, PLANT_PROXY_URL can be the url of the session
-	 * plant-proxy, or the proxy.url of the session plant. Users of released versions rely
-	 * on it having only the first meaning.
+	 * plant-proxy, or the proxy.url of the session plant. In released versions the
+	 * variable has only the first meaning, and users rely on that.
 	 */
 	List<ConfigurationPropertyName> shadowedKeys() {
 		Predicate<String> ofProxy = (key) -> key.matches(".+\\.sessions\\W.+\\.proxy\\.\\w+");
@@ -268,7 +268,8 @@ public final class MapEntries {
 	/**
 	 * Returns an alias for each key that the binder would not find under its entry's
 	 * preferred spelling. If one key of an entry needs an alias, the entry's other keys
-	 * in that source get aliases too, because a list is bound from a single source.
+	 * in the same source get aliases too. The binder reads a list from a single source,
+	 * so all elements of a list must move to the alias source together.
 	 */
 	public Map<ConfiguredKey, String> aliases() {
 		List<EntryName> entries = names();

@@ -6,8 +6,9 @@ import org.springframework.beans.factory.config.SingletonBeanRegistry;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 
 /**
- * Keeps the {@link MapEntries} of one application context until its keys change, as they
- * do when a property source is added late or refreshed.
+ * Caches the {@link MapEntries} of one application context. They are computed again when
+ * the configured keys change, for example because a property source is added late or
+ * refreshed.
  */
 public final class MapEntryCache {
 
@@ -21,8 +22,9 @@ public final class MapEntryCache {
 	}
 
 	/**
-	 * Returns the context's cache, and registers it as a singleton on first use, since
-	 * conditions need it before any bean is created.
+	 * Returns the context's cache. The cache is registered as a singleton on first use
+	 * instead of being declared as a bean, since conditions need it before any bean is
+	 * created.
 	 */
 	public static MapEntryCache of(SingletonBeanRegistry beanFactory) {
 		if (beanFactory.getSingleton(BEAN_NAME) instanceof MapEntryCache cache) {
@@ -33,7 +35,7 @@ public final class MapEntryCache {
 		return cache;
 	}
 
-	/** The entries of each map that has keys. */
+	/** Returns the entries of each map that has configured keys. */
 	public synchronized List<MapEntries> get(Iterable<ConfigurationPropertySource> sources) {
 		List<ConfiguredKey> current = ConfiguredKey.below(KnownKeys.ROOT, sources);
 		if (!current.equals(this.keys)) {

@@ -18,8 +18,8 @@ public enum Preset {
 	RESILIENT,
 
 	/**
-	 * Like {@link #RESILIENT}, but with the inbox in a database, for identical replicas
-	 * without a disk, any of which may vanish.
+	 * Like {@link #RESILIENT}, but with the inbox in a database. It is meant for
+	 * identical replicas that have no disk and may vanish at any time.
 	 */
 	REPLICATED
 

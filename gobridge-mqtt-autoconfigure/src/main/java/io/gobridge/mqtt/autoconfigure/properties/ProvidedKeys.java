@@ -53,8 +53,8 @@ public final class ProvidedKeys {
 		Map<String, String> prefixed = new LinkedHashMap<>();
 		keys.forEach((key, value) -> prefixed.put(PREFIX + checked(key), value));
 		// Declare the source immutable, so that Spring Boot indexes it. Otherwise binding
-		// a long list of subscriptions takes quadratic time, and delays the changes of
-		// all other sessions.
+		// a long list of subscriptions takes quadratic time, during which the changes to
+		// all other provided sessions have to wait.
 		Binder own = new Binder(
 				ConfigurationPropertySources.from(new OriginTrackedMapPropertySource("provided", prefixed, true)));
 		ConnectionProperties properties = SessionInheritance.inherited(Binder.get(environment),

@@ -13,9 +13,9 @@ final class ProvidedTimes {
 	private static final Duration SHORTEST_DELAY = Duration.ofSeconds(1);
 
 	/**
-	 * A reconnect tries all of a session's addresses without a pause, so the minimum
-	 * reconnect delay grows with their number. The minimum is multiplied by the number of
-	 * groups of this many addresses. A typical cluster fits into one group.
+	 * The number of broker addresses that count as one group. The minimum reconnect delay
+	 * is multiplied by the number of groups, because a reconnect tries all of a session's
+	 * addresses without a pause. A typical cluster fits into one group.
 	 */
 	private static final int ADDRESSES_PER_DELAY = 5;
 
@@ -32,7 +32,7 @@ final class ProvidedTimes {
 	 * Clamps the durations. The maximum delay needs no lower bound, since the effective
 	 * maximum is never less than the initial delay.
 	 * @param commonDelay the initial delay that the application has configured for all
-	 * sessions; it is the lower bound if it is less than {@link #SHORTEST_DELAY}
+	 * sessions. If it is less than {@link #SHORTEST_DELAY}, it replaces that minimum
 	 */
 	static void limit(ConnectionProperties properties, Duration commonDelay) {
 		List<String> addresses = properties.getUrl();

@@ -8,17 +8,17 @@ import io.gobridge.mqtt.engine.LedgerStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effective values of the properties for which {@link Preset#REPLICATED} has defaults
- * beyond the {@link PresetKeys}: the user's value if set, otherwise the preset's. The
- * route window is the most messages from the inbox that a route holds in memory.
+ * The effective values of the properties for which only {@link Preset#REPLICATED} has
+ * defaults: the user's value if set, otherwise the preset's. {@link PresetKeys} has the
+ * properties for which both presets have defaults.
  *
  * @param inboxStore {@code inbox.store}
  * @param ledgerStore {@code ledger.store}
  * @param deadLetterStore {@code dead-letter.store}
- * @param receiveMaximum {@code session.receive-maximum}, if the user or the preset sets
- * it
- * @param routeWindow {@code inbox.route-window}, or {@code null} to follow the Receive
- * Maximum that a key or a customizer sets
+ * @param receiveMaximum {@code session.receive-maximum}, or {@code null} if neither the
+ * user nor the preset sets it
+ * @param routeWindow {@code inbox.route-window}, or {@code null} if the route window is
+ * to equal the Receive Maximum, whether a property or a customizer sets that
  * @param ownConnection {@code publish.own-connection}
  * @param transactionIdleTimeout {@code route.transaction-idle-timeout}; zero for none
  */
@@ -31,8 +31,9 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 		InboxProperties inbox = session.getInbox();
 		Integer receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
 		Integer routeWindow = inbox.getRouteWindow();
-		// For compatibility with released versions: if session.receive-maximum is 192,
-		// the route window stays unset, so it follows a customizer's Receive Maximum.
+		// The preset's route window is 192. If session.receive-maximum is 192 too, the
+		// route window stays unset, as in released versions. It then follows the Receive
+		// Maximum even if a customizer changes that.
 		if (routeWindow == null && replicated && !Objects.equals(receiveMaximum, 192)) {
 			routeWindow = 192;
 		}

@@ -13,8 +13,8 @@ import org.springframework.boot.ssl.SslBundles;
 
 /**
  * Passes the reloads of SSL bundles to the sessions that use them. Spring Boot cannot
- * remove an update handler, so all sessions share one handler per bundle. Safe for any
- * thread.
+ * remove an update handler when a session is removed. All sessions therefore share one
+ * update handler per bundle. Thread-safe.
  */
 public final class BundleReloads {
 

@@ -1,6 +1,6 @@
 /**
- * Creates the TLS sockets of a session from an SSL bundle of Spring Boot, and follows its
- * reloads. Internal.
+ * Creates the TLS sockets of a session from an SSL bundle of Spring Boot, and applies the
+ * reloads of that bundle. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.autoconfigure.ssl;

@@ -4,7 +4,8 @@ import java.util.Map;
 
 /**
  * Lets PostgreSQL's driver wait two minutes for the answer to a cancel request. By
- * default it abandons the request after ten seconds, which can make PgBouncer 1.18 exit.
+ * default, the driver abandons the request after ten seconds, and an abandoned cancel
+ * request can make PgBouncer 1.18 exit.
  */
 final class CancelTimeout {
 

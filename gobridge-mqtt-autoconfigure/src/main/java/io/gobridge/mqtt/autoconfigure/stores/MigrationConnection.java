@@ -31,8 +31,8 @@ final class MigrationConnection {
 	/**
 	 * Opens an unpooled connection that would create tables in the same place as the
 	 * given pooled connection.
-	 * @return the connection, or {@code null} if that is not possible, since not every
-	 * setting of a pool can be copied
+	 * @return the connection, or {@code null} if no such connection can be opened. That
+	 * can happen because some settings of a pool cannot be copied
 	 */
 	static @Nullable Connection beside(DataSource pool, Connection pooled) {
 		Connection connection = null;
@@ -41,8 +41,8 @@ final class MigrationConnection {
 			});
 			connection = (unpooled != null) ? unpooled.getConnection() : null;
 			if (connection != null && place(connection).equals(place(pooled))) {
-				// Use the pool's network timeout in place of our fixed one, since a
-				// migration may take long.
+				// Replace the fixed network timeout of UnpooledDataSource with the pool's
+				// timeout, since a migration may take long.
 				connection.setNetworkTimeout(Runnable::run, pooled.getNetworkTimeout());
 				return connection;
 			}

@@ -13,8 +13,8 @@ import org.springframework.beans.PropertyAccessorFactory;
 import static io.gobridge.mqtt.store.PoolSettings.read;
 
 /**
- * The socket timeout setting of each supported JDBC driver. Detects a missing timeout in
- * a URL or in a pool's settings, without connecting.
+ * The socket timeout setting of each supported JDBC driver. The methods detect a missing
+ * timeout in a URL or in a pool's settings, without connecting.
  */
 public enum SocketTimeout {
 
@@ -29,8 +29,9 @@ public enum SocketTimeout {
 	MYSQL("jdbc:mysql", "(?i)socketTimeout=0*[1-9]", "socketTimeout=30000 (milliseconds)");
 
 	/**
-	 * The bean properties in which HikariCP, Tomcat, Druid, c3p0 and Spring keep driver
-	 * settings, and the timeout property of a driver's own data source.
+	 * The bean properties that may contain a socket timeout. HikariCP, Tomcat, Druid,
+	 * c3p0 and Spring keep their driver settings in these properties. A driver's own data
+	 * source has the property {@code socketTimeout}.
 	 */
 	private static final List<String> DRIVER_SETTINGS = List.of("dataSourceProperties", "dbProperties",
 			"connectProperties", "properties", "connectionProperties", "socketTimeout");
@@ -53,8 +54,8 @@ public enum SocketTimeout {
 	}
 
 	/**
-	 * Returns the constant of the URL's driver if the URL sets no socket timeout. Empty
-	 * for unknown drivers.
+	 * Returns the constant for the URL's driver if the URL sets no socket timeout. The
+	 * stream is empty if the URL sets a timeout, or if the driver is unknown.
 	 */
 	public static Stream<SocketTimeout> missingIn(String url) {
 		return Stream.of(values()).filter((driver) -> url.startsWith(driver.scheme) && !driver.isIn(url));

@@ -21,9 +21,9 @@ import org.springframework.util.StringUtils;
 
 /**
  * The database for the starter's inboxes, leader leases, subscription ledger and dead
- * letters: the one that {@code jdbc.url} names, or else the application's. It is not
- * exposed as a {@link DataSource} bean, since that would replace the application's
- * auto-configured one.
+ * letters. It is the database that {@code jdbc.url} names, or else the application's
+ * database. It is not exposed as a {@link DataSource} bean, because such a bean would
+ * replace the application's auto-configured data source.
  */
 public final class StoreDatabase implements AutoCloseable {
 

@@ -35,10 +35,10 @@ import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Connects like another {@link DataSource}, but bypasses its pool. A replica uses it to
- * store incoming messages and to renew its lease. That work then does not have to wait
- * while handlers hold all pooled connections. It also avoids the growing delays with
- * which a pool reconnects after an outage.
+ * Connects like another {@link DataSource}, but bypasses that data source's pool. A
+ * replica uses this class to store incoming messages and to renew its lease. That work
+ * thus continues while handlers hold all pooled connections. After an outage, it also
+ * resumes without the growing delays with which a pool reconnects.
  */
 public final class UnpooledDataSource extends AbstractDataSource {
 
@@ -71,9 +71,10 @@ public final class UnpooledDataSource extends AbstractDataSource {
 
 	/**
 	 * Derives a data source that reaches the database while blocked statements hold all
-	 * connections of a pool. Its connections keep the network timeout of the pool's
-	 * driver settings, if there is one. Opening them triggers no schema migration, since
-	 * a migration would need a pooled connection.
+	 * connections of a pool. If the pool's driver settings have a network timeout, the
+	 * new connections keep it. Opening a connection triggers no schema migration, since a
+	 * migration would need a pooled connection. Returns {@code null} if it is unknown how
+	 * the pool connects.
 	 */
 	static @Nullable DataSource bypassing(DataSource pool) {
 		DataSource target = selectedBehind(pool);
@@ -98,7 +99,8 @@ public final class UnpooledDataSource extends AbstractDataSource {
 				return selectedBehind(RoutingTargets.selectedBy(router));
 			}
 			catch (RuntimeException ex) {
-				// A router may refuse a thread that has no tenant.
+				// A routing data source may throw if the calling thread has selected no
+				// tenant.
 				return selectedBehind(router.getResolvedDefaultDataSource());
 			}
 		}
@@ -193,7 +195,7 @@ public final class UnpooledDataSource extends AbstractDataSource {
 	}
 
 	/**
-	 * Connects with the settings of a HikariCP pool. They are read again for each
+	 * Connects with the settings of a HikariCP pool. The settings are read again for each
 	 * connection, since credentials may rotate.
 	 */
 	private record Hikari(HikariDataSource pool) implements Connector {

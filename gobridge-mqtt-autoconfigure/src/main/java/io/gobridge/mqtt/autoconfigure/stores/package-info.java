@@ -1,6 +1,6 @@
 /**
- * Chooses each session's stores from its properties and the application's beans, and has
- * the tables created at startup. Internal.
+ * Chooses each session's stores from its properties and the application's beans, and
+ * triggers the creation of their tables at startup. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.autoconfigure.stores;
