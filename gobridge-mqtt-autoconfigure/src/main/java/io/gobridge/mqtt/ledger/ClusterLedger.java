@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * when {@code cluster-id} is set, renamed or removed. Internal.
  * <p>
  * With a {@code cluster-id}, the history that is stored under each broker address is
- * merged into the cluster's history. It is replaced by a forward, an entry that points to
- * the cluster's history (see {@link StoredHistory}). A session that finds a forward
- * copies the history that the forward points to.
+ * merged into the cluster's history. Each address's history is then replaced by a
+ * forward, which is an entry that points to the cluster's history (see
+ * {@link StoredHistory}). A session that finds a forward copies the history that the
+ * forward points to.
  * <p>
  * Nothing is removed before its copy is durable, and each step can be repeated, so the
  * next read completes an interrupted move. This works with any
@@ -50,8 +51,9 @@ public final class ClusterLedger implements SubscriptionLedger {
 	private final @Nullable BooleanSupplier ours;
 
 	/**
-	 * Forwards that point to no usable history. They stay until filters are recorded, so
-	 * that the history counts as unknown and not as empty.
+	 * The forwards that point to no usable history. They are removed only when the
+	 * session records filters. Until then, they make the history count as unknown and not
+	 * as empty.
 	 */
 	private final Map<LedgerIdentity, List<TopicFilter>> deadEnds = new ConcurrentHashMap<>();
 
@@ -76,7 +78,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 	}
 
 	/**
-	 * Whether a ledger has a history under an identity, and not only a forward. Blocks.
+	 * Whether a ledger has a history under an identity. An entry that only points to a
+	 * moved history does not count. Blocks.
 	 */
 	public static boolean hasHistory(SubscriptionLedger ledger, LedgerIdentity identity) {
 		return StoredHistory.of(identity, ledger, ledger.read(identity).join()).content().isPresent();
@@ -90,8 +93,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 
 	@Override
 	public CompletableFuture<Optional<LedgerHistory>> read(LedgerIdentity identity, @Nullable LedgerIdentity earlier) {
-		// Use the identity of earlier releases only without a cluster-id, since those
-		// releases recorded histories by broker address alone.
+		// Look under the identity that earlier releases used only if no cluster-id is
+		// set. Those releases identified a history by the broker's address alone.
 		return this.own.read(identity, this.addresses.isEmpty() ? earlier : null).thenCompose((found) -> {
 			StoredHistory target = StoredHistory.of(identity, this.own, found);
 			return (this.addresses.isEmpty() && target.forwards().isEmpty())
@@ -134,8 +137,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 	}
 
 	/**
-	 * Runs a step for each item, one after the other, since concurrent calls of a ledger
-	 * have no order.
+	 * Runs a step for each item, one after the other, since a ledger may apply concurrent
+	 * calls in any order.
 	 */
 	private static <T> CompletableFuture<Void> each(Collection<T> items, Function<T, CompletableFuture<Void>> step) {
 		CompletableFuture<Void> steps = done();
@@ -191,8 +194,8 @@ public final class ClusterLedger implements SubscriptionLedger {
 			SubscriptionLedger shared = ClusterLedger.this.ledger;
 			BooleanSupplier leads = ClusterLedger.this.ours;
 			// A new leader also takes over this history, to block late writes of the
-			// previous leader. With other settings, that leader may have recorded its
-			// filters here.
+			// previous leader. If that leader had another cluster-id or none, it may have
+			// recorded its filters here.
 			return ((leads != null) ? shared.takeOver(identity, leads) : CompletableFuture.completedFuture(shared))
 				.thenCompose((taken) -> taken.read(identity, earlier)
 					.thenAccept((found) -> histories.put(identity, StoredHistory.of(identity, taken, found))));

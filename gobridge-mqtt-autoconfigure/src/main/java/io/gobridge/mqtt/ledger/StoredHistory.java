@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * ordinary values, so that every ledger can keep them. In format 1:
  * <ul>
  * <li>a <em>forward</em> is an entry {@code $gobridge/moved/1/<key>}, with the key of the
- * identity under which the history continues. The built-in ledgers store it with an
- * origin code of its own;
- * <li>a <em>superseded</em> history was last seen at the epoch, with an expiry of 0, so
- * nobody reports it as abandoned.
+ * identity under which the history continues. The built-in ledgers mark such an entry
+ * with a special code in its origin field;
+ * <li>a <em>superseded</em> history is one that has been copied elsewhere. It has the
+ * last-seen time {@code Instant.EPOCH} and an expiry of 0, so that it is not reported as
+ * an abandoned session.
  * </ul>
  *
  * @param identity whose history it is
@@ -76,8 +77,9 @@ record StoredHistory(LedgerIdentity identity, SubscriptionLedger ledger, @Nullab
 	}
 
 	/**
-	 * Replaces the entries with one forward. The forward is written first, since after a
-	 * crash an empty history would say that the broker has no subscriptions.
+	 * Replaces the entries with one forward. The forward is written before the entries
+	 * are removed. Otherwise a crash could leave an empty history, which would mean that
+	 * the broker has no subscriptions.
 	 */
 	CompletableFuture<Void> forwardTo(LedgerIdentity successor) {
 		TopicFilter forward = TopicFilter.of(FORWARD + FORMAT + successor.key());

@@ -52,9 +52,9 @@ final class PhysicalConnection {
 
 	/**
 	 * Sets the isolation level to read committed, at which a statement that has waited
-	 * for a row lock continues instead of failing. Changes nothing on PostgreSQL:
-	 * PgBouncer would pass the setting on to other clients, and may run our next
-	 * statement on a server connection that lacks it.
+	 * for a row lock continues instead of failing. On PostgreSQL, the level is left
+	 * unchanged because of PgBouncer. That proxy would pass the setting on to other
+	 * clients, and may run our next statement on a server connection without the setting.
 	 * @return {@code false} if each transaction has to set the level itself
 	 */
 	boolean isolate() throws SQLException {

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * Identifies the lease and the inbox that the replicas of one session share in the
  * database.
  *
- * @param clientId the MQTT client identifier. The names of application and session would
- * not be unique, since the members of a shared subscription have the same names. A
- * provided session, which a topology provider declares at run time, has a
- * {@linkplain #ofProvided key made from its name} here instead
+ * @param clientId the MQTT client identifier. The names of the application and the
+ * session could not serve as the key, since all members of a shared subscription have the
+ * same names. For a provided session (one that a topology provider declares at run time),
+ * this is a {@linkplain #ofProvided key made from the session's name}
  * @param application the name of the application, or empty
  */
 public record ReplicaIdentity(String clientId, String application) {
@@ -29,9 +29,9 @@ public record ReplicaIdentity(String clientId, String application) {
 	private static final String END = ":\0";
 
 	/**
-	 * Identifies a provided session by its name, since users choose and change its client
-	 * identifier. The key takes the place of the client identifier, so earlier releases
-	 * can still find the inbox.
+	 * Identifies a provided session by its name, since its client identifier can change
+	 * at run time. The resulting key is stored in place of the client identifier, so that
+	 * earlier releases can still find the inbox.
 	 */
 	public static ReplicaIdentity ofProvided(String application, String session) {
 		return new ReplicaIdentity(PROVIDED + application + "/" + session + END, application);

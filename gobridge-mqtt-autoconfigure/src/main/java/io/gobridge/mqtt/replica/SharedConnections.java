@@ -31,11 +31,11 @@ import org.springframework.jdbc.datasource.SmartDataSource;
  * The few database connections, outside the application's pool, that the sessions of a
  * replica share. One connection is reserved for renewing the leases. The rest are lent
  * for one statement at a time. The JDBC stores, which call {@link #getConnection()}, get
- * at most half of them. The connection that was idle longest is lent first, so a
- * standby's polling keeps all connections in use. Thread-safe.
+ * at most half of the lendable connections. The connection that was idle longest is lent
+ * first, so that a standby's polls use all connections in rotation. Thread-safe.
  * <p>
  * If a statement hangs on each of the lent connections, all sessions wait up to 10 s, but
- * keep their leases.
+ * their leases are still renewed on the reserved connection.
  */
 public final class SharedConnections extends AbstractDataSource implements SmartDataSource, AutoCloseable {
 
@@ -130,7 +130,8 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	}
 
 	/**
-	 * Unregisters a session. Its connections stay, for the next session that is added.
+	 * Unregisters a session. The number of connections stays the same, so a session that
+	 * is added later finds them open.
 	 */
 	public void removeSession() {
 		this.lock.run(() -> this.sessions--);
@@ -156,8 +157,9 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 	/**
 	 * Opens all connections that the sessions need, and keeps them usable until
 	 * {@link #close}.
-	 * @throws SQLException if a connection cannot be opened. Once a call has succeeded,
-	 * later calls do nothing while two connections are open, which is enough for a leader
+	 * @throws SQLException if a connection cannot be opened. After one successful call,
+	 * this method does nothing as long as at least two connections are open, since a
+	 * leader can work with two
 	 */
 	public void hold() throws SQLException {
 		if (this.lock.get(() -> this.peak == 0 || (this.held && this.open > 1))) {
@@ -305,8 +307,8 @@ public final class SharedConnections extends AbstractDataSource implements Smart
 
 	private synchronized void fill() throws SQLException {
 		while (this.lock.get(this::lacksOne)) {
-			// Take a permit, since a borrower that finds no idle connection opens one
-			// too, and together they could exceed the limit.
+			// Take a permit as a borrower does. Otherwise a borrower could open a
+			// connection at the same time, and the two together could exceed the limit.
 			acquire(this.lendable, StatementRunner.TIMEOUT);
 			try {
 				if (this.lock.get(this::reserveLacking)) {

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class StatementRunner implements AutoCloseable {
 
 	/**
-	 * The default network timeout. It equals the duration of a lease, since a later
-	 * answer about a lease would already be outdated.
+	 * The default network timeout. It equals the duration of a lease, since an answer
+	 * about a lease that takes longer is already outdated.
 	 */
 	public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -52,7 +52,7 @@ public final class StatementRunner implements AutoCloseable {
 	private boolean retained;
 
 	/**
-	 * Connects at the first statement.
+	 * Creates a runner, which borrows no connection before its first statement.
 	 * @param timeout the network timeout of each statement
 	 */
 	public StatementRunner(DataSource source, Duration timeout, Use use) {

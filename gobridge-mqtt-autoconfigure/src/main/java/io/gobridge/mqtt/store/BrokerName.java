@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param addresses the broker's addresses, normalized and sorted, without credentials or
  * a query
- * @param clusterId the value of {@code cluster-id}
+ * @param clusterId the value of {@code cluster-id}, or {@code null} if it is not set
  */
 public record BrokerName(String addresses, @Nullable String clusterId) {
 

@@ -10,14 +10,14 @@ import io.gobridge.mqtt.transaction.SqlError;
 
 /**
  * Remembers whether a database has the tables in which replicas record their broker.
- * Replicas work without these tables, so their absence is logged once, and not checked
- * again until the next start. Thread-safe. Internal.
+ * Replicas also work without these tables. If the tables are missing, that is logged
+ * once, and not checked again until the next start. Thread-safe. Internal.
  */
 public final class BrokerSchema {
 
 	/**
-	 * Reads the schema version. It runs before the tables are used, because drivers and
-	 * servers would log a query on a missing table.
+	 * Reads the schema version. The version is checked before the tables are used,
+	 * because drivers and servers would log an error for a query on a missing table.
 	 */
 	public static final String VERSION = "SELECT MAX(VERSION) FROM GOBRIDGE_SCHEMA_VERSION";
 

@@ -14,18 +14,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits how many requests to cancel a statement are open at once, since each holds a
  * thread and a socket while the server does not answer. A request that cannot be sent at
- * once is dropped, since a restarted MariaDB may later give the connection's id to
- * another client. Thread-safe. Internal.
+ * once is dropped instead of queued. A late request could cancel another client's
+ * statement, since a restarted MariaDB reuses connection ids. Thread-safe. Internal.
  * <p>
  * If a request is dropped, its statement keeps one of the server's connections for as
- * long as it is blocked. No request may wait forever, since requests to servers that have
- * vanished would then use up the limit.
+ * long as it is blocked. A request must not wait forever for its answer, or requests to
+ * vanished servers would use up the limit.
  */
 public final class CancelRequests {
 
 	private static final Logger logger = LoggerFactory.getLogger(CancelRequests.class);
 
-	/** The bound is a third of the 100 clients that PgBouncer accepts by default. */
+	/**
+	 * The instance for the whole JVM. Its limit is a third of the 100 clients that
+	 * PgBouncer accepts by default.
+	 */
 	static final CancelRequests SHARED = new CancelRequests(32, (thread) -> Threads.start(thread).getAsBoolean());
 
 	private static final int ANSWER_SECONDS = 3;
@@ -36,7 +39,8 @@ public final class CancelRequests {
 
 	/**
 	 * Creates an instance without open requests.
-	 * @param starter starts a thread, and returns false if it has to postpone that
+	 * @param starter starts a thread, and returns {@code false} if the thread cannot
+	 * start until later
 	 */
 	CancelRequests(int bound, Predicate<Thread> starter) {
 		this.permits = new Semaphore(bound);

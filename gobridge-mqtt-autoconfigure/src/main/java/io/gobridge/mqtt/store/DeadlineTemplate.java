@@ -22,8 +22,8 @@ final class DeadlineTemplate extends JdbcTemplate implements TransactionSynchron
 
 	/**
 	 * Creates the template without a round trip to the database.
-	 * @param bound the data source that the transaction is bound to, which may have only
-	 * this connection
+	 * @param bound the data source that the transaction is bound to, which may be a
+	 * wrapper around this single connection
 	 * @param dataSource where the connection came from
 	 */
 	DeadlineTemplate(DataSource bound, Connection connection, DataSource dataSource) {

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * directory stays locked, whether the store's file is open or not. While another process
  * has the directory, the context's store refuses all operations.
  * <p>
- * Another process may lock only its inboxes and not the directory, if it makes no claim
- * and keeps its ledger and dead letters elsewhere. So the locks of the inboxes are tested
- * too. A test takes an inbox's lock briefly, which could lock out a process that has just
- * won the directory. Tests therefore run only under the directory's lock. Used by one
- * thread at a time. Internal.
+ * An attempt to claim the directory also checks that no inbox in it is locked. That is
+ * needed because a process locks only its inboxes if it makes no claim and keeps its
+ * ledger and dead letters elsewhere. The check takes each inbox's lock briefly, and so
+ * could lock out a process that has just claimed the directory. It therefore runs only
+ * under the directory's lock. Used by one thread at a time. Internal.
  */
 public final class DirectoryClaim {
 
@@ -43,7 +43,7 @@ public final class DirectoryClaim {
 	/**
 	 * Creates a claim that is not held. Touches no file.
 	 * @param inboxes the inboxes of the context's sessions, which need not exist
-	 * @param keys the prefix of the session's property keys, for messages
+	 * @param keys the prefix of the session's property keys, for error messages
 	 */
 	public DirectoryClaim(EmbeddedStore store, StoreOwner owner, Set<Path> inboxes, String keys) {
 		this.store = store;
@@ -63,7 +63,8 @@ public final class DirectoryClaim {
 	}
 
 	/**
-	 * Takes the directory if it is free. Otherwise only lock files are read.
+	 * Claims the directory if it is free. If it is not free, this method only reads lock
+	 * files.
 	 * @return whether the claim is held
 	 * @throws StoreException if the directory cannot be locked, or if a foreign process
 	 * uses it or has used it since the previous attempt. A process is foreign if it runs
@@ -123,8 +124,9 @@ public final class DirectoryClaim {
 	private @Nullable LockHolder inboxHolder() throws IOException {
 		for (Path inbox : existingInboxes()) {
 			LockHolder holder = StoreLock.holderOf(inbox);
-			// An inbox that this context does not use counts too, if its holder may be
-			// our previous version: the session may have been renamed.
+			// A locked inbox that this context does not use also prevents the claim, if
+			// its holder may be the previous version of this application. The session may
+			// have been renamed since that version.
 			if (holder != null && (this.inboxes.contains(inbox) || !holder.isStrangerTo(this.owner))) {
 				return holder;
 			}
@@ -143,14 +145,18 @@ public final class DirectoryClaim {
 	}
 
 	/**
-	 * Stops waiting, so that the next attempt does not fail because another application
-	 * has used the directory meanwhile.
+	 * Forgets which process held the directory at the last attempt. Called when the
+	 * context stops waiting, so that a later attempt does not fail because another
+	 * application has used the directory in between.
 	 */
 	public void withdraw() {
 		this.lastRead = null;
 	}
 
-	/** Closes the store and frees the lock, until the next attempt succeeds. */
+	/**
+	 * Closes the store and frees the lock. The store refuses all operations until the
+	 * next {@link #attempt} succeeds.
+	 */
 	public void abandon() {
 		withdraw();
 		this.awaited = null;

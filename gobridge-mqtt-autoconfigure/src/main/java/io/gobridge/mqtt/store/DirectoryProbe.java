@@ -26,9 +26,9 @@ public final class DirectoryProbe {
 			if (store.isRefusing() || store.lock().tryAcquire().lock() == null) {
 				return false;
 			}
-			// A test takes the inbox's lock briefly. So test only under the directory's
-			// lock, or a process that has just won the directory could find its inbox
-			// locked.
+			// Checking an inbox takes its lock briefly. So check only while holding the
+			// directory's lock. Otherwise a process that has just claimed the directory
+			// could find its inbox locked.
 			try {
 				for (Path inbox : inboxes) {
 					if (StoreLock.holderOf(inbox) != null) {

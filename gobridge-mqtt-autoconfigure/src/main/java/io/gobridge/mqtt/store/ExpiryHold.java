@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param since when the oldest message arrived that may still need its key
  * @param cause the text for a warning, with the remedy. It must contain no timestamp,
- * since each new text is logged
+ * since the warning is logged again whenever its text changes
  */
 public record ExpiryHold(Instant since, String cause) {
 

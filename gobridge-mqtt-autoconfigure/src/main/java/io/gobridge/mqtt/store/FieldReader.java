@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes what {@link FieldWriter} wrote. Throws {@link UncheckedIOException} if a field
- * is cut, or a required one is absent. Internal.
+ * is truncated, or a required field is absent. Internal.
  */
 public final class FieldReader {
 
@@ -79,7 +79,10 @@ public final class FieldReader {
 		return UserProperties.of(entries);
 	}
 
-	/** Whether another field follows, as in a record that later versions extended. */
+	/**
+	 * Whether another field follows. Later versions may have added fields to a record,
+	 * which older records lack.
+	 */
 	public boolean hasRemaining() {
 		return this.buffer.hasRemaining();
 	}

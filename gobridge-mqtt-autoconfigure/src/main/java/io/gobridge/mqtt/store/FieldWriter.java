@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the fields of a stored record for {@link FieldReader}. Numbers are big-endian.
- * Bytes and UTF-8 text follow their length, which is -1 for {@code null}. Internal.
+ * Byte arrays and UTF-8 text are preceded by their length, which is -1 for {@code null}.
+ * Internal.
  */
 public final class FieldWriter {
 

@@ -13,10 +13,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of checksummed frames behind a preamble, as the embedded store and the inbox
- * write them. A frame has a header, a list that describes its records, and the values of
- * those records. The checksum of a value is verified only when the value is read. For one
- * thread at a time. Internal.
+ * A file of the embedded store or the inbox, which consists of a preamble followed by
+ * checksummed frames. A frame has a header, a list that describes its records, and the
+ * values of those records. The checksum of a value is verified only when the value is
+ * read. For one thread at a time. Internal.
  */
 public final class FrameFile implements Closeable {
 
@@ -54,8 +54,8 @@ public final class FrameFile implements Closeable {
 	}
 
 	/**
-	 * Like {@link #create}, but reuses an existing file and its disk space. The new salt
-	 * invalidates the old frames.
+	 * Like {@link #create}, but reuses an existing file and its disk space. The file gets
+	 * a new {@link #salt() salt}, so the old frames fail their checksums.
 	 */
 	public static FrameFile overwrite(Path file, Format format) throws IOException {
 		return withPreamble(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), format);
@@ -81,8 +81,8 @@ public final class FrameFile implements Closeable {
 	}
 
 	/**
-	 * The random number in the checksums of each frame's header and list. It also
-	 * identifies the file.
+	 * The random number that is mixed into the checksums of each frame's header and list.
+	 * It also identifies the file.
 	 */
 	public long salt() {
 		return this.salt;
@@ -140,7 +140,10 @@ public final class FrameFile implements Closeable {
 		return (checksum(value) == checksum) ? value : null;
 	}
 
-	/** Finds the next header with a higher sequence number than given, or returns -1. */
+	/**
+	 * Returns the position of the next frame header whose sequence number is higher than
+	 * the given number, or -1 if there is none.
+	 */
 	public long find(long from, long limit, long sequence) throws IOException {
 		for (long at = from; at + StoreBatch.HEADER <= limit; at += WINDOW - StoreBatch.HEADER + 1) {
 			byte[] bytes = bytes(at, (int) Math.min(WINDOW, limit - at), limit);

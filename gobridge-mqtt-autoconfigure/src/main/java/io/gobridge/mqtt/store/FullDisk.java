@@ -13,8 +13,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes a failure that a full disk has caused. Java tells only the text of the
- * error, which is in the language of the system.
+ * Recognizes a failure that a full disk has caused. Java gives no error code, only a
+ * message in the language of the operating system.
  */
 final class FullDisk {
 

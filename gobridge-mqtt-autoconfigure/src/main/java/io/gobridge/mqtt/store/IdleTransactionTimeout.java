@@ -48,9 +48,10 @@ public final class IdleTransactionTimeout {
 	}
 
 	/**
-	 * The timeout for a handler's transaction. It saves the connection's previous timeout
-	 * in another SQL variable than the stores do. A store may use the connection before
-	 * that timeout is restored, and would overwrite a shared variable.
+	 * The timeout for a handler's transaction. Handlers and stores save the connection's
+	 * previous timeout in different SQL variables. A store may use the connection before
+	 * the handler's saved value is restored, and would overwrite that value if both used
+	 * one variable.
 	 * @param timeout must be positive
 	 */
 	public static IdleTransactionTimeout ofHandlers(Duration timeout) {
@@ -86,8 +87,8 @@ public final class IdleTransactionTimeout {
 	}
 
 	/**
-	 * Fills this timeout into a database's SQL fragment, which a caller can send with
-	 * another statement.
+	 * Fills this timeout into a database's SQL template. A caller can send the result
+	 * together with another statement.
 	 */
 	public String format(String sql) {
 		return sql.formatted(this.millis, (this.millis + 999) / 1000, this.variable);

@@ -31,8 +31,8 @@ public enum JdbcRefusal {
 	BINARY_LOG("Set the server's binlog_format to MIXED or ROW, which applies to new connections.");
 
 	/**
-	 * The SQLState class of statement errors, such as a missing table. Some refused
-	 * connections have it too.
+	 * The SQLState class of statement errors, such as a missing table. Databases also
+	 * report some refused connections with this class.
 	 */
 	private static final String STATEMENT_REFUSED = "42";
 

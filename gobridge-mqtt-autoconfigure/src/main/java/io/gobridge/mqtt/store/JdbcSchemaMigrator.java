@@ -25,8 +25,9 @@ import org.springframework.util.StringUtils;
 /**
  * Applies the numbered migrations that a database lacks. Internal.
  * <p>
- * Migrations only add, and each can be run again. So an interrupted one is completed by
- * the next start, and an instance that collides with another simply repeats it.
+ * Migrations only add to the schema, and each can safely run twice. So the next start
+ * completes an interrupted migration. If two instances migrate at once and a statement
+ * fails, the migration is simply repeated.
  */
 public final class JdbcSchemaMigrator {
 
@@ -34,7 +35,10 @@ public final class JdbcSchemaMigrator {
 
 	private static final int LATEST_VERSION = 7;
 
-	/** The oldest version that the stores work with. It has no version table. */
+	/**
+	 * The oldest schema version that the stores work with. That schema does not have the
+	 * table {@code GOBRIDGE_SCHEMA_VERSION} yet.
+	 */
 	private static final int REQUIRED_VERSION = 2;
 
 	private static final String PROBE_REQUIRED_VERSION = """
@@ -49,8 +53,9 @@ public final class JdbcSchemaMigrator {
 	private static final Duration MAX_DELAY = Duration.ofMillis(200);
 
 	/**
-	 * An optional migration gives up quickly, since a waiting ALTER TABLE blocks the
-	 * running instances' access to that table.
+	 * The query timeout of migrations beyond {@link #REQUIRED_VERSION}, which are
+	 * optional. It is short, since a waiting ALTER TABLE blocks the running instances'
+	 * access to that table.
 	 */
 	private static final int OPTIONAL_MIGRATION_TIMEOUT_SECONDS = 3;
 
@@ -159,9 +164,10 @@ public final class JdbcSchemaMigrator {
 	}
 
 	/**
-	 * Runs a script that can be run again, perhaps by several instances at once. IF NOT
-	 * EXISTS is not atomic, and each database reports a collision differently. A
-	 * collision does not recur, so only a statement that keeps failing is an error.
+	 * Runs an idempotent script, which other instances may be running at the same time.
+	 * IF NOT EXISTS is not atomic, so two instances can collide, and each database
+	 * reports that with a different error. The script is therefore repeated after any
+	 * failure, and only a statement that keeps failing is an error.
 	 */
 	public static void apply(Statement statement, Resource script, String name) throws SQLException {
 		List<String> statements = statements(script);

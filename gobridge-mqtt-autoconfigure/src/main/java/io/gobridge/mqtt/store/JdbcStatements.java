@@ -69,8 +69,8 @@ public final class JdbcStatements {
 	 * Updates an existing row, so that the commit waits until the synchronous standby has
 	 * that row. The row may come from a cancelled commit that is not replicated yet, and
 	 * a transaction that only reads would not wait.
-	 * @param number a numeric column, which is changed and restored, since MySQL does not
-	 * replicate an update without effect
+	 * @param number a numeric column, which is incremented and then decremented. The
+	 * value must really change, since MySQL does not replicate an update without effect
 	 */
 	public static void rewrite(JdbcTemplate template, String table, String number, String keyColumn, String key) {
 		String change = "UPDATE " + table + " SET " + number + " = " + number + " + ? WHERE " + keyColumn + " = ?";
@@ -80,8 +80,8 @@ public final class JdbcStatements {
 
 	/**
 	 * Runs a write and rolls it back to a savepoint. On PostgreSQL, the commit then waits
-	 * for the synchronous standby, as after {@link #rewrite}. On MySQL and MariaDB, it
-	 * does not wait.
+	 * for the synchronous standby, as after {@link #rewrite}. On MySQL and MariaDB, the
+	 * commit does not wait.
 	 */
 	public static void writeAndUndo(JdbcTemplate template, String write, Object... arguments) {
 		template.execute("SAVEPOINT GOBRIDGE_UNDO");

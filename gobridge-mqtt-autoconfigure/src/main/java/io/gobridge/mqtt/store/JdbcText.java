@@ -30,8 +30,9 @@ import io.gobridge.mqtt.transaction.Database;
  * braces, such as <code>{1F600}</code>. Internal.
  * <p>
  * All other characters stay as they are, so the rows of earlier releases still match. An
- * escape has no slash or wildcard, so this also serves for {@code LIKE} patterns. The
- * first non-ASCII text on a connection costs a query for the column's encoding.
+ * escape has no slash or wildcard, so this class can also be used for {@code LIKE}
+ * patterns. The first non-ASCII text on a connection costs a query for the column's
+ * encoding.
  * <p>
  * An escape is up to nine characters long, and counts towards the size of its column. A
  * column for names holds 200 characters. On MariaDB and MySQL, a column for topics holds
@@ -59,8 +60,9 @@ public final class JdbcText implements SqlValue {
 	private static final String EMOJI = Character.toString(0x1F600);
 
 	/**
-	 * Caches the results of encoding queries by physical connection, since a routing data
-	 * source leads to several databases, and a pool hands out a new proxy each time.
+	 * Caches the results of encoding queries for each physical connection. The data
+	 * source cannot be the key, since a routing data source leads to several databases.
+	 * Nor can the pool's proxy, since a pool hands out a new proxy each time.
 	 */
 	private static final Map<Connection, Map<String, String>> ANSWERS = Collections
 		.synchronizedMap(new WeakHashMap<>());
@@ -147,7 +149,8 @@ public final class JdbcText implements SqlValue {
 			case "LATIN6", "LATIN7", "LATIN8", "LATIN10", "WIN866" ->
 				among(askOnce(connection, "", "SELECT string_agg(chr(c), '') FROM generate_series(128, 255) AS c"));
 			// Allow only letters, since Java's versions of these encodings have symbols
-			// and rare letters that PostgreSQL's lack.
+			// that PostgreSQL's versions lack. For EUC_TW, exclude rare letters for the
+			// same reason.
 			case "EUC_JP" -> ASCII.or(ofJava(encoding).and(Character::isLetter));
 			case "EUC_TW" -> ASCII.or(ofJava(encoding).and(ofJava("Big5"))
 				.and(Character::isLetter)

@@ -98,7 +98,10 @@ public final class JdbcTransactions {
 		return this.template;
 	}
 
-	/** Whether the calling thread still has the connection of an ended transaction. */
+	/**
+	 * Whether a connection is still bound to the calling thread, although its transaction
+	 * has ended.
+	 */
 	boolean holdsIdleConnection() {
 		ApplicationTransaction owner = owner();
 		return owner != null && owner.hasEndedCleanly();
@@ -117,8 +120,9 @@ public final class JdbcTransactions {
 				// continue with a new connection.
 			}
 		}
-		// Hide the connection of a JPA transaction, which our JDBC transaction manager
-		// would consider idle and commit.
+		// Unbind the connection of a JPA transaction for now. Our JDBC transaction
+		// manager would assume that the connection has no transaction, reuse it, and
+		// commit the application's work.
 		ConnectionHolder holder = holder();
 		Object hidden = (holder != null && !holder.isSynchronizedWithTransaction())
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
@@ -147,7 +151,7 @@ public final class JdbcTransactions {
 
 	/**
 	 * Runs an operation in a transaction. If the rollback fails too, the operation's
-	 * exception is thrown, since the rollback's would look like an outage.
+	 * exception is thrown, since the rollback's exception would look like an outage.
 	 */
 	private <T extends @Nullable Object> T execute(TransactionTemplate transaction, DataSource source,
 			Consumer<JdbcTransactionObjectSupport> first, Function<JdbcTemplate, T> operation) {

@@ -16,9 +16,10 @@ import org.springframework.transaction.CannotCreateTransactionException;
  * Borrows one connection from the pool for all operations that have queued up during the
  * wait for it. Each operation runs in its own transaction. Thread-safe.
  * <p>
- * While handlers work off a backlog, a store's thread waits behind all of them for each
- * connection. If each operation waited separately, the leases of many outboxes would run
- * out before these outboxes had read any message.
+ * While handlers work off a backlog, they keep the pool busy, and a store's thread has to
+ * queue behind them each time it needs a connection. If each operation queued separately,
+ * outboxes would wait so long that their leases would run out before they had read any
+ * message.
  */
 final class JointBorrowing {
 

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets several members, such as the outboxes of different sessions, poll a database with
- * one shared statement. A member gets the result of the last poll if that is recent and
- * the member has not had it yet. Otherwise it runs a new poll for all members. So all
- * members together poll about as often as one would, and a member that is alone always
- * gets a fresh result. Internal. Thread-safe.
+ * one shared statement. A member gets the result of the last poll if that result is
+ * recent and the member has not received it yet. Otherwise the member runs a new poll for
+ * all members. So all members together poll about as often as one would, and a member
+ * that is alone always gets a fresh result. Internal. Thread-safe.
  *
  * @param <M> the members
  * @param <A> the answer for all of them
@@ -43,8 +43,8 @@ public final class JointPoll<M, A> {
 	}
 
 	/**
-	 * Returns the next answer for a member, which joins the poll if it has not yet.
-	 * @param maxAge how old the answer may be; the member's interval
+	 * Returns the next answer for a member, and adds the member to the poll if necessary.
+	 * @param maxAge how old the answer may be, which is the member's poll interval
 	 * @param question polls the database for the given members; called on the calling
 	 * thread
 	 */

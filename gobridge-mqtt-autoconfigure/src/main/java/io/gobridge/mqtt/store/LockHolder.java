@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a lock file: who holds the lock, or held it last.
  * <p>
- * Format 1 is the process identifier. Format 2 pads that to a line of 20 bytes, since a
- * release that knows only format 1 shows the first 20 bytes. Then follow the lines
- * {@code format=2}, {@code application=}, one {@code client-id=} for each session, and
- * {@code end}. Values are URL-encoded. Without the last line the file is being written,
- * and names no owner.
+ * In format 1, the file has only the process identifier. Format 2 pads that identifier to
+ * a line of 20 bytes, since a release that knows only format 1 prints the first 20 bytes
+ * as the identifier. Then follow the lines {@code format=2}, {@code application=}, one
+ * {@code client-id=} for each session, and {@code end}. Values are URL-encoded. If
+ * {@code end} is missing, the file is still being written, and is treated as naming no
+ * owner.
  *
- * @param process the process, in words
+ * @param process a description of the process, such as "process 123"
  * @param format the format of the file
  * @param owner the application and sessions for which the process holds the lock, or
  * {@code null} if the file does not say
@@ -90,7 +91,7 @@ record LockHolder(String process, int format, @Nullable StoreOwner owner) {
 
 	/**
 	 * Whether the holder is another application, or has sessions that the successor
-	 * lacks. A file of a later format always counts as a stranger's, since its owner
+	 * lacks. Always {@code true} for a lock file of a later format, since the owner in it
 	 * cannot be read.
 	 */
 	boolean isStrangerTo(StoreOwner successor) {

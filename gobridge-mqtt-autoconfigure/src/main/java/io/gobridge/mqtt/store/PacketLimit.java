@@ -8,9 +8,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.StringUtils;
 
 /**
- * Keeps statements within {@code max_allowed_packet}. MariaDB's driver does not check it,
- * and the server answers by closing the connection, which looks like an outage and would
- * be retried forever. Internal.
+ * Keeps statements within {@code max_allowed_packet}. MariaDB's driver does not check
+ * that limit, and the server closes the connection if a statement exceeds it. That looks
+ * like an outage, so the statement would be retried forever. Internal.
  */
 public final class PacketLimit {
 

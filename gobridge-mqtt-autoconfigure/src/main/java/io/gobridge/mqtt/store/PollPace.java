@@ -15,10 +15,11 @@ import org.slf4j.LoggerFactory;
  * polls, the query rests, which means that its polls are skipped for a while. Internal.
  * Thread-safe.
  * <p>
- * A rest must not prolong an outage, so only two slow polls in a row cause a rest. After
- * a slow poll, the next poll is preceded by a statement that reads no row. Any wait for a
- * lock or for the server then delays that statement and not the poll. The statement's
- * duration is also deducted from the poll's, as the time of a round trip.
+ * A poll can also be slow because of an outage or a lock, and a rest would then only
+ * delay the recovery. So a rest follows only two slow polls in a row, and the second poll
+ * is preceded by a test statement that reads no row. Any wait for a lock or for the
+ * server then delays the test statement and not the poll. The test statement's duration
+ * is also subtracted from the poll's duration, to exclude the network's round trip.
  */
 public final class PollPace {
 
@@ -30,8 +31,8 @@ public final class PollPace {
 	private static final Logger logger = LoggerFactory.getLogger(PollPace.class);
 
 	/**
-	 * A poll may take {@code 1/SHARE} of the time. An outbox has two kinds of poll, which
-	 * together then stay within a tenth.
+	 * A periodic query may use {@code 1/SHARE} of a connection's time. An outbox has two
+	 * such queries, which together use at most a tenth.
 	 */
 	private static final int SHARE = 20;
 
@@ -56,7 +57,7 @@ public final class PollPace {
 	private @Nullable Long warnedAt;
 
 	/**
-	 * Creates the pace of one poll.
+	 * Creates the limit for one periodic query.
 	 * @param table the table that the poll reads
 	 * @param interval how often the poll runs while it is quick
 	 * @param advice the text for the warning: what is delayed, the likely cause and the
@@ -74,13 +75,14 @@ public final class PollPace {
 		return nanos * (SHARE - 1);
 	}
 
-	/** Whether the poll is to be left out now. */
+	/** Whether polls are currently to be skipped. */
 	public synchronized boolean isResting() {
 		return this.restsUntil != null && this.restsUntil - this.nanoTime.getAsLong() > 0;
 	}
 
 	/**
-	 * Runs a poll, and measures it even if it fails, as by a timeout.
+	 * Runs a poll and measures its duration, even if the poll fails, for example with a
+	 * timeout.
 	 * @param database runs a statement on the database that is polled
 	 */
 	public <T> T run(Consumer<String> database, Supplier<T> poll) {

@@ -13,7 +13,10 @@ public final class PoolSettings {
 	private PoolSettings() {
 	}
 
-	/** The first of these properties that has a value. */
+	/**
+	 * Returns the value of the first of these properties that is set, or {@code null} if
+	 * none is set.
+	 */
 	public static @Nullable Object read(BeanWrapper pool, String... names) {
 		for (String name : names) {
 			try {

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles read errors, and distinguishes bad sectors from a volume that fails as a whole.
  * Sectors that fail for 30 seconds while the rest of their file can be read are given up:
- * they read as zeros, which the checksums find like any other damage. Every other failure
- * is thrown. For one thread at a time. Internal.
+ * reads return zeros for them, which the checksums then detect as damage. Every other
+ * failure is thrown. For one thread at a time. Internal.
  */
 public final class ReadErrors {
 
@@ -32,8 +32,8 @@ public final class ReadErrors {
 	private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
 	/**
-	 * Failing sectors are forgotten if no read has failed for this long, since they may
-	 * have recovered.
+	 * A file's failing sectors are forgotten if no read of them has failed for this long,
+	 * since they may have recovered.
 	 */
 	private static final Duration GAP = Duration.ofSeconds(2);
 
@@ -129,7 +129,7 @@ public final class ReadErrors {
 			bad.givenUp = true;
 			return true;
 		}
-		// Survey the whole file, so that all its bad sectors share one waiting period.
+		// Find all bad sectors of the file now, so that they share one waiting period.
 		Set<Long> sectors = survey(channel);
 		forget(file);
 		if (!sectors.isEmpty()) {

@@ -19,10 +19,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A small set of texts beside the embedded store, one file each, named after the SHA-256
- * of its content. A file never changes, so processes share the set without the lock of
- * the directory. All methods wait for the disk, and throw {@link StoreException}.
- * Internal.
+ * A small set of text records in a subdirectory of the store directory. Each record is
+ * one file, whose name is the SHA-256 of its content. A file never changes, so processes
+ * share the set without the lock of the directory. All methods wait for the disk, and
+ * throw {@link StoreException}. Internal.
  */
 public final class RecordFiles {
 
@@ -38,7 +38,7 @@ public final class RecordFiles {
 	 * Creates the set without touching any file.
 	 * @param store the store directory
 	 * @param name the directory of the set within it
-	 * @param keys the prefix of the session's property keys, for messages
+	 * @param keys the prefix of the session's property keys, for error messages
 	 */
 	public RecordFiles(Path store, String name, String keys) {
 		this.store = store.toAbsolutePath();
@@ -51,7 +51,10 @@ public final class RecordFiles {
 		return this.directory;
 	}
 
-	/** Reads all records, in no order. Creates nothing, and fails on a damaged one. */
+	/**
+	 * Reads all records, in no particular order. Creates no file or directory, and fails
+	 * if a record is damaged.
+	 */
 	public List<String> read() {
 		List<String> records = new ArrayList<>();
 		if (!Files.isDirectory(this.directory)) {

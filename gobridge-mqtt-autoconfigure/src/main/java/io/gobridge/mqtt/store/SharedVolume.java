@@ -6,9 +6,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file system that replicas share, and that only their leader may use. While it cannot
- * be reached its operations wait, as on a disk that hangs. They fail only once this
- * replica's lease has ended. Safe for any thread. Internal.
+ * A file system that replicas share, and that only their leader may use. While the volume
+ * cannot be reached, its operations block, as on a disk that hangs. They fail only once
+ * this replica's lease has ended. Safe for any thread. Internal.
  */
 public interface SharedVolume {
 
@@ -21,8 +21,8 @@ public interface SharedVolume {
 	boolean isLeased();
 
 	/**
-	 * Waits until the volume {@link #isLeased is leased}, and has stored the data written
-	 * to its output streams, except that of the last quarter second.
+	 * Waits until the volume {@link #isLeased is leased}, and has stored all data that
+	 * was written to its output streams more than a quarter of a second ago.
 	 * @return {@code false} if the wait was cancelled
 	 */
 	boolean awaitRecent(BooleanSupplier cancelled);
@@ -31,12 +31,12 @@ public interface SharedVolume {
 	boolean awaitStored(BooleanSupplier cancelled);
 
 	/**
-	 * Describes the failure for which an operation is being retried, or returns
-	 * {@code null}.
+	 * Describes the failure because of which an operation is being retried. Returns
+	 * {@code null} if no operation is being retried.
 	 */
 	@Nullable String obstacle();
 
-	/** How many renewals of its lease the database has confirmed. */
+	/** How many renewals of the leader's lease the database has confirmed. */
 	long renewals();
 
 	/**
@@ -46,8 +46,8 @@ public interface SharedVolume {
 	long survivingRenewals();
 
 	/**
-	 * Runs a report of lost commits once the session is known to still exist. An erasure
-	 * deletes rows too, and must not be reported as a loss.
+	 * Runs a callback that reports lost commits, once it is known that the session has
+	 * not been erased. An erasure also deletes rows, and must not be reported as a loss.
 	 */
 	void unlessErased(Runnable report);
 

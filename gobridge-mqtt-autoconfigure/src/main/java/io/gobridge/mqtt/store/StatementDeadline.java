@@ -27,15 +27,16 @@ import org.slf4j.LoggerFactory;
  * server's connections for as long as it is blocked.
  * <p>
  * The cancel precedes the timeout because PgBouncer ignores the cancel of a disconnected
- * client. It is sent from a separate thread. JDBC's query timeout is not used for it,
- * since the caller would then also wait for the cancel if the server does not answer.
- * Even if {@link CancelRequests} drops the cancel, the commit counts as unconfirmed and
- * the connection is aborted.
+ * client. The cancel is sent from a separate thread. With JDBC's query timeout, the
+ * caller would have to wait for the cancel too, which hangs if the server does not
+ * answer. Even if {@link CancelRequests} drops the cancel, the commit counts as
+ * unconfirmed and the connection is aborted.
  * <p>
  * For one thread, while it has the connection. Internal.
  * <p>
- * MySQL cannot cancel a commit that waits for a semi-synchronous standby, so there each
- * retry takes another connection until {@code rpl_semi_sync_source_timeout}.
+ * MySQL cannot cancel a commit that waits for a semi-synchronous standby, so on MySQL
+ * each retry occupies one more connection until {@code rpl_semi_sync_source_timeout} has
+ * passed.
  */
 public final class StatementDeadline implements AutoCloseable {
 
@@ -103,9 +104,9 @@ public final class StatementDeadline implements AutoCloseable {
 
 	/**
 	 * Starts the timer for a statement that has a query timeout. On PostgreSQL, the timer
-	 * replaces the query timeout. When a query timeout expires, that driver waits for the
-	 * server to answer its cancel request, which blocks the caller and delays all other
-	 * query timeouts of the application.
+	 * replaces the query timeout. When a query timeout expires, PostgreSQL's driver waits
+	 * for the server to answer its cancel request. That wait blocks the caller and delays
+	 * all other query timeouts of the application.
 	 */
 	void replaceQueryTimeout(Statement statement, boolean commits) throws SQLException {
 		long limit = Long.MAX_VALUE;
@@ -157,11 +158,13 @@ public final class StatementDeadline implements AutoCloseable {
 	}
 
 	/**
-	 * Whether this commit may have waited longest for a semi-synchronous standby, and so
-	 * must not be cancelled. MySQL and MariaDB continue without their standby only once a
-	 * commit reaches their own timeout. If every wait were cancelled earlier, writes
-	 * would stay blocked. The server is asked outside the pool, which blocked commits may
-	 * have exhausted. If that is impossible, the commit is cancelled.
+	 * Whether this commit may be the one that has waited longest for a semi-synchronous
+	 * standby, and so must not be cancelled. MySQL and MariaDB stop waiting for a dead
+	 * standby only when some commit reaches the server's semi-sync timeout. If we
+	 * cancelled every commit before that, writes would stay blocked.
+	 * <p>
+	 * The waiting commits are queried on a connection outside the pool, since they may
+	 * have exhausted the pool. If they cannot be queried, this commit is cancelled.
 	 */
 	private boolean mayBeOldestSemiSyncWait() {
 		DataSource unpooled = (this.semiSyncWaits != null) ? PoolBypass.of(this.source) : null;
@@ -202,8 +205,8 @@ public final class StatementDeadline implements AutoCloseable {
 	 */
 	public SQLException explain(SQLException failure) throws SQLException {
 		boolean answered = stop() && !this.connection.isClosed();
-		// Keep a duplicate key error: it tells a retried slow write that its row exists.
-		// Otherwise the write would be repeated forever.
+		// Do not wrap a duplicate key error. It tells the retry of a slow write that the
+		// row is already stored. Without that error, the write would be repeated forever.
 		return (answered && !SqlError.DUPLICATE_KEY.is(failure)) ? new BlockedStatementException(failure) : failure;
 	}
 

@@ -45,7 +45,7 @@ public final class StoreDirectory {
 	 * Locks a directory, creating it if necessary. On a {@link SharedVolume}, the lease
 	 * is the lock.
 	 * @param directory the directory
-	 * @param keys the prefix of the session's property keys, for messages
+	 * @param keys the prefix of the session's property keys, for error messages
 	 * @return the directory, to be released after use
 	 * @throws StoreException if it is in use or not accessible
 	 */
@@ -66,7 +66,7 @@ public final class StoreDirectory {
 
 	/**
 	 * Names the owner in the lock file of a directory that this process has locked.
-	 * @return the owner that it replaces, if the file named one
+	 * @return the owner that the file named before, or {@code null} if it named none
 	 */
 	public static @Nullable StoreOwner sign(Path directory, StoreOwner owner) {
 		return StoreLock.sign(directory, owner);
@@ -85,7 +85,10 @@ public final class StoreDirectory {
 		return this.gone.getAsBoolean();
 	}
 
-	/** Says what it means that a directory {@link #isGone is gone}, and what to do. */
+	/**
+	 * Creates the exception for a directory that {@link #isGone is gone}, with advice for
+	 * the operator.
+	 */
 	public static StoreException explainGone(Path directory) {
 		return new StoreException(StoreException.Kind.IO, directory.toString(),
 				"is gone: the directory or its files were deleted, moved or replaced while in use",
@@ -181,8 +184,8 @@ public final class StoreDirectory {
 	}
 
 	/**
-	 * Says what a failure means and how to fix it. The action is a past participle, such
-	 * as "opened".
+	 * Wraps an I/O failure in an exception that says what it means and how to fix it. The
+	 * action is a past participle, such as "opened".
 	 */
 	public StoreException explain(String action, IOException failure) {
 		return this.failures.io(action, failure);

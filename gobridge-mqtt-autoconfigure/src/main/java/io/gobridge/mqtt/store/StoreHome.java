@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Lets an application's thread find a store's home, and write to it. The home is the
- * {@link TablePlace} that the store's own threads reach. These threads select no tenant,
- * whereas the application's thread may have selected one. The caller may hold the pool's
- * last connection, so each wait for the store's threads has a timeout. Thread-safe.
- * Internal.
+ * Lets an application's thread find and write to a store's home: the server and schema
+ * ({@link TablePlace}) that the store's own threads reach. The store's threads select no
+ * tenant. An application's thread may have selected a tenant, and then reaches another
+ * schema or server. The caller may hold the pool's last connection, so each wait for the
+ * store's threads has a timeout. Thread-safe. Internal.
  */
 public final class StoreHome {
 
@@ -52,7 +52,10 @@ public final class StoreHome {
 		this.pool = pool;
 	}
 
-	/** Returns the home as a store's thread has last found it, or {@code null}. */
+	/**
+	 * Returns the home as a store's thread has last found it, or {@code null} if no such
+	 * thread has found it yet.
+	 */
 	public @Nullable TablePlace known() {
 		return this.known;
 	}
@@ -83,8 +86,9 @@ public final class StoreHome {
 	}
 
 	/**
-	 * Returns the home, for a comparison with the caller's place. If the two seem to
-	 * differ, the home is queried again, since a restart or failover changes the home.
+	 * Returns the home, so that the caller can compare it with its own server and schema.
+	 * If the two seem to differ, the home is queried again, since a restart or failover
+	 * of the database changes the server's identity.
 	 * @throws StoreException if the home cannot be reached
 	 */
 	public TablePlace seenFrom(TablePlace caller) {
@@ -129,9 +133,10 @@ public final class StoreHome {
 		TablePlace last = this.known;
 		Login seen = this.login;
 		TablePlace direct = (seen != null && seen.after() == last) ? seen.place() : null;
-		// The pool, or a wrapper around it, may select another schema than a connection
-		// outside the pool gets. So until a store's thread has found the schema, use that
-		// connection's place only if it equals the caller's.
+		// A connection outside the pool may get another schema than the store's threads,
+		// since the pool or a wrapper may select the schema. So while no store's thread
+		// has found the schema, trust that connection's result only if it has the
+		// caller's server and schema.
 		if (last == null || last.schema() == null) {
 			return (direct != null && direct.hasTablesOf(caller)) ? direct : null;
 		}
@@ -142,7 +147,10 @@ public final class StoreHome {
 				? new TablePlace(direct.server(), last.schema(), direct.user()) : null;
 	}
 
-	/** Opens one connection outside the pool for all callers that wait. */
+	/**
+	 * Finds the home with a connection outside the pool. All waiting callers share one
+	 * such query.
+	 */
 	private synchronized CompletableFuture<Void> askWithoutPool(TablePlace caller) {
 		// Check again, since the previous connection outside the pool may have found the
 		// home after the caller's own check.
@@ -168,8 +176,9 @@ public final class StoreHome {
 	}
 
 	/**
-	 * Has a store's thread commit a write, and waits for that. A write that has not begun
-	 * in time is never made. Once it has begun, the deadlines of its statements apply.
+	 * Has a store's thread commit a write, and waits for that. If the write has not begun
+	 * within the timeout, it is cancelled and never runs. Once it has begun, only the
+	 * deadlines of its statements limit the wait.
 	 * @throws StoreException if the write failed
 	 */
 	public void write(Consumer<JdbcTemplate> write) {
@@ -182,7 +191,8 @@ public final class StoreHome {
 			}
 		});
 		if (!succeeds(done, TIMEOUT) && !done.isDone() && begun.complete(false)) {
-			// The task stays in the queue, and must not retain payloads there.
+			// The cancelled task stays in the executor's queue, so clear its reference to
+			// the write, which may hold large payloads.
 			queued.set(null);
 			done.cancel(false);
 			throw timedOut();
@@ -204,12 +214,12 @@ public final class StoreHome {
 	}
 
 	/**
-	 * The place of a connection outside the pool. Like the store's threads, that
-	 * connection selects no tenant.
+	 * The server and schema that a connection outside the pool has reached. Like the
+	 * store's threads, that connection selects no tenant.
 	 *
 	 * @param after the home that a store's thread had last found when the connection was
-	 * opened. Any later result of such a thread, even an equal one, makes this record
-	 * outdated
+	 * opened. This record is outdated as soon as a store's thread finds the home again,
+	 * even with the same result
 	 */
 	private record Login(TablePlace place, @Nullable TablePlace after) {
 	}

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread and the file behind an {@link EmbeddedStore} and its views, which are the
- * other instances that share the file. Queued operations are committed together, as a
- * group.
+ * Owns the thread and the file of an {@link EmbeddedStore}. Several {@code EmbeddedStore}
+ * instances, called views, can share one worker. Queued operations are committed
+ * together, as a group.
  */
 final class StoreWorker {
 
@@ -98,8 +98,8 @@ final class StoreWorker {
 	 */
 	void release(EmbeddedStore view) {
 		if (this.keepers.remove(view)) {
-			// A close request has no result, so its future is cancelled once it was
-			// served.
+			// The worker signals that it has served a close request by cancelling the
+			// request's future.
 			CompletableFuture<Boolean> released = enqueue(new Request<>(null, false));
 			if (Thread.currentThread() != this.thread) {
 				released.exceptionally((served) -> true).join();
@@ -194,8 +194,9 @@ final class StoreWorker {
 				// Ignore the interrupt: only a close request ends this thread.
 			}
 			catch (RuntimeException | Error ex) {
-				// Fail the group in the next iteration, inside the try block, since
-				// failing it may throw too if memory is exhausted.
+				// Fail the group's requests in the next iteration, inside the try block.
+				// If memory is exhausted, doing it here could throw again and end this
+				// thread.
 				aborted = ex;
 				LockSupport.parkNanos(10_000_000);
 			}
@@ -247,8 +248,9 @@ final class StoreWorker {
 	}
 
 	/**
-	 * The exception that refuses writes because the file is gone, or {@code null}. A
-	 * deleted file stays open for reading, so that its records can be exported.
+	 * Returns the exception with which writes are refused if the file is gone, or
+	 * {@code null} if writes are allowed. A deleted file stays open for reading, so that
+	 * its records can be exported.
 	 */
 	private @Nullable StoreException refusalOfChanges() {
 		this.inPlace = this.inPlace || !isGone();
@@ -269,8 +271,8 @@ final class StoreWorker {
 	}
 
 	/**
-	 * Fails a group, and has the file read again, since memory may hold changes that the
-	 * disk lacks.
+	 * Fails all requests of a group, and closes the file so that the next operation reads
+	 * it again. The index in memory may have changes that never reached the disk.
 	 */
 	private void fail(List<Request<?>> group, StoreException failure) {
 		abandonFile();
@@ -301,8 +303,8 @@ final class StoreWorker {
 	}
 
 	/**
-	 * Compacts the file when most of it is garbage. Failing to do so is not a failure of
-	 * the store.
+	 * Compacts the file when most of it is garbage. If the compaction fails, the store
+	 * continues to work.
 	 */
 	private void compactIfWorthwhile() {
 		StoreFile open = this.file;
@@ -318,7 +320,8 @@ final class StoreWorker {
 			this.compactAt = 2 * open.length();
 			logger.warn("The store {} could not be compacted and keeps growing. Check that its disk has room for a "
 					+ "copy of it", this.directory, ex);
-			// Reopening finds out whether the new file has replaced the old one.
+			// The compacted file may or may not have replaced the old file, so reopen
+			// whichever is there.
 			abandonFile();
 		}
 	}

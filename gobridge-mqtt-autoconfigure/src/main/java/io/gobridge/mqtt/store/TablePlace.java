@@ -9,13 +9,14 @@ import io.gobridge.mqtt.transaction.Database;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server and schema in which a connection finds our tables. With tenants, that
- * depends on the thread that took the connection. A copy of a database is another place,
- * although it has the same rows. Two different places may also share their tables, as the
- * nodes of a cluster do. Internal.
+ * The server and schema in which a connection finds our tables. In a multi-tenant
+ * application, they depend on the tenant of the thread that took the connection. A copy
+ * of a database is another place, although it has the same rows. Conversely, two
+ * different places may have the very same tables, as the nodes of a cluster do. Internal.
  *
- * @param server identifies the running server. It also names the database, if a statement
- * cannot reach the server's other databases. May be a URL with secrets
+ * @param server identifies the running server. It includes the database's name if
+ * statements cannot reach other databases on that server, as on PostgreSQL. It may be a
+ * URL that contains secrets
  * @param schema the schema, or {@code null} if the tables are known to be missing
  * @param user whose privileges the connection has
  */

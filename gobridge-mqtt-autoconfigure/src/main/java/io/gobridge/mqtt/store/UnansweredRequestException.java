@@ -2,7 +2,10 @@ package io.gobridge.mqtt.store;
 
 import java.io.IOException;
 
-/** Internal. A replica has no answer from its leader. The message is for the operator. */
+/**
+ * Thrown when a standby gets no answer from its leader. The exception's message is meant
+ * for the operator. Internal.
+ */
 public final class UnansweredRequestException extends IOException {
 
 	private static final long serialVersionUID = 1L;

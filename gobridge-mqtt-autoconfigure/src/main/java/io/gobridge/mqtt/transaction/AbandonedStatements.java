@@ -23,25 +23,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Waits for the statements that a handler's call has left running in a database. A socket
- * timeout ends only the client's wait, so each retry would take one more of the server's
- * connections for as long as writes are blocked.
+ * timeout ends only the client's wait, and not the statement. Without this class, each
+ * retry of the handler would occupy one more of the server's connections for as long as
+ * writes are blocked.
  * <p>
  * The statements are not cancelled. They are recognized only by database user and age,
  * and so may belong to other code. Also, a commit that is cancelled while it waits for
  * the database's standby leaves its rows visible but not replicated, and an idempotent
  * handler would take them as safely stored.
  * <p>
- * The wait applies only on the handler's thread, and if the {@code DataSource} is a bean.
- * A restart or an operator's skip leaves the statement waiting in the database, and the
- * next call adds another.
+ * This class waits only if the handler has thrown on its own thread, and the
+ * {@code DataSource} is a bean. A restart or an operator's skip ends the wait. The
+ * statement then stays blocked in the database, and the handler's next call may add a
+ * second blocked statement.
  */
 final class AbandonedStatements {
 
 	private static final Logger logger = LoggerFactory.getLogger(AbandonedStatements.class);
 
 	/**
-	 * How long to wait for the first list of running statements. A slower database is
-	 * ignored, so that the wait does not hide its outage.
+	 * How long to wait for the first list of running statements. If a database does not
+	 * answer in that time, its statements are not awaited, so that the handler's failure
+	 * can report the outage.
 	 */
 	private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
@@ -85,7 +88,8 @@ final class AbandonedStatements {
 	 */
 	void await(String route, List<DataSource> pools) throws InterruptedException {
 		Map<DataSource, Map<Long, Long>> found = new HashMap<>(findInAll(pools));
-		// A pool that has not answered may be exhausted by other blocked statements.
+		// A pool that has not answered may be exhausted by other blocked statements, so
+		// ask its database again on a connection outside the pool.
 		found.putAll(findInAll(pools.stream()
 			.filter((pool) -> !found.containsKey(pool))
 			.flatMap((pool) -> Stream.ofNullable(PoolBypass.of(pool)))

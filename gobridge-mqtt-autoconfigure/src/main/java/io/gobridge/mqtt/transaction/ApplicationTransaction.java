@@ -19,8 +19,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * A transaction of the application, with the acknowledgements and durable publishes (its
  * participants) that depend on its outcome. The transaction is called tracked if
- * {@link TransactionTracker} listens to its transaction manager. Confined to the thread
- * of the transaction.
+ * {@link TransactionTracker} listens to its transaction manager. Only the transaction's
+ * thread may use this object.
  *
  * @see TransactionTracker
  */
@@ -72,10 +72,10 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	}
 
 	/**
-	 * Registers a callback for the outcome of the work that is done at this point of the
-	 * open transaction.
-	 * @param participant called once: on completion, or on a rollback to an earlier
-	 * savepoint
+	 * Registers a callback that learns whether the work just done in the open transaction
+	 * is committed or rolled back.
+	 * @param participant called once: when the transaction completes, or when it is
+	 * rolled back to a savepoint from before this call
 	 */
 	public void enlist(Consumer<Outcome> participant) {
 		this.participants.add(participant);
@@ -91,8 +91,8 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	}
 
 	/**
-	 * Whether the transaction acknowledges several messages, so that an SQL error
-	 * swallowed for one message would undo the work for the others.
+	 * Whether the transaction acknowledges several messages. If so, an SQL error that the
+	 * handler catches for one message may silently undo the work for the other messages.
 	 */
 	boolean acknowledgesSeveral() {
 		return this.acknowledgments > 1;
@@ -107,8 +107,8 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 	}
 
 	/**
-	 * Returns the check under a key, adding it if absent. Checks run right before the
-	 * commit, and prevent it by throwing.
+	 * Returns the check that is registered under a key, and first creates it if there is
+	 * none. Checks run right before the commit, and can prevent the commit by throwing.
 	 * @param <T> the type of the check
 	 * @param key identifies the check
 	 * @param factory creates the check
@@ -211,8 +211,9 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 				this.checks.values().forEach(Runnable::run);
 			}
 			catch (RuntimeException ex) {
-				// A later before-commit callback has made a check fail. It is too late to
-				// prevent the commit, so the outcome is unknown.
+				// The checks passed in beforeCommit, but a later callback has made one of
+				// them fail. It is too late to prevent the commit, so report the outcome
+				// as unknown.
 				this.doubtful = true;
 			}
 		}
@@ -266,7 +267,10 @@ public final class ApplicationTransaction implements TransactionSynchronization,
 		/** The work was committed. */
 		COMMITTED,
 
-		/** An untracked transaction had committed before the participant joined. */
+		/**
+		 * The participant joined too late: the transaction had already committed. This
+		 * happens only with a transaction manager that is not tracked.
+		 */
 		COMMITTED_EARLIER,
 
 		/** The work was rolled back. */

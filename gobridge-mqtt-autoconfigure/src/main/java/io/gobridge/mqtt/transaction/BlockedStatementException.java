@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A statement or commit was cancelled while it waited in the database. Its changes may be
- * visible, and still be missing after a failover. Internal.
+ * visible, but a failover could still lose them. Internal.
  */
 public final class BlockedStatementException extends SQLTransientException {
 

@@ -11,7 +11,8 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 
 /**
  * Detects PostgreSQL commits whose wait for the synchronous standby was cancelled. The
- * server reports success with a warning, although a failover would lose them. Internal.
+ * server reports success with a warning, although a failover could lose such a commit.
+ * Internal.
  */
 public final class CancelledCommits {
 
@@ -47,7 +48,7 @@ public final class CancelledCommits {
 
 	/**
 	 * Applies {@link #takeReport} to a resource that a transaction manager has bound to
-	 * the thread, if that is a JDBC connection.
+	 * the thread, if that resource is a JDBC connection.
 	 */
 	static boolean takeReportOfResource(Object resource) {
 		try {

@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  * lacks one of these, as SQL Server does, the statements that use it must first be moved
  * into this class.
  * <p>
- * Two traits only select SQL that is written elsewhere: {@code Encoding} in
- * {@code JdbcText}, and {@code BulkWrite} in {@code KeyTable} and {@code FrameTable}.
- * Their values {@code UNICODE} and {@code ROW_BY_ROW} need no vendor-specific SQL. Other
- * code relies on the standard's SQL states, such as class 28 for a refused login.
+ * Some vendor-specific SQL is outside this class. The trait {@code Encoding} selects SQL
+ * in {@code JdbcText}, and {@code BulkWrite} selects SQL in {@code KeyTable} and
+ * {@code FrameTable}. With the values {@code UNICODE} and {@code ROW_BY_ROW}, a new
+ * product needs no SQL in those classes. Other code relies on the standard's SQL states,
+ * such as class 28 for a refused login.
  *
  * @param name the product name, if the driver reports one. MySQL's driver calls MariaDB
- * "MySQL", which then gets MySQL's traits and scripts
+ * "MySQL", so with that driver MariaDB gets MySQL's traits and scripts
  * @param transactions how its transactions behave
  * @param tables how its tables are changed and filled
  * @param sql its SQL for tasks that have no standard syntax
@@ -39,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public record Database(@Nullable String name, Transactions transactions, Tables tables, Sql sql) {
 
 	/**
-	 * PostgreSQL's SQL for the idle timeout. Public because the pgjdbc driver can send it
-	 * in one round trip with a savepoint.
+	 * PostgreSQL's SQL for the idle timeout. It is public so that code for the pgjdbc
+	 * driver can send it in the same round trip as a savepoint.
 	 */
 	public static final IdleTimeout PGJDBC_IDLE_TIMEOUT = new IdleTimeout(
 			"SET LOCAL idle_in_transaction_session_timeout = %1$s", null,
@@ -56,8 +57,9 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 						/* isolatedBySql= */ true, PGJDBC_IDLE_TIMEOUT, null),
 				new Tables(/* alteredByCopy= */ false, /* keepQueryTimeout= */ false, Encoding.OF_DATABASE,
 						BulkWrite.ARRAYS, "SELECT CURRENT_USER, current_setting('search_path')",
-						// The start time identifies the server. The system identifier
-						// would not, since a copy of the server has it too.
+						// The start time identifies the server. PostgreSQL's system
+						// identifier cannot be used, since a copy of the server has the
+						// same identifier.
 						"SELECT CONCAT(EXTRACT(EPOCH FROM pg_postmaster_start_time()), ' ', current_database()), "
 								+ "(SELECT nspname FROM pg_namespace WHERE oid = (SELECT relnamespace FROM pg_class "
 								+ "WHERE oid = to_regclass('gobridge_outbox'))), CURRENT_USER"),
@@ -172,14 +174,15 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * @param commitImplicitly whether ordinary statements, such as DDL, commit an open
 	 * transaction
 	 * @param isolatedBySql whether each transaction must set its isolation level with
-	 * {@code SET TRANSACTION} or {@code BEGIN ISOLATION LEVEL}. JDBC would set it for the
-	 * database session, which PgBouncer hands to other clients
+	 * {@code SET TRANSACTION} or {@code BEGIN ISOLATION LEVEL}. JDBC's
+	 * {@code setTransactionIsolation} would change the whole database session, which
+	 * PgBouncer later hands to other clients
 	 * @param idleTimeout the SQL that limits how long a transaction may be idle, or
 	 * {@code null} if the database has no such limit
-	 * @param countsQuery lists the database session's counters by name:
-	 * {@link #ROLLBACKS}, and the counters of statements that commit. They reveal a
-	 * rollback whose exception a handler has caught. With {@code null}, that check is
-	 * skipped
+	 * @param countsQuery a query for the names and values of the database session's
+	 * counters: {@link #ROLLBACKS}, and the counters of statements that commit. The
+	 * counters reveal a rollback even if a handler has caught its exception. With
+	 * {@code null}, such a rollback is not looked for
 	 */
 	public record Transactions(boolean abortOnError, boolean commitImplicitly, boolean isolatedBySql,
 			@Nullable IdleTimeout idleTimeout, @Nullable String countsQuery) {
@@ -193,13 +196,13 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	}
 
 	/**
-	 * How a database is told to end a transaction whose client is silent. Each part is a
-	 * format with three arguments: the timeout in milliseconds, the same in seconds, and
-	 * the name of a variable for the earlier value.
+	 * How a database is told to end a transaction whose client is silent. Each component
+	 * is a format string with three arguments: the timeout in milliseconds, the same in
+	 * seconds, and the name of an SQL variable that saves the previous timeout.
 	 *
 	 * @param statement sets the timeout
-	 * @param restoration restores the earlier value, or {@code null} if the timeout ends
-	 * with the transaction
+	 * @param restoration restores the previous timeout, or {@code null} if the timeout
+	 * ends with the transaction
 	 * @param condition a WHERE condition that is always true, and sets the timeout as a
 	 * side effect. Only needed with {@link BulkWrite#ARRAYS}
 	 */
@@ -216,11 +219,11 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * @param encoding what limits the characters of a text column
 	 * @param bulkWrite the way to insert many rows
 	 * @param placeQuery a query for the current user and the search path, which decide
-	 * who owns new tables and where they are created, or {@code null} if JDBC's schema is
-	 * enough
+	 * who owns new tables and where they are created. With {@code null}, the schema that
+	 * JDBC reports is used
 	 * @param identityQuery a query for the identity of the running server, the schema of
-	 * the outbox's table and the user, which succeeds even without that table. With
-	 * {@code null}, JDBC's metadata is used
+	 * the outbox's table, and the user. It must succeed even if that table is missing.
+	 * With {@code null}, JDBC's metadata is used
 	 */
 	public record Tables(boolean alteredByCopy, boolean keepQueryTimeout, Encoding encoding, BulkWrite bulkWrite,
 			@Nullable String placeQuery, @Nullable String identityQuery) {
@@ -232,18 +235,20 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * @param firstLevels builds an expression for the first n topic levels of the column
 	 * TOPIC, or all levels if there are fewer
 	 * @param topicKey the GROUP BY expression that gives one group per TOPIC, or
-	 * {@code null} if the database runs in the application's process and would keep all
-	 * groups in its heap
-	 * @param avoidSorting makes the rest of a transaction read in the order of an index
-	 * even with old statistics, or {@code null} if that is not needed
+	 * {@code null} if GROUP BY must be avoided, because an embedded database would keep
+	 * all groups in the application's heap
+	 * @param avoidSorting a statement that makes the transaction's later queries use an
+	 * index instead of sorting, even if the table's statistics are outdated, or
+	 * {@code null} if that is not needed
 	 * @param primaryKeyHint the hint to use the primary key, or empty. It follows a
-	 * table's name in UPDATE and in {@code DELETE t FROM t}. Without it, InnoDB scans and
-	 * locks a whole table to change a large share of it
+	 * table's name in UPDATE and in {@code DELETE t FROM t}. Without the hint, InnoDB
+	 * scans and locks the whole table if a statement changes a large share of its rows
 	 * @param leaseRenewal renews the leases of replicas
 	 * @param semiSyncWaits lists the ages, in milliseconds, of the commits that wait for
 	 * a semi-synchronous standby, or {@code null} if there is no such replication
 	 * @param runningStatements lists this user's other running statements, each with the
-	 * number of its connection and its age in milliseconds, or {@code null}
+	 * number of its connection and its age in milliseconds, or {@code null} if the
+	 * database cannot list them
 	 */
 	public record Sql(IntFunction<String> firstLevels, @Nullable String topicKey, @Nullable String avoidSorting,
 			String primaryKeyHint, LeaseRenewal leaseRenewal, @Nullable String semiSyncWaits,

@@ -13,7 +13,8 @@ import org.springframework.transaction.TransactionSystemException;
 import io.gobridge.mqtt.transaction.OutageTable.Sign;
 
 /**
- * Classifies database failures by cause chain and SQL state, whatever wraps them.
+ * Classifies database failures by their causes and SQL states, regardless of which
+ * exceptions wrap them.
  */
 public final class DatabaseFailures {
 
@@ -54,8 +55,9 @@ public final class DatabaseFailures {
 	}
 
 	/**
-	 * Whether a connection was lost or refused, or the pool had none in time. Failures
-	 * that the data or the statement cause, deadlocks and query timeouts do not count.
+	 * Whether a connection was lost or refused, or the pool had no free connection in
+	 * time. Failures that the data or the statement cause, deadlocks and query timeouts
+	 * do not count.
 	 * @param failure any exception
 	 * @return whether the same work can succeed once the database is back
 	 */
@@ -87,7 +89,7 @@ public final class DatabaseFailures {
 	 * Whether a write was refused because its server or connection is read-only. A
 	 * handler's own read-only transaction does not count.
 	 * @param failure any exception
-	 * @return whether another connection may take the same write
+	 * @return whether the same write may succeed on another connection
 	 */
 	public static boolean isReadOnly(Throwable failure) {
 		return has(failure, (cause) -> {
@@ -163,7 +165,8 @@ public final class DatabaseFailures {
 
 	/**
 	 * Whether another transaction may be the cause. Unlike {@link #isLockConflict}, this
-	 * includes failures that can also recur forever, such as a failed optimistic lock.
+	 * includes failures that a retry does not always cure, such as a failed optimistic
+	 * lock.
 	 * @param failure any exception
 	 * @return whether the failure may be a conflict, and so does not prove that the
 	 * message is bad
@@ -173,8 +176,8 @@ public final class DatabaseFailures {
 	}
 
 	/**
-	 * Whether a failure is a lock conflict that Spring classifies as non-transient, as it
-	 * does with every error that it does not know.
+	 * Whether a failure is a lock conflict that Spring classifies as non-transient, which
+	 * is Spring's default for every error that it does not know.
 	 * @param type a class that the failure, or one of its causes, belongs to
 	 * @param failure any exception
 	 * @return whether the class is {@code NonTransientDataAccessException} although a

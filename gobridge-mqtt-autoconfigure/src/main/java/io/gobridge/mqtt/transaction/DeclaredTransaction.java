@@ -12,7 +12,8 @@ import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute
 import org.springframework.transaction.interceptor.TransactionAttribute;
 
 /**
- * The read-write transaction that a proxy puts around a method, however it is declared.
+ * The read-write transaction that a bean's proxy puts around a method, whether it is
+ * declared with {@code @Transactional} or in another way.
  */
 public final class DeclaredTransaction {
 

@@ -59,7 +59,10 @@ enum DriverMethod {
 		}
 	}
 
-	/** Returns the driver's own connection, or {@code null} if that lacks this method. */
+	/**
+	 * Returns the driver's own connection behind any proxies, or {@code null} if that
+	 * connection does not have this method.
+	 */
 	@Nullable Object unwrap(Connection connection) throws SQLException {
 		return (this.method != null && connection.isWrapperFor(this.method.getDeclaringClass()))
 				? connection.unwrap(this.method.getDeclaringClass()) : null;

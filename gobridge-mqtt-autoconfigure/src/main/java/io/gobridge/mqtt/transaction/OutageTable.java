@@ -16,8 +16,8 @@ import org.springframework.util.ReflectionUtils;
  * A table that classifies a single exception by whether it shows an outage of a
  * dependency, such as a database. It matches class names and SQL states, so that no
  * client library has to be on the class path. A class name also matches subclasses, and
- * the first matching row wins. Exception messages are matched only where a client offers
- * nothing else.
+ * the first matching row wins. An exception's message is matched only where its class,
+ * state and code are not enough.
  */
 public final class OutageTable {
 
@@ -83,8 +83,8 @@ public final class OutageTable {
 			// H2 (ErrorCode): opened by another process, connection broken, database
 			// closed, shutdown, exclusive mode; read-only.
 			row(Sign.NO_DATABASE, state("90020|90067|90098|90121|90135")), row(Sign.READ_ONLY_SERVER, state("90097")),
-			// Connection pools. Any state matches, because HikariCP gives its timeout the
-			// state of the last attempt to connect.
+			// Connection pools. Match any SQL state, because HikariCP's timeout exception
+			// copies the state of the last failed attempt to connect.
 			row(Sign.NO_DATABASE,
 					state(".*").and(message("Connection is not available, request timed out"
 							+ "|^Cannot get a connection, pool error|^Connection acquisition timed out"))),
@@ -220,7 +220,10 @@ public final class OutageTable {
 		return (failure) -> isAnyOf(failure.getClass(), qualified);
 	}
 
-	/** Uses no stream, since each failure is tested against all rows several times. */
+	/**
+	 * Whether a class or one of its superclasses has one of these names. It avoids
+	 * streams for speed, since each failure is tested against all rows several times.
+	 */
 	private static boolean isAnyOf(@Nullable Class<?> type, List<String> names) {
 		return type != null && (names.contains(type.getName()) || isAnyOf(type.getSuperclass(), names));
 	}
@@ -236,8 +239,8 @@ public final class OutageTable {
 	}
 
 	/**
-	 * Matches errors of SQL Server by their code. They are recognized by their SQL state,
-	 * which is an S followed by the server's own state number.
+	 * Matches errors of SQL Server by their code. An error is known to come from SQL
+	 * Server if its SQL state is an S followed by digits.
 	 */
 	private static Predicate<Throwable> sqlServer(Integer... codes) {
 		return state("S\\d+").and(code(codes));
@@ -255,7 +258,10 @@ public final class OutageTable {
 	/** What an exception says about a dependency. */
 	public enum Sign {
 
-		/** A database connection was lost or refused, or the pool had none in time. */
+		/**
+		 * A database connection was lost or refused, or the pool had no free connection
+		 * in time.
+		 */
 		NO_DATABASE,
 
 		/**

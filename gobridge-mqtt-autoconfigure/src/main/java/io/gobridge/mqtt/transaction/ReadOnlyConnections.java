@@ -32,15 +32,15 @@ import org.springframework.util.ClassUtils;
 public final class ReadOnlyConnections implements Consumer<Throwable> {
 
 	/**
-	 * The advice for operators whose pool is not HikariCP, the only pool that this class
-	 * can evict from.
+	 * The advice for operators after a write was refused as read-only. This class can
+	 * evict connections only from HikariCP, so other pools need the operator's help.
 	 */
 	public static final String REMEDY = "Connections that were opened to a read-only server stay so. Those of HikariCP "
 			+ "are replaced; with another pool, evict its idle connections, or limit their lifetime.";
 
 	/**
-	 * The delay before an eviction. All refused writes within it share one eviction,
-	 * which spares the server repeated reconnects.
+	 * The delay before an eviction. All writes that are refused during the delay cause
+	 * only one eviction, so that the pool does not keep reconnecting.
 	 */
 	private static final Duration DELAY = Duration.ofSeconds(1);
 

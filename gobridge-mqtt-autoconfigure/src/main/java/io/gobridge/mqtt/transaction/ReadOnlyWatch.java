@@ -13,13 +13,14 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Tells a write in the application's own read-only transaction from a write to a
- * read-only server, which is an outage. Both have the SQL state 25006. So this class
- * watches the transactions of a handler's thread, and if a read-only transaction has
- * caused the failure, adds a note to it as a suppressed exception.
+ * Distinguishes two failures that both have the SQL state 25006: a write in the
+ * application's own read-only transaction, and a write to a read-only server. Only the
+ * second is an outage. This class watches the transactions of a handler's thread. If a
+ * read-only transaction has caused a failure, it marks the failure by adding a note as a
+ * suppressed exception.
  * <p>
- * Such a write is still mistaken for an outage if its transaction is on another thread,
- * or is reactive and not declared on the handler.
+ * A write in a read-only transaction is still mistaken for an outage if that transaction
+ * runs on another thread, or is reactive and not declared on the handler.
  */
 public final class ReadOnlyWatch {
 
@@ -35,8 +36,9 @@ public final class ReadOnlyWatch {
 	private boolean aborted;
 
 	/**
-	 * Whether the read-only transaction that is being rolled back was still usable. On
-	 * PostgreSQL, this shows that it has not refused a write.
+	 * Whether the read-only transaction that is being rolled back was still usable.
+	 * PostgreSQL aborts a transaction in which it refuses a write, so a usable
+	 * transaction cannot have caused such a failure.
 	 */
 	private boolean intact;
 

@@ -38,7 +38,8 @@ public final class RollbackWatch {
 	/**
 	 * Creates a watch.
 	 * @param byCallSite whether repeated commits from one call site mean that the handler
-	 * uses one transaction per message. If not, every rollback may concern all messages
+	 * uses one transaction per message. With {@code false}, any rollback is assumed to
+	 * undo the work for all messages
 	 */
 	public RollbackWatch(boolean byCallSite) {
 		this.byCallSite = byCallSite;
@@ -64,8 +65,9 @@ public final class RollbackWatch {
 
 	/**
 	 * Whether a rollback may have undone the work for messages that the handler reports
-	 * as handled. With {@code byCallSite}, the work counts as safe if the rollback's call
-	 * site had committed once for each of these messages.
+	 * as handled. With {@code byCallSite}, the work counts as safe if, before the
+	 * rollback, the same call site had committed at least one transaction per handled
+	 * message.
 	 * @param handled the number of those messages
 	 * @return whether they must be handled again
 	 */
@@ -93,8 +95,9 @@ public final class RollbackWatch {
 
 	/**
 	 * Returns a hash of the stack from which a transaction is being begun. The
-	 * transaction's name is not enough: it is the same whether the handler loops over the
-	 * messages, or calls one method from two places with the whole batch.
+	 * transaction's name could not tell two cases apart: a handler that calls a
+	 * transactional method once per message, and a handler that calls that method from
+	 * two places, each time with the whole batch.
 	 */
 	static long callSite() {
 		RollbackWatch watch = current();

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Reads which routine of PostgreSQL has raised an error. That tells errors with one SQL
- * state apart, and unlike their text it is never translated.
+ * Reads the name of the PostgreSQL routine that has raised an error. The name
+ * distinguishes errors that have the same SQL state. Unlike an error's message, it is
+ * never translated.
  */
 final class ServerRoutine {
 

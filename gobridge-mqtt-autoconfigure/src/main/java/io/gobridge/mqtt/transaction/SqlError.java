@@ -9,9 +9,9 @@ import static io.gobridge.mqtt.transaction.OutageTable.message;
 import static io.gobridge.mqtt.transaction.OutageTable.state;
 
 /**
- * The errors that databases report with states and codes of their own. They are told
- * apart without a {@link Database}, since a failure does not say where it came from.
- * Which errors mean an outage is in {@link OutageTable}.
+ * The SQL errors that each database reports with its own states and codes. An error is
+ * recognized without a {@link Database}, since an exception does not say which database
+ * it came from. {@link OutageTable} lists the errors that mean an outage.
  */
 public enum SqlError {
 
@@ -62,7 +62,8 @@ public enum SqlError {
 
 	/**
 	 * A write in a read-only transaction on PostgreSQL, the only database that then
-	 * aborts the transaction. PostgreSQL is recognized by its lack of error codes.
+	 * aborts the transaction. PostgreSQL is recognized by the error code 0, since it has
+	 * no vendor codes.
 	 */
 	READ_ONLY_THAT_ABORTS(state("25006").and(code(0))),
 

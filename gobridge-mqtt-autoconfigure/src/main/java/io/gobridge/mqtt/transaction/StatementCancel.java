@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the server to end the current statement or commit of one connection. Closing the
  * socket does not do that: a server that waits for a lock or for its standby does not
- * read from it. JDBC itself cannot cancel a commit. Internal.
+ * notice that the socket is closed. JDBC itself cannot cancel a commit. Internal.
  */
 public final class StatementCancel {
 
@@ -44,9 +44,10 @@ public final class StatementCancel {
 	}
 
 	/**
-	 * Whether the request is safe to send after the connection has broken. PostgreSQL
-	 * checks a secret key, whereas a restarted MariaDB may have given the connection's id
-	 * to another client.
+	 * Whether the request is safe to send after the connection has broken. It is safe on
+	 * PostgreSQL, where a secret key identifies the connection. A restarted MariaDB may
+	 * have given the connection's id to another client, whose statement would be
+	 * cancelled.
 	 */
 	public boolean outlivesConnection() {
 		return this.method == DriverMethod.POSTGRESQL_CANCEL;

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 public final class TransactionRefusals {
 
 	/**
-	 * The advice to log for a route that de-duplicates, whose handler cannot be called
-	 * without a transaction.
+	 * The advice to log when a route with {@code deduplicateBy} fails in this way. Such a
+	 * route always calls its handler in a transaction.
 	 */
 	public static final String REMEDY = "deduplicateBy runs the handler in a transaction, which refuses something that "
 			+ "it does: a nested transaction under JPA, as jOOQ's transaction(...) begins one, the propagation NEVER, "

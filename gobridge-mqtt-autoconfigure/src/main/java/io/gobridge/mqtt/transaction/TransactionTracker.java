@@ -19,9 +19,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Finds the {@link ApplicationTransaction}s of the calling thread.
  * <p>
  * {@link TransactionSynchronizationManager} tells neither the phase of a transaction nor
- * which of several managers owns a resource, so this listens to the managers. If a
- * manager is not {@linkplain #track tracked}, a synchronization is registered with its
- * transaction when that transaction is first looked up.
+ * which of several managers owns a resource, so this class listens to the transaction
+ * managers. If a manager is not {@linkplain #track tracked}, a synchronization is
+ * registered with its transaction when that transaction is first looked up.
  * <p>
  * With an untracked manager, durable publishes and manual acknowledgements take effect
  * when the innermost transaction commits.
@@ -253,9 +253,10 @@ public final class TransactionTracker implements TransactionExecutionListener {
 
 		/**
 		 * Whether the transaction is still active on the thread. If the transaction has
-		 * resources, this checks that they are still bound. The suspended flag would
-		 * mislead here, since a transaction of another manager suspends this
-		 * transaction's synchronizations, but leaves its resources bound.
+		 * resources, this checks that they are still bound, and ignores the suspended
+		 * flag. A transaction of another manager sets that flag by suspending this
+		 * transaction's synchronizations, although this transaction's resources stay
+		 * bound and usable.
 		 */
 		boolean isBound() {
 			return this.resources.isEmpty() ? !this.transaction.isSuspended()

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces an exception of the application whose {@code getMessage()} throws, or that
  * contains such an exception. Failure handling, logging, dead letters and
- * {@code CompletableFuture} all read that text. If they threw, the MQTT message would be
- * neither acknowledged nor retried.
+ * {@code CompletableFuture} all call that method. If it threw there, the MQTT message
+ * would be neither acknowledged nor retried.
  */
 @SuppressWarnings("serial")
 public final class UnreadableFailure extends RuntimeException {

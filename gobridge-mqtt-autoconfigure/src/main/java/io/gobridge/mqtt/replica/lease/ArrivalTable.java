@@ -23,23 +23,23 @@ import org.slf4j.LoggerFactory;
  * not expire de-duplication keys that the backlog still needs. The records reuse the
  * table {@code GOBRIDGE_OUTBOX_LEASE}, so they need no schema migration.
  * <p>
- * Each record has the lease number of the leader that wrote it. A record with another
- * number than the current lease counts as missing, so a write need not check the lease.
- * For one thread at a time.
+ * Each record has the lease number of the leader that wrote it. Readers treat a record as
+ * missing if that number is not the current lease number. A former leader's late write is
+ * thus harmless, and a write need not check the lease. The record of an earlier leader
+ * cannot be trusted, since the new leader may have imported older messages. The exception
+ * is a provided session, which imports nothing. For one thread at a time.
  * <p>
  * The column {@code OUTBOX} has the record's key. {@code HOLDER} has the number of the
  * lease, a space, and the time at which the leader inspected its inbox. {@code RENEWAL}
- * has the oldest arrival. Times are in epoch milliseconds. If the lease has another
- * number than the record, the backlog is unknown, since the new leader may have imported
- * older messages. That does not apply to a provided session, which imports nothing.
- * Earlier releases ignore these rows.
+ * has the oldest arrival. Times are in epoch milliseconds. Earlier releases ignore these
+ * rows.
  */
 public final class ArrivalTable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ArrivalTable.class);
 
 	/**
-	 * The prefix of a record's key, which the {@code INBOX_ID} follows. The 1 is the
+	 * A record's key is this prefix followed by the {@code INBOX_ID}. The 1 is the
 	 * version of the stored format.
 	 */
 	private static final String PREFIX = "gobridge:arrival-1:";
@@ -57,8 +57,8 @@ public final class ArrivalTable {
 	private final DataSource source;
 
 	/**
-	 * Whether the table was found missing or forbidden. It is not tried again until a
-	 * restart, since each failed statement discards a connection.
+	 * Whether the table was found missing or forbidden. If so, the table is not used
+	 * again until a restart, since each failed statement discards a connection.
 	 */
 	private boolean forbidden;
 
@@ -133,7 +133,10 @@ public final class ArrivalTable {
 
 	}
 
-	/** A lease and its latest arrival record, which a former leader may have written. */
+	/**
+	 * A lease and its latest arrival record, which is {@code null} if none was found. The
+	 * record may come from a former leader.
+	 */
 	public record Entry(ReplicaIdentity identity, LeaseRow lease, @Nullable Arrival arrival) {
 	}
 

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the {@link BrokerRow} of one client identifier. If the table is
  * missing or forbidden, reads find nothing and writes are ignored. Thread-safe.
  * <p>
- * Addresses are stored without credentials or a query. If the lease names another holder
- * than the row does, the leader may run an earlier release, which does not write this
- * table.
+ * Addresses are stored without credentials or a query. The row's holder can differ from
+ * the lease's holder, for example if the leader runs an earlier release that does not
+ * write this table.
  */
 public final class BrokerTable {
 
@@ -53,7 +53,10 @@ public final class BrokerTable {
 
 	private final BrokerSchema schema;
 
-	/** Whether the row was there last time, so that an update is tried first. */
+	/**
+	 * Whether the row existed at the last read or write. If so, the next write tries an
+	 * UPDATE before an INSERT.
+	 */
 	private volatile boolean exists;
 
 	BrokerTable(DataSource source, ReplicaIdentity identity, BrokerSchema schema) {

@@ -9,10 +9,11 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a replica from recreating an erased session because its last answer from the
- * topology providers is outdated. The lease's row can vanish through an erasure or
- * through a database failover. To tell which has happened, the guard asks the providers
- * again whether they still have the session. Thread-safe.
+ * Keeps a replica from recreating a provided session that has been erased. The replica
+ * may not know of the removal yet, if its last answer from the topology providers is
+ * outdated. The lease's row can vanish through an erasure or through a database failover.
+ * To tell which has happened, the guard asks the providers again whether they still have
+ * the session. Thread-safe.
  */
 public final class ErasureGuard {
 
@@ -23,8 +24,9 @@ public final class ErasureGuard {
 	private volatile Supplier<CompletableFuture<Boolean>> question = () -> PROVIDED;
 
 	/**
-	 * The lease number of the row that made the guard ask the providers, because it was
-	 * missing or held by an erasure. {@code null} if the last row was a normal lease.
+	 * The lease number at which the guard last asked the providers, because the lease's
+	 * row was missing or held by an erasure. {@code null} if the row was a normal lease
+	 * when it was last seen.
 	 */
 	private @Nullable Long doubted;
 
@@ -74,8 +76,9 @@ public final class ErasureGuard {
 
 	/**
 	 * Whether this replica may write the lease or its broker row now. If the lease has no
-	 * row, the providers must first confirm that the session still exists: the session
-	 * may have been led and erased without this replica ever seeing a row.
+	 * row, the providers must first confirm that the session still exists: another
+	 * replica may have led the session and then erased it, before this replica ever saw a
+	 * row.
 	 * @param wanted whether this replica is about to write. If not, an unused answer of
 	 * the providers is dropped
 	 */

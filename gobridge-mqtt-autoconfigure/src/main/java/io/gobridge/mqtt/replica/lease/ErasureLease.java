@@ -14,9 +14,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * that deletes the session's data in the same database also renews the lease, and so
  * fails once a replica has taken the lease.
  * <p>
- * The lease is never freed: a finished erasure deletes it. After an unfinished erasure,
- * it runs out, and the name of its holder tells the standbys what has happened. For one
- * thread at a time.
+ * The lease is never freed: a finished erasure deletes its row. If the erasure does not
+ * finish, the lease runs out, and the holder's name shows the standbys that an erasure
+ * had begun. For one thread at a time.
  */
 public final class ErasureLease {
 

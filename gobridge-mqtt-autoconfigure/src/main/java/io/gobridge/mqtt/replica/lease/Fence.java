@@ -13,8 +13,8 @@ import io.gobridge.mqtt.store.JdbcText;
  *
  * @param inbox the key of the lease
  * @param number the lease number of the tenure
- * @param holder the leader's name. Two tenures can get the same number if a failover has
- * lost the first, and the name then tells them apart
+ * @param holder the leader's name. If a failover loses a whole tenure, the next tenure
+ * can get the same number, and only the name tells the two apart
  * @param beat the lowest acceptable value of the lease's renewal counter
  * @param file the file number of the last written inbox row, or 0 before the first write
  * @param at the offset of that row in its file

@@ -13,9 +13,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The base class for a table that only the holder of a lease may change. Repeats each
- * statement until the database answers. If a statement does not pass its {@link Fence},
- * which checks the lease, this replica's tenure ends. So methods fail only when the
- * tenure is over. For one thread at a time, except for {@link #abort}.
+ * statement until the database answers. Each statement checks the lease with a
+ * {@link Fence}, and a failed check ends this replica's tenure. A method of this class
+ * therefore fails only when the tenure is over. For one thread at a time, except for
+ * {@link #abort}.
  */
 public abstract class FencedTable implements AutoCloseable {
 
@@ -49,9 +50,10 @@ public abstract class FencedTable implements AutoCloseable {
 	}
 
 	/**
-	 * Confirms a row that an earlier attempt has inserted, when that attempt got no
-	 * answer or its commit was cancelled. Renews the lease for this purpose, since only a
-	 * later commit proves that the database's synchronous standby has the row.
+	 * Confirms a row that already exists, because an earlier insert got no answer or its
+	 * commit was cancelled. That row may not have reached the database's synchronous
+	 * standby yet. This method therefore renews the lease: once this later commit
+	 * succeeds, the standby has the row too.
 	 */
 	private boolean confirmRow(Fence withRow) throws SQLException {
 		boolean passed = new LeaseTable(this.connection, this.lease.identity()).renew(withRow);

@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class Lease {
 
 	/**
-	 * How long the standbys wait for a renewal before they take the lease. Applications
-	 * without Spring JDBC read this too, so this class must initialize without it.
+	 * How long the standbys wait for a renewal before they take the lease. This constant
+	 * is also read in applications without Spring JDBC, so the static initializer of this
+	 * class must not need that library.
 	 */
 	public static final Duration DURATION = StatementRunner.TIMEOUT;
 
@@ -44,7 +45,10 @@ public final class Lease {
 
 	private static final Logger logger = LoggerFactory.getLogger(Lease.class);
 
-	/** How long a renewal is relied on: less than the duration, since clocks drift. */
+	/**
+	 * How long after a renewal the leader assumes that it still has the lease. It is less
+	 * than {@link #DURATION}, since the replicas' clocks may run at different speeds.
+	 */
 	private static final Duration TRUSTED = DURATION.multipliedBy(3).dividedBy(4);
 
 	/**
@@ -97,12 +101,15 @@ public final class Lease {
 	private volatile long askedAt;
 
 	/**
-	 * Whether the renewal counter in the database may be higher than the fence's, as
-	 * after a lost answer.
+	 * Whether the renewal counter in the database may be higher than the value in
+	 * {@link #fence}, for example because the answer to a renewal was lost.
 	 */
 	private final AtomicBoolean beatUncertain = new AtomicBoolean();
 
-	/** The lease's row as it was read after a statement had not passed the fence. */
+	/**
+	 * The lease's row, read after a statement has failed the check of its fence.
+	 * {@code null} until that happens.
+	 */
 	private volatile @Nullable LeaseRow refusedBy;
 
 	/**
@@ -164,8 +171,8 @@ public final class Lease {
 	}
 
 	/**
-	 * Runs a report of lost commits once the session is known to still exist. An erasure
-	 * deletes rows too, and must not be reported as a loss.
+	 * Runs a callback that reports lost commits, once it is known that the session has
+	 * not been erased. An erasure also deletes rows, and must not be reported as a loss.
 	 */
 	public void unlessErased(Runnable report) {
 		this.exists.thenAccept((provided) -> {
@@ -261,7 +268,8 @@ public final class Lease {
 	}
 
 	/**
-	 * The failure for which a statement of the inbox is being repeated, or {@code null}.
+	 * Describes the failure because of which a statement of the inbox is being repeated.
+	 * Returns {@code null} if no statement is being repeated.
 	 */
 	public @Nullable String obstacle() {
 		return this.obstacle;
@@ -293,7 +301,8 @@ public final class Lease {
 
 	/**
 	 * Ends the tenure at once, and frees the lease unless another replica has it.
-	 * @return completes with whether a successor is to be expected
+	 * @return completes with whether another replica has taken the lease or may still
+	 * take over
 	 */
 	public CompletableFuture<Boolean> release() {
 		this.over.countDown();
@@ -321,7 +330,7 @@ public final class Lease {
 	/**
 	 * Frees the lease in the database once the tenure is over, and waits briefly for a
 	 * successor.
-	 * @param look reads the lease together with the replica's other leases
+	 * @param look reads the lease's row, in the poll that the replica's sessions share
 	 * @param lookInterval how often a standby polls the lease
 	 */
 	void free(LeaseTable table, Reader<LeaseTable, LeaseRow> look, Duration lookInterval) {
@@ -344,8 +353,8 @@ public final class Lease {
 
 	/**
 	 * Renews the lease between two statements of the inbox, if the last {@link Renewal}
-	 * has skipped it. Under load, the inbox's statements keep the lease's row locked
-	 * nearly all the time.
+	 * has skipped it. A regular renewal skips locked rows, and under load the inbox's
+	 * statements keep the lease's row locked nearly all the time.
 	 */
 	void renewIfSkipped(StatementRunner connection) throws SQLException {
 		if (this.skipped) {
@@ -427,8 +436,9 @@ public final class Lease {
 	}
 
 	/**
-	 * Runs a task off the renewing thread. Logging or starting a thread there, for each
-	 * of many sessions, would delay the next renewal.
+	 * Runs a task on another thread than the one that renews the leases. With many
+	 * sessions, logging or starting threads on the renewing thread would delay the next
+	 * renewal.
 	 */
 	public void followUp(Runnable task) {
 		this.followUps.execute(task);

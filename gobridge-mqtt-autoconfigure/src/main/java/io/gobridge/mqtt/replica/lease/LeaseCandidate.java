@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseCandidate implements AutoCloseable {
 
 	/**
-	 * The shortest pause between two polls of the lease. It adds to the time without a
-	 * leader.
+	 * The shortest pause between two polls of the lease. A longer pause would prolong the
+	 * time without a leader during a takeover.
 	 */
 	public static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
@@ -82,9 +82,9 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/**
 	 * Whether the last write was cancelled or got no answer. If so, the lease is not read
-	 * until a write succeeds. The row may show cancelled commits that were never
-	 * replicated. If this replica saw them and a failover then dropped them, it would
-	 * report a loss.
+	 * until a write succeeds, because its row may show cancelled commits that were never
+	 * replicated. If this replica saw those commits and a failover then dropped them, the
+	 * replica would wrongly report a loss.
 	 */
 	private boolean writesBlocked;
 
@@ -181,8 +181,8 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Reads the lease. Unlike {@link #look}, this does not count towards the lease's
-	 * expiry. Any thread.
+	 * Reads the lease. Unlike with {@link #look}, the result is not used to decide
+	 * whether the lease has run out. Any thread.
 	 */
 	public LeaseRow read() throws SQLException {
 		return StatementRunner.once(this.connections, (runner) -> new LeaseTable(runner, this.identity).read());
@@ -214,8 +214,8 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/**
 	 * Repeats a poll until it yields {@code true} or fails, and then
-	 * {@link #close closes} this candidate. Each poll begins on the few threads that the
-	 * replica's sessions share.
+	 * {@link #close closes} this candidate. Each poll begins on one of the few threads
+	 * that the replica's sessions share.
 	 */
 	public CompletableFuture<Void> pollUntil(Supplier<CompletableFuture<Boolean>> poll) {
 		CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -243,10 +243,10 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Polls the lease, and decides whether it may be taken. Fails until this replica has
-	 * the connections that a leader needs.
-	 * @param wentBack run if the database has forgotten a change of leader that this
-	 * replica saw
+	 * Polls the lease, and decides whether it may be taken. Fails if this replica cannot
+	 * open the database connections that it would need as the leader.
+	 * @param wentBack called if this replica has seen a change of leader that the
+	 * database has since lost
 	 */
 	public LeaseRow look(Runnable wentBack) throws SQLException {
 		this.free = null;
@@ -262,9 +262,9 @@ public final class LeaseCandidate implements AutoCloseable {
 			allowForRecovery();
 			over = this.watch.saw(row, this.clock.nanoTime());
 			if (this.watch.isNewlyOverdue()) {
-				// Test whether the database accepts writes. If it does not, the leader
-				// cannot renew either, so the failure restarts the expiry timer to give
-				// the leader time to recover.
+				// The leader has stopped renewing, so test whether the database accepts
+				// writes. If it does not, the leader may still be alive. The exception
+				// then restarts the expiry timer, which gives the leader time to recover.
 				tryWrite();
 			}
 			if (over && row.holder() != null) {
@@ -283,8 +283,8 @@ public final class LeaseCandidate implements AutoCloseable {
 		if (this.history.saw(row, this.clock.now())) {
 			wentBack.run();
 		}
-		// A lease in this replica's own name may be taken too. It remains from a take()
-		// whose answer was lost, or from a tenure that has ended.
+		// This replica may also take a lease that already has its name. Such a lease is
+		// left over from a take() whose answer was lost, or from a tenure that has ended.
 		if (over || holder().equals(row.holder())) {
 			this.free = row;
 		}
@@ -292,10 +292,11 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Restarts the expiry timer whenever a leader has taken one of its own leases in this
-	 * group again, as it does after a database failover. Recovering all its sessions may
-	 * take that leader longer than a lease lasts. It must keep its leases meanwhile,
-	 * since no other replica can store the lost messages again.
+	 * Restarts the expiry timer if the leader of any session in this group was seen to
+	 * take its own lease again. A leader does that to recover from a database failover,
+	 * and recovering all its sessions may take longer than a lease lasts. The leader must
+	 * keep all its leases meanwhile, since only it has the lost messages and can store
+	 * them again.
 	 */
 	private void allowForRecovery() {
 		long seen = this.group.recoveries();
@@ -327,9 +328,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * After a successful {@link #take}, returns and clears the previous leader's renewals
-	 * that the database has lost, or returns {@code null}. A loss from which that leader
-	 * has recovered is not included.
+	 * Returns the previous leader's renewals that the database has lost, or {@code null}
+	 * if there are none, and then forgets them. Called after a successful {@link #take}.
+	 * A loss from which that leader has recovered is not included.
 	 */
 	public @Nullable LostRenewals takeLostRenewals() {
 		return this.history.takeLost();
@@ -347,8 +348,8 @@ public final class LeaseCandidate implements AutoCloseable {
 		if (row == null) {
 			return null;
 		}
-		// The lease's row may have been deleted. The inbox's file numbers contain the
-		// lease number, so an earlier number must not be used again.
+		// If the lease's row has been deleted, find the last lease number in the inbox's
+		// rows. File numbers contain the lease number, so it must not be used twice.
 		long stored = LeaseRow.ABSENT.equals(row) ? this.table.lastStoredTenure() : 0;
 		long number = this.history.beginTake(row, holder(), stored);
 		Fence fence = new Fence(this.identity.inbox(), number, holder(), row.firstBeatOfNext(), 0, 0);
@@ -359,8 +360,8 @@ public final class LeaseCandidate implements AutoCloseable {
 			}
 		}
 		catch (SQLException ex) {
-			// Restart the expiry timer: a database that refuses this write has also kept
-			// the leader from renewing.
+			// Restart the expiry timer. A database that refuses this write has probably
+			// refused the leader's renewals too, so the leader may still be alive.
 			this.watch.failed();
 			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;

@@ -36,22 +36,23 @@ import org.springframework.util.StringUtils;
 public final class LeaseGroup {
 
 	/**
-	 * The poll interval of a replica that also renews leases. It is longer, so that such
-	 * a replica sends no more statements than a standby.
+	 * The poll interval of a replica that already leads some sessions. It is longer than
+	 * a standby's interval, so that polls and renewals together are no more statements
+	 * than a standby sends.
 	 */
 	private static final Duration LEADERS_LOOK_INTERVAL = Duration.ofMillis(300);
 
 	/**
-	 * Makes the poll interval grow once there are more than 50 sessions, since each poll
-	 * runs a task for each session.
+	 * The poll interval is at least this long for each session, since each poll runs a
+	 * task for each session. That lengthens the interval only beyond 50 sessions.
 	 */
 	private static final Duration LOOK_INTERVAL_PER_SESSION = Duration.ofMillis(2);
 
 	private static final int MAX_HOST_NAME = 150;
 
 	/**
-	 * Well above the number of shared connections, so that the connections limit the
-	 * parallel polls, and not the threads.
+	 * The limit on polling threads. It is well above the number of shared connections, so
+	 * that only the connections limit how many polls run in parallel.
 	 */
 	private static final int MAX_THREADS = 16;
 
@@ -253,7 +254,8 @@ public final class LeaseGroup {
 		}
 		catch (RuntimeException | Error ex) {
 			synchronized (this) {
-				// This thread is dying, so give up the leases, which nothing would renew.
+				// This thread is dying, and no other thread would renew the leases, so
+				// give them up.
 				this.held.forEach(Lease::release);
 				due(connection);
 			}

@@ -8,9 +8,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers how far one replica has seen a lease advance, to detect that the database has
- * lost commits. The lease's number rises whenever the lease is taken, and its counter
- * with each renewal. Thread-safe.
+ * Remembers the highest number and renewal counter that one replica has seen in a lease.
+ * The number rises whenever the lease is taken, and the counter rises with each renewal.
+ * So if a later read finds lower values, the database has lost commits. Thread-safe.
  * <p>
  * A standby reports lost renewals only when it takes the lease, since until then the
  * leader may still recover. If the database has lost a change of leader, the standby
@@ -43,15 +43,16 @@ final class LeaseHistory {
 	private long highestNumber;
 
 	/**
-	 * The first lease number that this replica has tried since its last success. Such an
-	 * attempt may have committed without an answer.
+	 * The lease number of this replica's first attempt to take the lease since its last
+	 * successful attempt, or {@link Long#MAX_VALUE}. An attempt that seemed to fail may
+	 * still have committed, if only its answer was lost.
 	 */
 	private long firstUnconfirmed = Long.MAX_VALUE;
 
 	/**
 	 * Records the lease as it was read or written.
-	 * @return whether the database has forgotten a change of leader, which no leader can
-	 * recover from
+	 * @return whether the database has lost a change of leader. Unlike lost renewals,
+	 * such a loss cannot be repaired by the leader
 	 */
 	synchronized boolean saw(LeaseRow row, Instant now) {
 		this.highestNumber = Math.max(this.highestNumber, row.number());
@@ -122,12 +123,13 @@ final class LeaseHistory {
 	/**
 	 * Records an attempt to take the lease, and returns the number for it.
 	 * @param holder the name of this replica
-	 * @param used a lease number that the new one must also exceed
+	 * @param used the highest lease number found in the inbox's rows, or 0. The new
+	 * number exceeds it
 	 */
 	synchronized long beginTake(LeaseRow row, String holder, long used) {
-		// Look for lost renewals, unless this replica wrote the row itself, in an attempt
-		// that committed but got no answer. The lost renewals found before that attempt
-		// then still apply.
+		// Look for lost renewals, unless the row comes from this replica's earlier
+		// attempt, which committed but got no answer. In that case, keep the lost
+		// renewals that were found before that attempt.
 		if (!holder.equals(row.holder()) || row.number() < this.firstUnconfirmed) {
 			this.lost = lostBy(row);
 		}

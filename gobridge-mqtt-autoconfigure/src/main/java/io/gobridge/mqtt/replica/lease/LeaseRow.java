@@ -7,14 +7,15 @@ import io.gobridge.mqtt.store.JdbcText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of a lease in the database. It holds no time, so no clocks are compared. A new
- * tenure begins whenever the lease is taken.
+ * The row of a lease in the database. It has no timestamp, so the replicas need not
+ * compare their clocks. A new tenure begins whenever the lease is taken.
  *
  * @param number rises with each tenure; 0 if there has been none
  * @param beat a counter whose lower 32 bits count the renewals of this tenure, and whose
  * upper 32 bits hold the final count of the previous tenure
  * @param holder the leader, or {@code null} if the lease is free
- * @param imported the value of {@code store.import-from} whose import is complete
+ * @param imported the value of {@code store.import-from} whose import is complete, or
+ * {@code null} if no import was recorded
  */
 public record LeaseRow(long number, long beat, @Nullable String holder, @Nullable String imported) {
 
@@ -48,14 +49,14 @@ public record LeaseRow(long number, long beat, @Nullable String holder, @Nullabl
 			return renewals(this.beat);
 		}
 		if (this.number <= refused.number()) {
-			// The database has lost the whole tenure, unless the leader has only freed
-			// the lease.
+			// The database has lost the whole tenure, unless the row has the tenure's
+			// number and no holder. That only means that the leader has freed the lease.
 			return (this.number == refused.number() && this.holder == null) ? Long.MAX_VALUE : 0;
 		}
 		long before = this.beat >>> Integer.SIZE;
-		// The upper 32 bits have the renewal count of the refused tenure only if this row
-		// is of the very next tenure, and its leader has set them. Earlier releases do
-		// not set them.
+		// The upper 32 bits hold the refused tenure's renewal count only if this row
+		// belongs to the very next tenure, and that tenure's leader has set them. Earlier
+		// releases leave these bits unchanged.
 		boolean known = this.number == refused.number() + 1 && before != refused.beat() >>> Integer.SIZE;
 		return (known && before < renewals(refused.beat())) ? before : Long.MAX_VALUE;
 	}

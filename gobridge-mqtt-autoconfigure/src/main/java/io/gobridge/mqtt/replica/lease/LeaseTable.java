@@ -21,8 +21,8 @@ import io.gobridge.mqtt.transaction.BlockedStatementException;
 final class LeaseTable implements AutoCloseable {
 
 	/**
-	 * Reads leases. The query also names the inbox's table, so that it fails for a
-	 * replica without access to that table, which must never lead.
+	 * Reads leases. The query also names the inbox's table, so that it fails if the
+	 * replica has no access to that table. Such a replica must never become the leader.
 	 */
 	static final String READ = "SELECT " + LeaseRow.COLUMNS + ", INBOX_ID FROM GOBRIDGE_SESSION_LEASE "
 			+ "WHERE NOT EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE 1 = 0) AND INBOX_ID ";

@@ -4,9 +4,9 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a lease has run out: when successful polls have found it unchanged for a
- * whole {@link Lease#DURATION}. After an outage of the database, the leader thus has that
- * time to renew the lease before a standby takes it.
+ * Decides whether a lease has run out. That is the case when successful polls have found
+ * the lease unchanged for a whole {@link Lease#DURATION}. A failed poll restarts this
+ * time, so after a database outage the leader has the full duration to renew the lease.
  */
 final class LeaseWatch {
 
@@ -51,8 +51,8 @@ final class LeaseWatch {
 	}
 
 	/**
-	 * Restarts the time until the lease runs out, as when a poll has failed or polling
-	 * has stopped.
+	 * Restarts the expiry timer of the lease. Called, for example, when a poll has failed
+	 * or polling has stopped.
 	 */
 	void failed() {
 		this.last = null;

@@ -23,7 +23,7 @@ import io.gobridge.mqtt.transaction.Database.LeaseRenewal;
 
 /**
  * Renews several leases with one statement, each only if its {@link Fence} holds. If the
- * statement renews too few rows, a query finds out why.
+ * statement does not renew all leases, a query finds out why.
  * <p>
  * The statement also detects operators' requests that standbys have forwarded. While the
  * {@link RequestWatch} of a lease is asleep (not polling), a waiting request makes the
@@ -39,8 +39,8 @@ final class Renewal {
 	private final Map<Lease, Fence> fences = new LinkedHashMap<>();
 
 	/**
-	 * The SQL condition for the leases that pass their fences, and are not skipped for a
-	 * waiting request.
+	 * The SQL condition that selects the leases to renew. A lease must pass its fence
+	 * and, if its watch is asleep, have no waiting request.
 	 */
 	private final StringJoiner renewable = new StringJoiner(") OR (", "(", ")");
 
@@ -70,7 +70,7 @@ final class Renewal {
 	}
 
 	/**
-	 * Renews the leases, and tells each the result.
+	 * Renews the leases, and passes the result to each {@link Lease}.
 	 * @param skipsLocked whether to skip rows that are locked, so that the statement
 	 * cannot deadlock, and no session holds up another
 	 */
@@ -90,8 +90,8 @@ final class Renewal {
 			}
 			boolean uncertain = !leases.stream().filter(Lease::takeUncertainty).toList().isEmpty();
 			if ((uncertain || !all) && renewal.readOutcomes(all, clock.nanoTime())) {
-				// A lease was skipped for a waiting request. Its watch no longer sleeps,
-				// so a second run renews it.
+				// A lease was skipped because a request waits. Its watch has been woken,
+				// so the second run does not check for requests, and renews the lease.
 				run(connection, leases, skipsLocked);
 			}
 			watches.forEach(RequestWatch::wakeIfUnsure);
@@ -138,8 +138,8 @@ final class Renewal {
 				lease.saw(found.row().beat(), askedAt, !all && !asked && found.row().beat() == used.beat());
 			}
 			else if (!lease.isOver()) {
-				// Report the refusal only if the lease is still held, since a lease that
-				// this replica has freed fails its fence too.
+				// Report the failed fence only if the tenure is not over yet. A lease
+				// that this replica has freed on purpose fails its fence too.
 				lease.refused(used, found.row(), lease::followUp);
 			}
 		}

@@ -7,7 +7,10 @@ package io.gobridge.mqtt.replica.lease;
  */
 public interface RequestWatch {
 
-	/** Whether the next renewal has to look for requests. */
+	/**
+	 * Whether the component is not polling, so that the next renewal has to check for
+	 * requests.
+	 */
 	boolean isAsleep();
 
 	/**
@@ -17,8 +20,8 @@ public interface RequestWatch {
 	String noRequest(String inbox);
 
 	/**
-	 * Ends the sleep, because a renewal has found a request or has failed. The
-	 * {@link #noRequest} condition may have caused the failure.
+	 * Ends the sleep. Called when a renewal has found a request. Also called when a
+	 * renewal has failed, since the {@link #noRequest} condition may be the cause.
 	 * @return whether the watch was asleep
 	 */
 	boolean alert();

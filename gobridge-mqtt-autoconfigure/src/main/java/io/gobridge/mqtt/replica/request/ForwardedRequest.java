@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * An operator's request that a standby passes to the leader through a row of the
  * {@link RequestTable}. Standby and leader update that row alternately, in numbered
- * steps. A write runs only after the leader has claimed it and the standby has confirmed
- * the claim. Reading this stream returns the leader's answer, which is fetched part by
- * part. For one thread at a time, except for {@link #close}.
+ * steps. A request that changes something runs only after the leader has claimed it and
+ * the standby has confirmed the claim. Reading this stream returns the leader's answer,
+ * which is fetched part by part. For one thread at a time, except for {@link #close}.
  */
 final class ForwardedRequest extends InputStream {
 
@@ -106,8 +106,8 @@ final class ForwardedRequest extends InputStream {
 						+ " has failed to answer it, or the database has lost it");
 			}
 			byte[] content = row.content();
-			// Ignore the claim of a leader that has lost the lease. After confirming it,
-			// the standby could no longer tell whether the request has run.
+			// Ignore the claim of a leader that has lost the lease. If the standby
+			// confirmed that claim, it could not tell whether the request has run.
 			if (content != null && (row.step() > RequestTable.CLAIMED || row.currentLease() == this.leaseNumber)) {
 				return content;
 			}

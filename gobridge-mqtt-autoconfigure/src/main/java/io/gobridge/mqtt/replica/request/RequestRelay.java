@@ -33,7 +33,7 @@ public final class RequestRelay {
 
 	private volatile Supplier<@Nullable String> lastError = () -> null;
 
-	/** The last leader that was found to take requests. */
+	/** The name of the last leader that was found to answer forwarded requests. */
 	private volatile @Nullable String answering;
 
 	public RequestRelay(LeaseCandidate candidate) {
@@ -51,8 +51,9 @@ public final class RequestRelay {
 	}
 
 	/**
-	 * Tells standbys this replica's last error, even if the application has no endpoint
-	 * that takes other requests. Called before {@link #answerWith}.
+	 * Lets standbys ask for this replica's last error. That works even if the application
+	 * has no web endpoints, and so answers no other requests. Called before
+	 * {@link #answerWith}.
 	 */
 	public void shareLastError(Supplier<@Nullable String> lastError) {
 		this.lastError = lastError;
@@ -75,7 +76,10 @@ public final class RequestRelay {
 		return "{\"format\":2}".getBytes(StandardCharsets.UTF_8);
 	}
 
-	/** Reads the leader's answer to {@link #errorRequest()}. */
+	/**
+	 * Reads the leader's answer to {@link #errorRequest()}. Returns {@code null} if the
+	 * answer names no error.
+	 */
 	public static @Nullable String readError(InputStream answer) throws IOException {
 		String text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
 		return text.startsWith(ERROR) ? text.substring(ERROR.length()) : null;

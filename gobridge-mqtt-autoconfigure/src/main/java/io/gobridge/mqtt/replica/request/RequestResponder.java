@@ -44,8 +44,8 @@ final class RequestResponder implements RequestWatch {
 	private static final Logger logger = LoggerFactory.getLogger(RequestResponder.class);
 
 	/**
-	 * An empty part of the answer, sent during a slow request so that the standby does
-	 * not time out.
+	 * An answer part without content, whose only byte says that more parts follow. It is
+	 * sent during a slow request, so that the standby does not time out.
 	 */
 	private static final byte[] AT_WORK = { 1 };
 

@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * <ol start="0">
  * <li>The request.
  * <li>A random token, with which the leader claims the request.
- * <li>The same token, with which the standby lets the request run. A request that only
- * reads needs no claim, so its row begins at this step, with the request as its content.
- * <li>A part of the answer, after a byte that is 1 if another part follows. The standby
- * asks for that part with the next step. An empty part means that the leader is still
- * working.
+ * <li>The same token, with which the standby confirms the claim, so that the request may
+ * run. A request that only reads needs no claim, so its row begins at this step, with the
+ * request as its content.
+ * <li>A part of the answer, preceded by a byte that is 1 if another part follows. The
+ * standby asks for the following part by writing the next step. An empty part means that
+ * the leader is still working.
  * </ol>
  * A request that writes runs at most once, and the standby knows whether it may have run.
  * Neither guarantee relies on the database, which may lose commits: the leader runs a
@@ -41,7 +42,10 @@ final class RequestTable {
 
 	static final int PART_BYTES = 512 << 10;
 
-	/** The longest that a step may take. The leader then deletes the row. */
+	/**
+	 * The longest that a step may take. If a step takes longer, the leader deletes the
+	 * row.
+	 */
 	static final Duration LONGEST_STEP = Duration.ofSeconds(60);
 
 	/**
@@ -113,7 +117,7 @@ final class RequestTable {
 	}
 
 	/**
-	 * Reads a row, or returns {@code null}.
+	 * Reads a request's row, or returns {@code null} if the row is gone.
 	 * @param step the expected step; at any other step, the content is not read
 	 */
 	@Nullable Found read(long id, int step) throws SQLException {
@@ -127,8 +131,9 @@ final class RequestTable {
 	}
 
 	/**
-	 * A request as the leader reads it. It may run only under the given lease number, and
-	 * has content only at steps 0 and 2.
+	 * A request as the leader reads it. The leader may run the request only if its own
+	 * lease has the number {@code leaseNumber}. The content is {@code null} except at
+	 * steps 0 and 2.
 	 */
 	record Listed(long id, long leaseNumber, boolean write, int step, byte @Nullable [] content) {
 	}

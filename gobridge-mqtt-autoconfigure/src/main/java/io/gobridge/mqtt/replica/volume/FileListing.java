@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The directory of an {@link InboxVolume}: maps file names to the file numbers under
  * which the database has their rows. Guarded by the volume's lock.
  * <p>
- * The listing is stored whole as one row, which makes a rename atomic. Each version gets
- * a negative file number, and the lowest number is the current version. Files that the
- * stored listing no longer names can be deleted.
+ * The listing is stored whole as one row, which makes a rename atomic. Each version of
+ * the listing is stored under a new negative file number, and the current version has the
+ * lowest number. Files that the stored listing no longer names can be deleted.
  * <p>
  * The row has the listing's format, the count of files, and each file's name and number.
  * The upper half of a file's number is the number of the lease under which the file was
@@ -33,12 +33,15 @@ final class FileListing {
 
 	/**
 	 * The most ranges of file numbers that one DELETE covers if the files may be large.
-	 * The statement must stay short, since new messages cannot be stored while it runs.
-	 * On MariaDB, it delays the renewal of the lease too.
+	 * The statement must finish quickly, since new messages cannot be stored while it
+	 * runs. On MariaDB, the statement delays the renewal of the lease too.
 	 */
 	private static final int MAX_JOINED = 8;
 
-	/** The largest file whose overwrite counts as small. */
+	/**
+	 * An overwrite counts as small if the file does not shrink, and has at most this many
+	 * bytes afterwards.
+	 */
 	private static final int SMALL_BYTES = 16 << 10;
 
 	/**
@@ -73,10 +76,10 @@ final class FileListing {
 
 	private boolean changed;
 
-	/** Whether the unstored changes include more than small overwrites. */
+	/** Whether the listing has unstored changes other than overwrites of small files. */
 	private boolean majorChange;
 
-	/** Whether all unneeded rows were left by small overwrites. */
+	/** Whether all {@link #unneeded} rows result from overwrites of small files. */
 	private boolean onlySuperseded;
 
 	/**
@@ -89,8 +92,8 @@ final class FileListing {
 			this.listingNumber = stored.key();
 			decode(new FieldReader(stored.content()), location);
 		}
-		// An earlier leader may have left rows of unlisted files, so delete all numbers
-		// between the listed files.
+		// An earlier leader may have left rows of unlisted files, so mark all file
+		// numbers that the listing does not name for deletion.
 		long first = this.listingNumber + 1;
 		for (long named : numbers()) {
 			this.unneeded.put(first, named - 1);
@@ -202,8 +205,9 @@ final class FileListing {
 	}
 
 	/**
-	 * Returns the ranges of numbers that can be deleted once the last change is stored. A
-	 * few ranges without a needed file between them are joined, which saves statements.
+	 * Returns the ranges of numbers that can be deleted once the last change is stored.
+	 * To save statements, a limited number of neighbouring ranges are joined into one, if
+	 * no needed file lies between them.
 	 */
 	Map<Long, Long> drainUnneeded() {
 		NavigableSet<Long> needed = numbers();

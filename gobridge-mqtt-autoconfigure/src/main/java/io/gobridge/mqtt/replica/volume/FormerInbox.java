@@ -17,14 +17,16 @@ import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inbox in the database whose messages are to be imported into another inbox, once no
- * replica wants its lease any more. For one thread at a time.
+ * An inbox in the database whose messages are to be imported into another inbox. The
+ * import waits until no replica uses this inbox or stands by for it. For one thread at a
+ * time.
  */
 public final class FormerInbox implements AutoCloseable {
 
 	/**
-	 * How many polls must find the lease unchanged. A standby that still wants the inbox
-	 * takes a free lease within that time.
+	 * How many polls in a row must find the lease unchanged before the inbox counts as
+	 * abandoned. If a standby for this inbox were still running, it would take a free
+	 * lease within that time.
 	 */
 	private static final int LOOKS_FOR_STANDBY = 10;
 

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes the rows of one inbox, under one lease. A row is a piece of a file,
  * usually one frame (a batch of messages), or a {@link FileListing} with the names of the
- * files. Rows never change, and a file's number is never used again. So a statement with
- * an unknown outcome can be repeated, and does no harm if it takes effect late. For one
- * thread at a time.
+ * files. Rows never change, and a file's number is never used again. A statement with an
+ * unknown outcome therefore cannot overwrite newer data: it can be repeated, and does no
+ * harm if it takes effect late. For one thread at a time.
  */
 final class FrameTable extends FencedTable {
 
@@ -165,7 +165,10 @@ final class FrameTable extends FencedTable {
 		changeLease("IMPORTED = ?", Fence.text("IMPORTED", names));
 	}
 
-	/** The row with the lowest negative file number, which is the newest listing. */
+	/**
+	 * Reads the newest listing, which is the row with the lowest negative file number.
+	 * Returns {@code null} if there is no listing.
+	 */
 	@Nullable Row newestListing() throws IOException {
 		return query(FIRST, Row::of, this.inbox).stream().findFirst().orElse(null);
 	}
@@ -179,8 +182,8 @@ final class FrameTable extends FencedTable {
 	}
 
 	/**
-	 * Whether this inbox has ever had a listing, as a flag in the lease's row or any
-	 * remaining row of the inbox shows.
+	 * Whether this inbox has ever had a listing. Either the flag in the lease's row or
+	 * any remaining row of the inbox proves that.
 	 */
 	boolean hadListing() throws IOException {
 		return !query(HAD_LISTING, (row) -> true, this.inbox, this.inbox).isEmpty();
@@ -199,8 +202,8 @@ final class FrameTable extends FencedTable {
 	}
 
 	/**
-	 * Reads the whole rows that cover a range. Missing rows read as zeros, which the
-	 * checksums of the inbox find like any other damage.
+	 * Reads the whole rows that cover a range. Missing rows are returned as zeros, which
+	 * the inbox's checksums then detect as damage.
 	 */
 	Row read(long file, long from, long to) throws IOException {
 		List<Long> first = (from == 0) ? List.of() : query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from);
@@ -214,9 +217,9 @@ final class FrameTable extends FencedTable {
 	}
 
 	/**
-	 * Runs a query that checks the lease's {@link Fence} in the same statement. Rows that
-	 * the next leader has deleted, or that a standby of the database lacks, would
-	 * otherwise look like damage.
+	 * Runs a query that checks the lease's {@link Fence} in the same statement. Without
+	 * that check, the inbox would look damaged if the next leader has deleted rows, or if
+	 * a database failover has lost rows.
 	 */
 	private <T> List<T> query(String sql, Reader<ResultSet, T> reader, Object... arguments) throws IOException {
 		if (this.lease.isReadOnly()) {

@@ -41,7 +41,8 @@ public final class InboxCatalog {
 
 	/**
 	 * Creates a catalog without opening a connection.
-	 * @param unpooled the same database, for connections that may be aborted
+	 * @param unpooled opens connections to the same database outside the pool, since
+	 * reading an inbox may abort its connection
 	 */
 	public InboxCatalog(DataSource dataSource, DataSource unpooled, SessionClock clock) {
 		this.clock = clock;

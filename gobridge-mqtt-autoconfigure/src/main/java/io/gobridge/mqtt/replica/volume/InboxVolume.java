@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the files of an inbox as rows of a database, for one tenure of this replica. As
  * on a disk, a change is kept in memory until it is synced. The {@link WriteBack} stores
- * unsynced changes after a tenth of a second. Before a {@link FileListing} is stored, or
- * together with it, the bytes of all its files are stored. Safe for any thread.
+ * unsynced changes after a tenth of a second. The bytes of all files are always stored
+ * before the {@link FileListing} that names them, or in the same commit. Safe for any
+ * thread.
  */
 public final class InboxVolume {
 
@@ -49,7 +50,8 @@ public final class InboxVolume {
 	private final ReentrantLock storing = new ReentrantLock(true);
 
 	/**
-	 * Guards the listing and its files. Taken after {@link #storing}, and only briefly.
+	 * Guards the listing and its files, and is held only briefly. A thread that needs
+	 * both locks takes {@link #storing} first.
 	 */
 	private final Mutex lock = new Mutex();
 
@@ -90,8 +92,8 @@ public final class InboxVolume {
 			this.listing.create(LOST_LISTING);
 		}
 		if (!lease.isReadOnly()) {
-			// Store a listing before any file, so that a listing that is missing later
-			// proves damage.
+			// Store a listing before any file. If the listing is missing later, the inbox
+			// is then known to be damaged and not just new.
 			if (stored == null) {
 				FrameTable.Row first = this.listing.drain();
 				table.insert(first.key(), 0, first.content());
@@ -166,8 +168,8 @@ public final class InboxVolume {
 	}
 
 	/**
-	 * Writes bytes in memory. May read from the database first, unless the bytes are
-	 * appended to a file whose size is known.
+	 * Writes bytes to a file's buffer in memory. This may first read from the database,
+	 * unless the bytes are appended to a file whose size is known.
 	 */
 	void write(StoredFile file, long at, byte[] bytes) throws IOException {
 		this.lease.checkTenure();
@@ -189,8 +191,9 @@ public final class InboxVolume {
 	void append(StoredFile file, byte[] bytes) throws IOException {
 		write(file, size(file), bytes);
 		this.lag.wrote();
-		// Request a write-back again, since the previous write-back may have begun before
-		// the lag counted this write.
+		// Request a write-back again. The write-back that write() has requested may have
+		// begun before the lag counted these bytes, and would then not report them as
+		// stored.
 		writeBack(WriteBack::soon);
 	}
 
@@ -228,7 +231,7 @@ public final class InboxVolume {
 		});
 	}
 
-	/** Stores the bytes of all files, and their names. */
+	/** Stores the unsynced bytes of all files, and the listing if it has changed. */
 	void sync() throws IOException {
 		exclusively(() -> {
 			long writes = this.lag.storing();

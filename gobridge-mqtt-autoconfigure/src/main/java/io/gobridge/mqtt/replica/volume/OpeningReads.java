@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Caches what an inbox reads while it opens. That shortens a takeover, during which
- * possibly no replica receives messages. The inbox asks for the size and header of each
- * file, so these are fetched in bulk. It also scans a few files several times in small
- * steps, so those files are read whole. Valid until the first write. For one thread at a
- * time.
+ * Caches what an inbox reads while it opens. That shortens a takeover, and with it the
+ * time in which no replica may be receiving messages. The inbox asks for the size and
+ * header of each file, so these are fetched in bulk. The inbox also scans a few files
+ * several times in small steps, so those files are read whole. The cache is valid until
+ * the first write. For one thread at a time.
  */
 final class OpeningReads {
 

@@ -33,8 +33,9 @@ final class StoredFile {
 	boolean renumbered;
 
 	/**
-	 * The whole content of a small file that was last overwritten, such as a checkpoint.
-	 * It saves the next overwrite a query.
+	 * The whole content of a small file, such as a checkpoint, if its last write was an
+	 * overwrite. Otherwise {@code null}. With this copy, the next overwrite need not read
+	 * the file from the database.
 	 */
 	byte @Nullable [] content;
 

@@ -90,7 +90,8 @@ final class WriteBack {
 				step.run();
 			}
 			catch (OutOfMemoryError ex) {
-				// Let the next request try again. The caller's own write has succeeded.
+				// The job was not scheduled, so let the next request try again. The
+				// error is not rethrown, since the caller's own write has succeeded.
 				this.requested.set(false);
 			}
 		}

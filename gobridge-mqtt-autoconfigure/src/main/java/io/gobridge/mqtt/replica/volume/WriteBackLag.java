@@ -10,7 +10,7 @@ import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Tracks how far the database is behind the writes to the output streams of an
- * {@link InboxVolume}, and lets threads wait until it has caught up. The
+ * {@link InboxVolume}, and lets threads wait until the database has caught up. The
  * {@link WriteBack} stores these writes in the background. The inbox writes its journal
  * of handled messages to such a stream, so the lag decides how many messages are handled
  * again after a crash. Safe for any thread.
