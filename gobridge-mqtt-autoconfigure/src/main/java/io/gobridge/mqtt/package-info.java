@@ -1,6 +1,6 @@
 /**
- * GoBridge MQTT: a Spring Boot starter for MQTT messages that must not be lost. The
- * packages below this one have no cycles, which the build proves.
+ * GoBridge MQTT: a Spring Boot starter for MQTT messages that must not be lost. The build
+ * checks that its sub-packages have no cyclic dependencies.
  */
 @NullMarked
 package io.gobridge.mqtt;

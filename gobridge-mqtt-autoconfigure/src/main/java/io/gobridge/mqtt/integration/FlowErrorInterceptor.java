@@ -40,7 +40,10 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 	/** Finds the delivery that a message belongs to. */
 	private final Function<MessageHeaders, @Nullable DeliveryAcknowledgment> callbacks;
 
-	/** How many asynchronous subscribers have finished with each failure. */
+	/**
+	 * For each failure, how many asynchronous subscribers of the error channel have
+	 * finished handling it.
+	 */
 	private final Map<MessagingException, Integer> finished = Collections.synchronizedMap(new WeakHashMap<>());
 
 	FlowErrorInterceptor(Function<MessageHeaders, @Nullable DeliveryAcknowledgment> callbacks) {
@@ -49,8 +52,8 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 
 	/**
 	 * Adds this interceptor to the global error channel, once, if that is a direct or
-	 * publish-subscribe channel. With any other channel, the error flow may still
-	 * acknowledge or reject the message at any later time.
+	 * publish-subscribe channel. Other channels are not intercepted, because their error
+	 * flow may still acknowledge or reject the message at any later time.
 	 */
 	void install(BeanFactory beanFactory) {
 		String name = IntegrationContextUtils.ERROR_CHANNEL_BEAN_NAME;
@@ -95,7 +98,8 @@ final class FlowErrorInterceptor implements ExecutorChannelInterceptor {
 	}
 
 	/**
-	 * Handles a failure that goes to no error channel.
+	 * Reports a failure to the message's delivery, if the message has one. Adapters call
+	 * this for a failure that is sent to no error channel.
 	 */
 	void failed(Message<?> message, Throwable failure) {
 		DeliveryAcknowledgment callback = this.callbacks.apply(message.getHeaders());

@@ -8,9 +8,10 @@ import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * Decides whether a message refused as not authorized is tried again with fresh
- * credentials. The reason code does not tell an expired token from a forbidden topic, and
- * forbidden topics must not cost a reconnect each.
+ * Decides whether to reconnect with fresh credentials and retry a message that the broker
+ * has refused as not authorized. The reason code is the same for an expired token and a
+ * forbidden topic. Reconnects are therefore restricted, so that not every forbidden topic
+ * causes a reconnect.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class CredentialRenewal {
@@ -28,7 +29,7 @@ final class CredentialRenewal {
 
 	private final SessionClock clock;
 
-	/** Keys of the messages that have had their retry. */
+	/** The keys of the messages that have used up their single retry. */
 	private final Set<String> retried = new HashSet<>();
 
 	/** Hash codes of topics that the broker has accepted. */
@@ -54,7 +55,7 @@ final class CredentialRenewal {
 
 	/**
 	 * Decides whether to retry a message that the broker has refused as not authorized.
-	 * @param renewing whether a new connection is on its way already
+	 * @param renewing whether the session is already reconnecting
 	 */
 	boolean shouldRetry(Outbox.Entry entry, boolean renewing) {
 		long now = this.clock.nanoTime();

@@ -92,7 +92,7 @@ final class DeferredRows implements Runnable {
 				});
 			}
 			catch (SQLException ex) {
-				// A broken connection cannot commit either.
+				// Ignore the failed rollback: a broken connection cannot commit either.
 			}
 		}
 	}
@@ -114,8 +114,9 @@ final class DeferredRows implements Runnable {
 	private void end(OutboxRow row, Outcome outcome, CompletableFuture<Void> result) {
 		boolean committed = outcome == Outcome.COMMITTED || outcome == Outcome.COMMITTED_EARLIER;
 		if (committed) {
-			// If the transaction manager is not tracked (see TransactionTracker), a
-			// transaction callback may have published after run() was called.
+			// Write any rows that are left. If TransactionTracker does not track the
+			// transaction manager, a transaction callback may have published after run()
+			// was called.
 			write();
 		}
 		boolean written = this.unwritten.remove(row.id()) == null;

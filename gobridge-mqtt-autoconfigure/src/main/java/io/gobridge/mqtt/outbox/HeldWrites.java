@@ -13,8 +13,8 @@ import io.gobridge.mqtt.runtime.TimeoutSweep;
 
 /**
  * Passes writes on to an asynchronous outbox, or holds them in memory while another
- * process has the outbox's store. The {@link WriteBuffer} bounds the held writes.
- * Thread-safe.
+ * process is using the outbox's store. The {@link WriteBuffer} limits the memory of the
+ * held writes. Thread-safe.
  */
 final class HeldWrites {
 
@@ -48,8 +48,9 @@ final class HeldWrites {
 	}
 
 	/**
-	 * Stores a record now or on release.
-	 * @param deadline until when it may be held, in monotonic time
+	 * Passes a record to the outbox, either now or, while writes are held, at
+	 * {@link #release()}.
+	 * @param deadline when the write fails if it is still held, in monotonic time
 	 * @param passed runs when the outbox has been given the record
 	 */
 	CompletableFuture<Void> store(OutboxRecord record, long deadline, Runnable passed) {

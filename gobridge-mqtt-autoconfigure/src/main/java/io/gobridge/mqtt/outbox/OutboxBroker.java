@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Records which broker an outbox is sent to, and warns if that broker changes. The broker
- * recorded with a session's lease is not enough, since sessions with different client
- * identifiers may share an outbox.
+ * Records which broker an outbox is sent to, and warns if that broker changes. A
+ * session's lease records its broker too, but only for one client identifier. Sessions
+ * with different client identifiers may share an outbox, so the outbox needs its own
+ * record.
  *
  * @param outbox the name of the outbox
  * @param keys the prefix of the session's property keys

@@ -1,7 +1,8 @@
 package io.gobridge.mqtt.outbox;
 
 /**
- * Wraps the outbox of each session. Internal: the test support registers one as a bean.
+ * Wraps the outbox of each session. Internal. The test support registers a decorator as a
+ * bean.
  */
 @FunctionalInterface
 public interface OutboxDecorator {

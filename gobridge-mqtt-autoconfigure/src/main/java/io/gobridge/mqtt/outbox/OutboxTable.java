@@ -26,21 +26,25 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds the SQL name by which a publisher's connection reaches the outbox table that the
- * senders read. Also warns of transactions that cannot reach that table. Thread-safe.
+ * Finds the SQL name of the outbox table for the connection of a publisher, which is the
+ * application thread that stores a message. The name must refer to the table that the
+ * senders read, which are the threads that pass stored messages to the broker. Also warns
+ * of transactions that cannot reach that table. Thread-safe.
  * <p>
  * If the publisher uses the same database server as the senders, the name is qualified
- * with the senders' schema. A tenant in another schema then still publishes atomically
- * with its transaction, and needs no second connection from the shared pool.
+ * with the senders' schema. A tenant in another schema can then still insert the message
+ * in its own transaction, and needs no second connection from the shared pool.
  * <p>
  * Otherwise, a table of the same name may belong to a tenant, or may be the senders'
  * table seen through another node or address. To find out, a thread of the store commits
  * a marker row with a new key, and the publisher tries to insert the same key. A
  * duplicate key proves that it is the same table, since no earlier copy of the database
- * has that key. A read would not do, since it may use an older snapshot.
+ * has that key. Reading the marker would not work, because the publisher's transaction
+ * may see an older snapshot.
  * <p>
- * After a restart of the database, the transactions need one further connection to find
- * the table. If the pool is exhausted and its settings cannot be copied, the waiting
+ * After a restart of the database, one extra connection is needed to find out where the
+ * senders' table is. If the pool is exhausted, that connection is opened outside the
+ * pool, with the pool's settings. If those settings cannot be copied, the waiting
  * publishes fail after 10 s.
  */
 public final class OutboxTable {
@@ -52,16 +56,16 @@ public final class OutboxTable {
 	private static final Logger logger = LoggerFactory.getLogger(OutboxTable.class);
 
 	/**
-	 * Inserts a marker row. Its state is that of a finished message (a receipt), so it is
-	 * never sent, and expires.
+	 * Inserts a marker row. The row has the state of a finished message, so it is never
+	 * sent, and is deleted when it expires.
 	 */
 	private static final String MARK = "INSERT INTO " + NAME + " (" + COLUMNS + ") VALUES (?, ?, '', ?, 1, ?)";
 
 	private static final String SAVEPOINT = "gobridge_outbox_trial";
 
 	/**
-	 * The interval after which changed privileges, or a changed default database, are
-	 * looked for again.
+	 * How often to check whether the default database has changed. It is also the first
+	 * delay before an unreachable table is tested again, in case privileges have changed.
 	 */
 	private static final long RECHECK_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -92,9 +96,10 @@ public final class OutboxTable {
 	}
 
 	/**
-	 * Returns the table's name for a connection, or {@code null} if it is out of reach.
-	 * Usually takes one query, and leaves the connection's transaction usable.
-	 * @param outbox the outbox that a marker belongs to
+	 * Returns the table's name for a connection, or {@code null} if the connection cannot
+	 * reach the table. Usually runs one query, and leaves the connection's transaction
+	 * usable.
+	 * @param outbox the outbox name to write into the marker row, if a marker is needed
 	 */
 	@Nullable String nameOn(Connection connection, JdbcText outbox) throws SQLException {
 		TablePlace place = TablePlace.of(connection);
@@ -145,7 +150,8 @@ public final class OutboxTable {
 		Object[] marker = { outbox, id, this.clock.now().toEpochMilli(), new byte[0] };
 		this.home.write((template) -> template.update(MARK, marker));
 		if (SqlError.DUPLICATE_KEY.is(refusalOf(connection, MARK, marker))) {
-			// The marker is left to expire, since InnoDB has locked it for the publisher.
+			// Leave the marker to expire. Deleting it would block, because on InnoDB the
+			// publisher's failed insert has locked the row.
 			return true;
 		}
 		refusalOf(connection, JdbcOutbox.DELETE, id);
@@ -154,7 +160,8 @@ public final class OutboxTable {
 	}
 
 	/**
-	 * Tries a statement, and returns why it was refused, or {@code null}.
+	 * Tries a statement, and returns the exception with which the database refused it, or
+	 * {@code null} if it succeeded.
 	 * @throws SQLException if the failure concerns the server or the transaction, and so
 	 * says nothing about the table
 	 */
@@ -167,8 +174,9 @@ public final class OutboxTable {
 			JdbcStatements.prepare(connection, sql, arguments, PreparedStatement::executeUpdate);
 		}
 		catch (SQLException ex) {
-			// Class 25 is an invalid state of the transaction, such as read-only.
-			// Classes 57 and 70 are cancels, as after a timeout.
+			// SQLState class 25 means an invalid transaction state, such as read-only.
+			// Classes 57 and 70 mean that the statement was cancelled, as after a
+			// timeout.
 			if (DatabaseFailures.isOutage(ex) || DatabaseFailures.isLockConflict(ex)
 					|| ex instanceof SQLTimeoutException || String.valueOf(ex.getSQLState()).matches("(25|57|70).*")) {
 				throw ex;
@@ -176,7 +184,8 @@ public final class OutboxTable {
 			refusal = ex;
 		}
 		if (aborts) {
-			// In SQL, since XA connections refuse JDBC's rollback.
+			// Roll back with an SQL statement, since XA connections refuse JDBC's
+			// rollback method.
 			JdbcStatements.execute(connection, "ROLLBACK TO SAVEPOINT " + SAVEPOINT);
 		}
 		if (savepoint != null) {
@@ -220,9 +229,10 @@ public final class OutboxTable {
 	 * The result of looking for the table from one {@link TablePlace}.
 	 *
 	 * @param name the table's name there, or {@code null} if it is out of reach
-	 * @param senders the senders' place at the time of the test. It is {@code null} if
-	 * the marker row was found, since that result stays valid when the senders move to
-	 * another node
+	 * @param senders where the senders' table was at the time of the test; the result is
+	 * invalid once that changes. It is {@code null} if the marker row proved that the
+	 * table is shared, since that result stays valid when the senders move to another
+	 * node
 	 * @param time when the place was tested, in monotonic time
 	 * @param life after how many nanoseconds a table that is out of reach is tried again
 	 */

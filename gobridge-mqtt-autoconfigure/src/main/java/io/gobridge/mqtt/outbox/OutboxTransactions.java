@@ -25,10 +25,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Ties durable publishes to the caller's database transaction.
  * <p>
- * A successful commit does not prove that the rows are stored: PostgreSQL turns it into a
- * rollback after a failed statement, and MySQL starts a new transaction after a deadlock.
- * So the rows are read back right before the commit. Reading them after the commit would
- * not work, since a row may then be missing because its message was sent.
+ * A successful commit does not prove that the rows are stored: PostgreSQL turns the
+ * commit into a rollback after a failed statement, and MySQL starts a new transaction
+ * after a deadlock. So the rows are read back right before the commit. Reading them after
+ * the commit would not work, since a row may then be missing because its message was
+ * sent.
  */
 public final class OutboxTransactions {
 
@@ -86,8 +87,10 @@ public final class OutboxTransactions {
 	}
 
 	/**
-	 * Returns the qualified name of the table that a transaction has written to, if any.
-	 * Only such a name keeps its meaning when the transaction changes its schema.
+	 * Returns the schema-qualified name of the outbox table that a transaction has
+	 * written to, or {@code null} if it has used no qualified name. An unqualified name
+	 * is not returned, because it would mean another table if the transaction changed its
+	 * schema.
 	 */
 	@Nullable String qualifiedTable(ApplicationTransaction transaction) {
 		String table = transaction.check(this, CommitCheck::new).table;
@@ -130,8 +133,8 @@ public final class OutboxTransactions {
 			AbortedTransactions.failIfAborted(connection);
 			return Set.copyOf(ids);
 		}
-		// Reading the table would make serializable transactions conflict with each
-		// other.
+		// In a serializable transaction, only check that it is still intact. Reading the
+		// rows back would make such transactions conflict with each other.
 		if (Database.of(connection).transactions().abortOnError()
 				&& connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
 			try (Statement statement = connection.createStatement()) {

@@ -26,10 +26,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * one statement for all outboxes. Thread-safe.
  * <p>
  * A count also scans the deleted rows that the database still keeps, so it can be slow.
- * Counting then pauses for a while, which {@link PollPace} calls a rest. Meanwhile the
- * cheaper {@link #peek} query looks only for rows after the last message that was read. A
- * peek misses a row that commits late or reuses an id after a failover; the next count or
- * read finds that row.
+ * After a slow count, counting pauses for a while; {@link PollPace} calls this pause a
+ * rest. Meanwhile the cheaper {@link #peek} query looks only for rows after the last
+ * message that was read. A peek misses a row that commits late or reuses an id after a
+ * failover; the next count or read finds that row.
  */
 public final class OutboxWatch {
 
@@ -39,8 +39,9 @@ public final class OutboxWatch {
 	private static final String PEEK = "SELECT %d, COUNT(*) FROM GOBRIDGE_OUTBOX WHERE OUTBOX = ? AND STATE = 0 AND ID > ?";
 
 	/**
-	 * The minimum time between two joint renewals, so that one statement serves several
-	 * outboxes. Each outbox requests its renewal 5 s before its lease ends.
+	 * The minimum time between two renewal statements, so that each statement collects
+	 * the leases of several outboxes. An outbox can afford this wait, since it requests
+	 * its renewal 5 s before its lease ends.
 	 */
 	private static final Duration BETWEEN_RENEWALS = Duration.ofSeconds(2);
 
@@ -60,7 +61,10 @@ public final class OutboxWatch {
 
 	private final PollPace peekPace;
 
-	/** The renewal that has not begun yet. */
+	/**
+	 * The next joint renewal, which still collects leases, or {@code null} if none is
+	 * scheduled.
+	 */
 	private @Nullable Renewal next;
 
 	private long renewedAt;
@@ -112,8 +116,9 @@ public final class OutboxWatch {
 		if (senders.isEmpty() || this.peekPace.isResting()) {
 			return CompletableFuture.completedFuture(false);
 		}
-		// Ignore a failed peek. The outbox would take it for a failed count and read its
-		// messages, and the time of that read would postpone the next count (see charge).
+		// Ignore a failed peek. If the failure were passed on, the outbox would treat it
+		// as a failed count, and read its messages instead. The duration of that read
+		// would then be added to the pause in counting (see charge).
 		return this.store.get()
 			.<Boolean>submitStatements(
 					(template) -> this.peekPace.run(template::execute, () -> peek(template, senders)))

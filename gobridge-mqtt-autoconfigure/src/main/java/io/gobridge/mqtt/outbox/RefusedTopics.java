@@ -25,14 +25,15 @@ import org.jspecify.annotations.Nullable;
  * deliver a duplicate to the other receivers.
  * <p>
  * A topic is blocked only while it has messages, so the size of the outbox limits the
- * number of entries. Nothing here is stored: another sender begins its own grace period.
+ * number of blocked topics. This state is kept only in memory. If another instance takes
+ * over the outbox, the grace period ({@link #GRACE}) of each topic starts again.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class RefusedTopics {
 
 	/**
-	 * No message is given up for this long after its topic's first refusal since the last
-	 * success.
+	 * The grace period, during which no message of a refused topic is given up. It starts
+	 * with the topic's first refusal after its last success.
 	 */
 	private static final Duration GRACE = Duration.ofMinutes(5);
 
@@ -82,12 +83,18 @@ final class RefusedTopics {
 		this.blocked.computeIfAbsent(name, Topic::new);
 	}
 
-	/** Whether only the topic's head may be sent. Any thread. */
+	/**
+	 * Whether the topic is blocked, so that only its head may be sent. Any thread may
+	 * call this.
+	 */
 	boolean isBlocked(String name) {
 		return find(name) != null;
 	}
 
-	/** Whether the topic's messages need not be read. Any thread. */
+	/**
+	 * Whether reading the outbox skips this topic's messages. That is so for a blocked
+	 * topic, except while its head is being searched for. Any thread may call this.
+	 */
 	boolean isSkipped(String name) {
 		Topic topic = find(name);
 		return topic != null && topic.state != State.SEARCHING;
@@ -97,7 +104,7 @@ final class RefusedTopics {
 		return isEmpty() ? null : this.blocked.get(name);
 	}
 
-	/** Whether this message is a head whose attempt has begun. */
+	/** Whether this message is the head of a blocked topic, and is being retried. */
 	boolean isRetrying(Outbox.Entry entry) {
 		Topic topic = find(entry.topic());
 		return topic != null && topic.state == State.RETRYING && topic.head.equals(entry.key());
@@ -109,7 +116,10 @@ final class RefusedTopics {
 		return (topic != null && topic.head.equals(entry.key())) ? topic.attempts : 0;
 	}
 
-	/** Records an unspecific refusal, and returns whether the message is sent again. */
+	/**
+	 * Records a refusal whose reason code names no cause, and returns whether the message
+	 * is to be sent again.
+	 */
 	boolean refused(Outbox.Entry entry, MqttPublishException failure) {
 		long now = this.clock.nanoTime();
 		Topic topic = this.blocked.computeIfAbsent(entry.topic(), Topic::new);
@@ -162,7 +172,10 @@ final class RefusedTopics {
 		}
 	}
 
-	/** Makes a message that was read the head of its topic, if that has none. */
+	/**
+	 * Makes a message that was read from the outbox the head of its topic, if the topic
+	 * is searching for its head.
+	 */
 	void offerHead(Outbox.Entry entry) {
 		Topic topic = find(entry.topic());
 		if (topic != null && topic.state == State.SEARCHING) {
@@ -173,7 +186,10 @@ final class RefusedTopics {
 		}
 	}
 
-	/** Begins the attempt that has been due for the longest time, if there is one. */
+	/**
+	 * Begins the retry that is most overdue, and returns its message. Returns
+	 * {@code null} if no retry is due.
+	 */
 	Outbox.@Nullable Listed nextRetry() {
 		Topic topic = this.schedule.peek();
 		if (topic == null || topic.dueAt - this.clock.nanoTime() > 0) {
@@ -184,7 +200,7 @@ final class RefusedTopics {
 		return new Outbox.Listed(topic.head, topic.name);
 	}
 
-	/** Ends a topic's attempt, and keeps its head for the next one. */
+	/** Ends a topic's current retry, and schedules the same head for another retry. */
 	void reschedule(String name) {
 		Topic topic = find(name);
 		if (topic != null && topic.state == State.RETRYING) {
@@ -193,7 +209,10 @@ final class RefusedTopics {
 		}
 	}
 
-	/** Ends the attempts that the end of a tenure has interrupted. */
+	/**
+	 * Schedules again the retries that were under way when sending from the outbox was
+	 * interrupted. Called when sending resumes.
+	 */
 	void rescheduleAll() {
 		this.blocked.keySet().forEach(this::reschedule);
 	}
@@ -215,9 +234,10 @@ final class RefusedTopics {
 	}
 
 	/**
-	 * Unblocks the topics that have recovered or have no messages left, and starts the
-	 * search for unknown heads. That is safe only when reading restarts at the oldest
-	 * message, since later messages would otherwise overtake the skipped ones.
+	 * Unblocks the topics that have recovered or have no messages left. For blocked
+	 * topics whose head is unknown, starts the search for the head. Call this only when
+	 * reading restarts at the oldest message of the outbox. Otherwise a topic's later
+	 * messages would overtake the messages that were skipped.
 	 * @param inFlight the topics with sent messages whose result is not known yet
 	 * @param searched whether the whole outbox has been read since the last call
 	 */
@@ -245,7 +265,10 @@ final class RefusedTopics {
 		}
 	}
 
-	/** Forgets all refusals. Called only while there is no tenure. */
+	/**
+	 * Forgets all refusals. Called only while this instance is not sending from the
+	 * outbox.
+	 */
 	void clear() {
 		this.blocked.clear();
 		this.schedule.clear();
@@ -269,7 +292,10 @@ final class RefusedTopics {
 		/** The head is being read or sent. */
 		RETRYING,
 
-		/** The unspecific refusals have ended, and the topic waits to be reopened. */
+		/**
+		 * The broker has stopped refusing the topic without a reason. The next call of
+		 * {@code reopen} unblocks the topic.
+		 */
 		RECOVERED
 
 	}

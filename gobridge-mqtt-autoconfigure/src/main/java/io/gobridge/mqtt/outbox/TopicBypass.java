@@ -16,13 +16,14 @@ import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
- * Chooses the messages to read while {@link RefusedTopics} blocks a topic. Pages of
- * retries alternate with pages of the other topics, so that neither starves the other.
+ * Chooses the messages to read while {@link RefusedTopics} blocks a topic. Messages are
+ * read in pages. A page with the retries of blocked topics alternates with a page of the
+ * other topics' messages, so that neither kind starves the other.
  * <p>
- * A message may commit late anywhere within a blocked backlog, so only a scan of the
- * whole outbox keeps the other topics in order. A scan is expensive, so it lists the
- * messages for many pages, and a pause follows before the next scan. A retry needs no
- * scan.
+ * A transaction that commits late can add a message anywhere among the skipped messages
+ * of blocked topics. Only a scan of the whole outbox is sure to find that message, and so
+ * to keep the other topics in order. Scans are expensive, so each scan lists enough
+ * messages for many pages, and is followed by a pause. A retry needs no scan.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class TopicBypass {
@@ -38,13 +39,21 @@ final class TopicBypass {
 
 	private final SessionClock clock;
 
-	/** The unread messages of the last scan, oldest first. */
+	/**
+	 * The messages that the last scan has listed and that are not read yet, oldest first.
+	 */
 	private Deque<Listed> listed = new ArrayDeque<>();
 
-	/** Whether the last scan had room for all messages that it did not skip. */
+	/**
+	 * Whether the last scan stayed below {@link #MAX_LISTED}, and so has listed all
+	 * messages that it did not skip.
+	 */
 	private boolean complete;
 
-	/** Whether a topic waits to be reopened by the next scan. */
+	/**
+	 * Whether a new scan is needed, to unblock a topic or to find the message that it
+	 * retries next.
+	 */
 	private boolean outdated;
 
 	/** Whether the last page consists of retries. */
@@ -87,15 +96,18 @@ final class TopicBypass {
 	}
 
 	/**
-	 * Reopens the topics and discards the last scan. The caller then scans only if a
-	 * topic is still blocked.
+	 * Unblocks the topics that are ready for it (see {@link RefusedTopics#reopen}), and
+	 * discards the last scan. The caller then scans only if a topic is still blocked.
 	 */
 	void restart(Set<String> topicsInFlight) {
 		this.topics.reopen(topicsInFlight, this.complete && this.listed.isEmpty());
 		reset();
 	}
 
-	/** Lists the oldest messages that are worth reading, for {@link #scanned}. */
+	/**
+	 * Lists the oldest messages, except those of skipped topics and those with the given
+	 * keys. The caller passes the result to {@link #scanned}.
+	 */
 	CompletableFuture<Deque<Listed>> scan(Set<String> except) {
 		this.scannedAt = this.clock.nanoTime();
 		Deque<Listed> found = new ArrayDeque<>();
@@ -121,7 +133,10 @@ final class TopicBypass {
 		return Duration.ofNanos(rest);
 	}
 
-	/** Chooses the next messages to read. {@link #pageRead} must follow. */
+	/**
+	 * Chooses the next messages to read. After reading them, the caller must call
+	 * {@link #pageRead}.
+	 */
 	List<Listed> nextPage(int limit) {
 		List<Listed> page = nextTurn(limit);
 		return page.isEmpty() ? nextTurn(limit) : page;
@@ -143,9 +158,10 @@ final class TopicBypass {
 	}
 
 	/**
-	 * Handles the messages of a page that the read did not return. They are chosen again
-	 * later if the byte limit cut them off, and otherwise count as gone.
-	 * @param full whether the byte limit ended the entries, so that the page's later
+	 * Handles the messages that were chosen for a page, but that the read did not return.
+	 * If the read stopped at its byte limit before such a message, the message is chosen
+	 * again later. Otherwise it is assumed to have left the outbox.
+	 * @param full whether the read stopped at its byte limit, so that the page's later
 	 * messages may still exist
 	 */
 	void pageRead(List<Listed> page, List<Outbox.Entry> entries, boolean full) {

@@ -3,9 +3,9 @@ package io.gobridge.mqtt.plan;
 import java.util.Set;
 
 /**
- * The routes that topology providers, which declare routes at run time, may still add to
- * a session. The filters, backlogs and stored retries that an earlier process has left
- * for these routes are kept without a time limit. Internal.
+ * The routes that a session still expects from topology providers, which declare routes
+ * at run time. An earlier process may have left filters, backlogs and stored retries for
+ * these routes. The session keeps all of those without a time limit. Internal.
  *
  * @param all whether any route may be missing, because the providers have not answered
  * since the session became active in this process
@@ -25,7 +25,7 @@ public record AwaitedRoutes(boolean all, Set<String> ids) {
 		return this.all || !this.ids.isEmpty();
 	}
 
-	/** Whether a provider may still bring the route with this id. */
+	/** Whether a provider may still declare the route with this id. */
 	public boolean includes(String id) {
 		return this.all || this.ids.contains(id);
 	}

@@ -62,9 +62,10 @@ public final class DottedFilters {
 
 	/**
 	 * Returns the topic name with its dots restored, or {@code null} to leave it
-	 * unchanged. On other brokers, {@code a/b} and {@code a.b} are different topics. So
-	 * if some filters match the topic as received, it is restored only if the broker is
-	 * known to rewrite topics and those filters also match the restored name.
+	 * unchanged. On other brokers, {@code a/b} and {@code a.b} are different topics, so a
+	 * name that a filter matches as received may be correct already. Such a name is
+	 * restored only if the broker is known to rewrite topics, and every filter that
+	 * matches it also matches the restored name.
 	 */
 	@Nullable String restore(String topic, boolean rewriting) {
 		if (topic.indexOf('.') >= 0 || !this.rewritten.matchesAny(topic)) {
@@ -81,7 +82,10 @@ public final class DottedFilters {
 
 	private record Dotted(String filter) {
 
-		/** Replaces the topic's slashes, in order, with the filter's dots and slashes. */
+		/**
+		 * Replaces the n-th slash of the topic with the n-th separator of the filter,
+		 * which is a dot or a slash.
+		 */
 		String restore(String topic) {
 			char[] restored = topic.toCharArray();
 			int position = topic.indexOf('/');

@@ -1,6 +1,6 @@
 /**
- * Turns the demands of many routes into the subscriptions to request from the broker:
- * pure functions. Only {@code ConflictingDemandsException} is API.
+ * Pure functions that turn the topic filters that all routes want into the subscriptions
+ * to request from the broker. Only {@code ConflictingDemandsException} is API.
  */
 @NullMarked
 package io.gobridge.mqtt.plan;

@@ -8,10 +8,13 @@ import org.jspecify.annotations.Nullable;
 import io.gobridge.mqtt.session.BrokerConnection;
 
 /**
- * Decides why the oldest publish has no answer. The broker has ignored a publish only if
- * it has answered something that was sent later: otherwise the link is slow or silent.
- * Counts checks instead of reading the clock, so that a pause of this process is not
- * blamed on the broker. Guarded by the lock of {@link OutboundMessages}.
+ * Decides whether the broker's answer to the oldest publish is overdue, and why. The
+ * publish counts as ignored only if the broker has answered a packet that was sent later.
+ * Otherwise the link is taken to be slow or silent.
+ * <p>
+ * Time is measured by counting the checks, one a second, instead of reading the clock. A
+ * pause of this process is therefore not blamed on the broker. Guarded by the lock of
+ * {@link OutboundMessages}.
  */
 final class AnswerWait {
 
@@ -43,8 +46,8 @@ final class AnswerWait {
 	}
 
 	/**
-	 * Counts another second of waiting. After half of the timeout it sends a PINGREQ,
-	 * whose answer shows by the end of the timeout whether the broker still responds.
+	 * Counts another second of waiting. After half of the timeout, sends a PINGREQ to
+	 * find out whether the broker still responds.
 	 * @param moved whether bytes have arrived, or were written ahead of the PINGREQ
 	 * @param overtaken whether the broker has answered a later publish
 	 */
@@ -54,9 +57,9 @@ final class AnswerWait {
 		if (this.laterPacketAnswered) {
 			return isTimeout(this.seconds) ? Verdict.IGNORED : Verdict.WAITING;
 		}
-		// An answer to a later packet counts only from the next check. After a pause, the
-		// broker reads both packets at once, and may answer the later packet while it is
-		// still storing the message.
+		// When a later packet is answered, wait one more check before judging. A broker
+		// that was paused reads both packets at once, and may answer the later packet
+		// while it is still storing the message.
 		this.laterPacketAnswered = overtaken || (this.ping != null && this.ping.isDone());
 		if (this.laterPacketAnswered) {
 			return Verdict.WAITING;
@@ -93,7 +96,10 @@ final class AnswerWait {
 		/** The broker has read the message, and has not answered it in time. */
 		IGNORED,
 
-		/** Nothing has moved on the connection for the whole timeout. */
+		/**
+		 * For the whole timeout, no bytes have arrived, and the writer has made no
+		 * progress.
+		 */
 		SILENT
 
 	}

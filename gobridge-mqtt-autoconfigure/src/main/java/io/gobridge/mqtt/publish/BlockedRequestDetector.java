@@ -10,10 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns, before the timeout, about a handler's request whose reply may be stuck behind
- * the unacknowledged messages of its own session. Brokers do not announce how many
- * unacknowledged messages they allow, so this is only a suspicion, and no request fails
- * because of it. Thread-safe.
+ * Warns if a handler waits for the reply to a request, and the broker may be withholding
+ * that reply because the session has too many unacknowledged messages. The warning comes
+ * before the request times out. It is only a suspicion, since brokers do not announce how
+ * many unacknowledged messages they allow, so this class never fails a request.
+ * Thread-safe.
  */
 final class BlockedRequestDetector {
 

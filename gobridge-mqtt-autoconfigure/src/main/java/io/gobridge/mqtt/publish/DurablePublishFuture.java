@@ -16,8 +16,8 @@ public final class DurablePublishFuture extends TrackedFuture<PublishResult> {
 	}
 
 	/**
-	 * Returns whether a failure of this future only ends the wait for a message that the
-	 * outbox continues to send.
+	 * Returns whether a failure of this future means only that the caller's wait has
+	 * timed out. The message is then stored, and the outbox continues to send it.
 	 * @param failure the failure
 	 * @return {@code true} for a timeout after the message was stored
 	 */
@@ -30,9 +30,10 @@ public final class DurablePublishFuture extends TrackedFuture<PublishResult> {
 
 	/**
 	 * Returns a {@code DurablePublishFuture}, so that {@link #isTimeoutAfterStoring} also
-	 * works on the returned stage. That is safe because the action runs even after a
-	 * timeout. Stages such as {@code thenApply} lose this type, since a timeout skips
-	 * their work.
+	 * works on the returned stage. Treating a timeout of that stage as harmless is safe,
+	 * because its action runs even after a timeout. Stages such as {@code thenApply}
+	 * return another type, because a timeout skips their function and so is a real
+	 * failure.
 	 */
 	@Override
 	public CompletableFuture<PublishResult> whenComplete(BiConsumer<? super PublishResult, ? super Throwable> action) {

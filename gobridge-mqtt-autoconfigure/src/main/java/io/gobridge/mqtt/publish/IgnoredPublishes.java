@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * each publish is stored, or the handler has seen its failure.
  * <p>
  * Also tells whether a failed publish, durable or not, counts as a loss. It is not a loss
- * if the route calls the handler again. Internal.
+ * if the route calls the handler again, because the handler then repeats the publish.
+ * Internal.
  */
 public final class IgnoredPublishes {
 
@@ -24,14 +25,17 @@ public final class IgnoredPublishes {
 	private boolean collecting;
 
 	/**
-	 * Completes once it is certain that the handler's call will not be repeated. Created
-	 * by the call's first publish.
+	 * Completes once it is certain that the handler's call will not be repeated. It is
+	 * {@code null} until the call's first publish.
 	 */
 	private @Nullable CompletableFuture<Void> lastAttempt;
 
 	private @Nullable List<DurablePublishFuture> publishes;
 
-	/** Whether the publish under way is stored by the commit of a transaction. */
+	/**
+	 * Whether the publish that is being made has joined a transaction, and so is stored
+	 * when that transaction commits.
+	 */
 	private boolean joining;
 
 	/** The collected publishes that are stored outside the handler's transaction. */
@@ -58,16 +62,18 @@ public final class IgnoredPublishes {
 	}
 
 	/**
-	 * After {@link #stop()}, returns the future to complete if the handler's call will
-	 * not be repeated, or {@code null} if the handler has not published.
+	 * Returns a future that the caller must complete once the handler's call is certain
+	 * not to be repeated, or {@code null} if the handler has not published. Call this
+	 * after {@link #stop()}.
 	 */
 	public @Nullable CompletableFuture<Void> lastAttempt() {
 		return this.lastAttempt;
 	}
 
 	/**
-	 * Completes once nothing will repeat the publish that the calling thread is making:
-	 * at once outside a handler, and never if the handler's call fails.
+	 * Returns a future that completes once it is certain that no retry of a handler will
+	 * repeat the calling thread's current publish. Outside a handler, the future is
+	 * already complete. If the handler's call fails, it never completes.
 	 */
 	static CompletableFuture<Void> unrepeated() {
 		IgnoredPublishes current = CURRENT.get();
@@ -81,8 +87,9 @@ public final class IgnoredPublishes {
 	}
 
 	/**
-	 * Records that the calling handler's transaction has committed, so its publishes so
-	 * far will not be repeated, whatever fails afterwards.
+	 * Records that the calling handler's transaction has committed. The publishes that
+	 * the handler has made so far will not be repeated, even if something fails
+	 * afterwards.
 	 */
 	public static void committed() {
 		IgnoredPublishes current = CURRENT.get();
@@ -145,8 +152,8 @@ public final class IgnoredPublishes {
 			}
 		}
 		catch (ExecutionException ex) {
-			// Unwrap NotStoredException, which is never retried: here the transaction
-			// rolls back, so the handler can be retried.
+			// Throw the cause, because a route never retries a NotStoredException. A
+			// retry is safe here, since the handler's transaction rolls back.
 			throw (ex.getCause() instanceof NotStoredException ignored && ignored.getCause() instanceof Exception cause)
 					? cause : ex;
 		}
@@ -168,8 +175,9 @@ public final class IgnoredPublishes {
 	}
 
 	/**
-	 * A handler has ignored that a durable publish could not be stored. Its message is
-	 * not retried, because the handler itself has succeeded.
+	 * Signals that a durable publish could not be stored, and that the handler has
+	 * ignored this failure. The incoming message is not retried, because the handler
+	 * itself has succeeded.
 	 */
 	public static final class NotStoredException extends RuntimeException {
 

@@ -54,14 +54,15 @@ public final class PreparedPublish {
 	/**
 	 * Sends the message.
 	 * @param waitsOffline decides whether the message keeps waiting when it times out for
-	 * lack of a connection; must not block. With {@code null}, the message fails
+	 * lack of a connection; must not block. If it is {@code null}, such a timeout fails
+	 * the message
 	 * @return completes when the broker has the message or, for a durable message, when
 	 * it is stored in the outbox, which has its own retries and dead letters
 	 */
 	public CompletableFuture<?> send(@Nullable Predicate<MqttPublishException> waitsOffline) {
-		// store() counts a failure as a lost publish once the given future completes.
-		// This future never completes: the message is a handler's reply, and the route
-		// handles and counts its failure itself.
+		// store() counts a failed publish as a loss only after the future in its last
+		// argument has completed. Pass a future that never completes: this message is a
+		// handler's reply, and the route handles and counts failed replies itself.
 		return this.template.isDurable(this.options)
 				? this.template
 					.store(this.message.topic(), this.message.payload(), this.options, new CompletableFuture<>())

@@ -25,9 +25,9 @@ final class PublishRateLimiter {
 	private static final long CATCH_UP = Duration.ofMillis(20).toNanos();
 
 	/**
-	 * The floor of the rate that {@link #slowDown} estimates from the broker's answers,
-	 * since a stall at low traffic says little about the broker's limit. Halving the
-	 * current rate can still go lower.
+	 * The lowest rate that {@link #slowDown} derives from the number of the broker's
+	 * answers. At low traffic, that number says little about the broker's limit. The rate
+	 * can still fall below this value by being halved repeatedly.
 	 */
 	private static final int MIN_FIRST_RATE = 10;
 
@@ -50,7 +50,7 @@ final class PublishRateLimiter {
 	/**
 	 * Creates a limiter.
 	 * @param limit messages per second, 0 for no limit
-	 * @param resume runs when a delayed message is due, and calls {@link #cancel()} first
+	 * @param resume runs when a delayed message is due; must call {@link #cancel()} first
 	 */
 	PublishRateLimiter(int limit, SessionLoop loop, SessionClock clock, Runnable resume) {
 		this.configured = (limit > 0) ? limit : Double.POSITIVE_INFINITY;
@@ -60,14 +60,17 @@ final class PublishRateLimiter {
 		this.nextAt = clock.nanoTime();
 	}
 
-	/** Messages per second, {@link Integer#MAX_VALUE} without a limit. Needs no lock. */
+	/**
+	 * Returns the current rate in messages per second, or {@link Integer#MAX_VALUE} if
+	 * there is no limit. The caller need not hold the lock.
+	 */
 	int rate() {
 		return (int) this.rate;
 	}
 
 	/**
-	 * Returns the rate for a QoS. A reduced rate is derived from acknowledgements, so it
-	 * does not apply to QoS 0.
+	 * Returns the rate for a QoS. QoS 0 always gets the configured rate, because a
+	 * reduced rate is derived from acknowledgements, and QoS 0 has none.
 	 */
 	private double rate(int qos) {
 		return (qos == 0) ? this.configured : this.rate;
@@ -92,8 +95,8 @@ final class PublishRateLimiter {
 
 	/**
 	 * Reduces the rate to half or less, after the broker has left a message unanswered.
-	 * @param answeredPerSecond the most publishes that the broker has answered in a
-	 * second
+	 * @param answeredPerSecond the highest number of publishes that the broker has
+	 * answered in one second
 	 */
 	void slowDown(long answeredPerSecond) {
 		this.rate = Math.max(1, Math.min(this.rate / 2, Math.max(answeredPerSecond / 2, MIN_FIRST_RATE)));

@@ -59,7 +59,8 @@ final class PublishWatchdog {
 	private boolean incomingAhead;
 
 	/**
-	 * The publish that caused the last reconnect; cleared when that publish has ended.
+	 * The unanswered publish that caused the last reconnect, or {@code null} once that
+	 * publish has succeeded or failed.
 	 */
 	private @Nullable PendingPublish stalled;
 
@@ -95,9 +96,9 @@ final class PublishWatchdog {
 		boolean moved = arriving || write != this.lastWrite;
 		this.lastRead = read;
 		this.lastWrite = write;
-		// Do not count time while reading from the socket is paused: the answer may just
-		// be unread, and a needless reconnect would lose the messages of a session that
-		// ends with its connection.
+		// Do not count time while reading from the socket is paused, since the answer may
+		// have arrived and just be unread. A needless reconnect would lose the messages
+		// of an ephemeral session.
 		boolean paused = this.readerPaused.getAsBoolean();
 		this.incomingAhead = paused || (this.incomingAhead && arriving && this.inFlight.size() > 0);
 		if (!paused && !releasing && !this.reconnecting) {
@@ -142,9 +143,9 @@ final class PublishWatchdog {
 					this.session, this.limiter.rate());
 		}
 
-		// The broker has kept the connection open, so clear the suspicion that a message
-		// makes it disconnect (see Suspects). An unanswered suspect is sent alone, and
-		// would block all other messages.
+		// The broker has kept the connection open, so no message in flight makes it
+		// disconnect. Clear that suspicion (see Suspects). Otherwise a suspected message
+		// would be sent alone, and would block all other messages while it is unanswered.
 		this.inFlight.stream().forEach((pending) -> pending.lostConnections = 0);
 		resend(oldest, wait, "If the broker discards messages above a rate, set " + this.degradations.keys().own()
 				+ "publish.rate-limit");
@@ -167,12 +168,15 @@ final class PublishWatchdog {
 		reconnect();
 	}
 
-	/** Whether answers are late because they are behind incoming data. */
+	/**
+	 * Whether the broker's answers may be late because other incoming data has to be read
+	 * first.
+	 */
 	boolean isIncomingAhead() {
 		return this.incomingAhead;
 	}
 
-	/** Whether this side is ending the connection. */
+	/** Whether this client is closing the connection in order to reconnect. */
 	boolean isReconnecting() {
 		return this.reconnecting;
 	}

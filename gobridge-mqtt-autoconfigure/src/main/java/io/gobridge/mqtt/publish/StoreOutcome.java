@@ -6,8 +6,9 @@ import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a durable publish was stored and, if not, whether its caller has seen the
- * failure. Kept apart from the caller's futures, which the caller can complete itself.
+ * Records whether a durable publish was stored and, if not, whether its caller has seen
+ * the failure. This state is separate from the futures that the caller gets, because the
+ * caller could complete those futures itself.
  */
 final class StoreOutcome {
 
@@ -27,8 +28,9 @@ final class StoreOutcome {
 	}
 
 	/**
-	 * Records that the caller has received an exception. Only the failure to store counts
-	 * as seen, and not, for example, the caller's own timeout.
+	 * Records that the caller has received an exception. The failure to store counts as
+	 * seen only if it is that exception. Any other exception, such as the caller's own
+	 * timeout, is ignored.
 	 */
 	void received(@Nullable Throwable thrown) {
 		if (thrown != null && Futures.unwrap(thrown) == this.failure) {

@@ -46,16 +46,16 @@ public final class StreamResult extends CompletableFuture<@Nullable Object> impl
 	}
 
 	/**
-	 * Returns the unfinished {@code StreamResult} that gets the errors of a Reactor
-	 * callback, or {@code null} if they do not reach one.
+	 * Returns the unfinished {@code StreamResult} that an error would reach if it were
+	 * passed to this Reactor callback, or {@code null} if the error would reach none.
 	 */
 	static @Nullable StreamResult fedBy(Object callback) {
 		Object step = Scannable.from(callback).scanUnsafe(Scannable.Attr.ACTUAL);
 		StreamResult result = (step instanceof CoreSubscriber<?> actual)
 				? actual.currentContext().getOrDefault(StreamResult.class, null) : null;
 		for (; step != null && step != result; step = Scannable.from(step).scanUnsafe(Scannable.Attr.ACTUAL)) {
-			// The error would stop here: at a separate subscriber that only copied the
-			// context, or at a cancelled operator.
+			// The error would stop at this step: the step is either a separate subscriber
+			// that has only copied the Reactor context, or a cancelled operator.
 			if (step instanceof Disposable || step instanceof Future
 					|| Boolean.TRUE.equals(Scannable.from(step).scan(Scannable.Attr.CANCELLED))) {
 				return null;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds publishes back until the subscriptions requested before them are answered. A
- * SUBSCRIBE is only sent once the subscription is stored, so a later PUBLISH would
- * overtake it, and the message, or the reaction to it, would find no subscription.
+ * SUBSCRIBE is sent only after the ledger has stored the subscription, so a later PUBLISH
+ * could overtake it. The session would then miss the published message, or a reply to it.
  * Guarded by the lock of {@link OutboundMessages}.
  */
 final class SubscriptionBarrier {
@@ -52,8 +52,9 @@ final class SubscriptionBarrier {
 	}
 
 	/**
-	 * Enables the barrier, and wraps the reconciler, which makes a connection's
-	 * subscriptions, so that the publishes of each connection wait for its first run.
+	 * Enables the barrier, and wraps the reconciler that makes a connection's
+	 * subscriptions. On each new connection, publishes then wait until the reconciler has
+	 * finished its first run.
 	 */
 	Reconciler decorate(Reconciler reconciler) {
 		this.enabled = true;

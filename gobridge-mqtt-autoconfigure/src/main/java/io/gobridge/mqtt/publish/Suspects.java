@@ -12,10 +12,11 @@ import io.gobridge.mqtt.session.BrokerConnection;
  * Finds a message that makes the broker close the connection each time it is sent. Some
  * brokers do that when a message exceeds a limit that they do not announce.
  * <p>
- * A bad network ends connections too. So once a message is a suspect, a lost connection
- * counts against it only if it was sent alone, after the broker had answered a PINGREQ on
- * the same connection. One instance serves one connection, under the lock of
- * {@link OutboundMessages}.
+ * A message becomes a suspect when several connections have ended while it was
+ * unanswered. But a bad network ends connections too. A further lost connection therefore
+ * counts against a suspect only if the suspect was sent alone, after the broker had
+ * answered a PINGREQ on that connection. One instance serves one connection, under the
+ * lock of {@link OutboundMessages}.
  */
 final class Suspects {
 
@@ -45,16 +46,17 @@ final class Suspects {
 	}
 
 	/**
-	 * Returns whether a message may be sent now. The first suspect causes the PINGREQ.
+	 * Returns whether a message may be sent now. Before the connection's first suspect,
+	 * this method sends a PINGREQ, and suspects wait for its answer.
 	 * @param unanswered the number of unanswered PUBLISH packets on the connection
 	 */
 	boolean admits(PendingPublish pending, int unanswered, BrokerConnection connection) {
 		if (!isSuspect(pending)) {
 			return this.open.isEmpty();
 		}
-		// Each answered suspect allows one more suspect in flight. A flapping link can
-		// create thousands of suspects, and sending them one by one would take longer
-		// than the fault itself.
+		// Suspects start one at a time, and each suspect that the broker answers allows
+		// one more in flight. A flapping link can create thousands of suspects, and
+		// sending all of them one by one would take longer than the network fault lasted.
 		if (Math.max(unanswered, this.open.size()) > this.answered) {
 			return false;
 		}

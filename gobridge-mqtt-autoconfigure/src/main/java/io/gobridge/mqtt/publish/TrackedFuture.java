@@ -16,9 +16,10 @@ import java.util.function.Function;
  * by waiting for the result, or through a stage that can recover, such as
  * {@code exceptionally}.
  * <p>
- * {@code whenComplete} cannot recover, and so does not count. Neither do stages that the
- * JDK creates without asking this future, as for {@code allOf}. A recovery on a thread
- * that the handler does not wait for may be recorded too late.
+ * A {@code whenComplete} stage cannot recover, so it does not count as seeing the
+ * failure. Stages that the JDK creates without calling a method of this future, as for
+ * {@code allOf}, do not count either. If the recovery runs on a thread that the handler
+ * does not wait for, it may be recorded after the route has checked the outcome.
  *
  * @param <T> the result
  */
@@ -146,11 +147,11 @@ class TrackedFuture<T> extends CompletableFuture<T> {
 	}
 
 	/**
-	 * Marks the failure as seen as soon as this future fails, since an executor may delay
-	 * the recovery function. The asynchronous methods call this both before and after
-	 * they add their stage, because dependent stages run in no fixed order. With only one
-	 * call, the mark might come after the recovery, and so run late on the executor's
-	 * thread.
+	 * Marks the failure as seen as soon as this future fails, without waiting for the
+	 * recovery function, which an executor may delay. The asynchronous methods call this
+	 * twice, before and after they add their stage, because the order of dependent stages
+	 * is not defined. One of the two marks then runs before the recovery stage. A single
+	 * mark might run after that stage, and so too late, on the executor's thread.
 	 */
 	private <F> F tracked(F recovery) {
 		super.whenComplete((result, failure) -> this.outcome.received(failure));

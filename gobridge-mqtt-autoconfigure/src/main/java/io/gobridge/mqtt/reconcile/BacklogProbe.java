@@ -14,8 +14,9 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 
 /**
- * Determines, under live traffic, whether Artemis has sent everything it had queued when
- * a connection began. Unsubscribing a filter earlier would delete its queued messages.
+ * Determines whether Artemis has sent all messages that it had queued when a connection
+ * began, even while new messages keep arriving. Unsubscribing a filter before then would
+ * delete the filter's queued messages.
  * <p>
  * Artemis sends from each filter's queue until the queue is empty or the window (our
  * Receive Maximum) is full. So the queues are empty if the window has never filled and
@@ -24,9 +25,10 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
  * round trip is an UNSUBSCRIBE, which Artemis processes in order with the
  * acknowledgements.
  * <p>
- * The first run of round trips starts with the connection, when Artemis sends from every
- * queue. A later run proves a queue empty only if its filter delivers a message during
- * that run, since any other queue may be stalled.
+ * A series of round trips is called a run. The first run starts with the connection, when
+ * Artemis is known to send from every queue. Later, Artemis may have stopped sending from
+ * a queue that is not empty. A later run can therefore prove a queue empty only if the
+ * queue's filter delivers a message during that run.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class BacklogProbe {
@@ -35,7 +37,8 @@ final class BacklogProbe {
 
 	/**
 	 * How many round trips without an arriving packet show that the queues are empty.
-	 * They span a second, because the broker serves its queues on other threads.
+	 * Together they last a second, because the broker sends queued messages on other
+	 * threads than it answers on, and those threads may lag behind.
 	 */
 	private static final int SILENT_ROUND_TRIPS = 20;
 
@@ -58,8 +61,9 @@ final class BacklogProbe {
 	private final Map<String, Long> caughtUp = new HashMap<>();
 
 	/**
-	 * How many packets had arrived when the first round trip of this run ended. The
-	 * broker may have sent them before the run began.
+	 * How many packets had arrived when the first round trip of this run ended. These
+	 * packets prove nothing about the run, since the broker may have sent them before it
+	 * began.
 	 */
 	private long earlierPackets;
 
@@ -111,9 +115,9 @@ final class BacklogProbe {
 	}
 
 	/**
-	 * Whether the filter's queue was found empty, and as many packets are acknowledged as
-	 * had arrived by then. Artemis would delete unacknowledged messages with the queue,
-	 * too.
+	 * Whether the filter's queue was found empty, and the number of acknowledged packets
+	 * has reached the number that had arrived at that moment. Both are needed, since
+	 * Artemis also deletes unacknowledged messages when it deletes the queue.
 	 */
 	boolean isBacklogAcknowledged(String filter, InboundActivity activity) {
 		return released(activity) >= this.caughtUp.getOrDefault(filter, Long.MAX_VALUE);
@@ -125,7 +129,8 @@ final class BacklogProbe {
 
 	/**
 	 * Starts a round trip.
-	 * @param released how many packets had left the window before the previous round trip
+	 * @param released how many of the received packets were no longer unacknowledged
+	 * before the previous round trip
 	 */
 	private void send(long released) {
 		if (this.epoch.isRetired() || !this.ports.displaced().areTaken() || this.roundTrips++ == MAX_ROUND_TRIPS) {

@@ -1,14 +1,17 @@
 package io.gobridge.mqtt.reconcile;
 
 /**
- * The product that a session connects to, as far as it needs special treatment.
+ * The broker product that a session connects to. Only products that need special
+ * treatment have their own constant.
  */
 public enum BrokerType {
 
 	/** Recognizes Artemis by the limits that it announces by default over MQTT 5. */
 	AUTO,
 
-	/** Artemis, which deletes the backlog of a filter with its subscription. */
+	/**
+	 * Artemis, which deletes a filter's queued messages when the filter is unsubscribed.
+	 */
 	ARTEMIS,
 
 	/** Any broker but Artemis. */

@@ -14,16 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the unwanted filters for which the broker ends the connection, so that their
- * UNSUBSCRIBE does not stop the session forever.
+ * Finds the unwanted filters whose UNSUBSCRIBE makes the broker close the connection.
+ * Repeating that UNSUBSCRIBE on every connection would keep the session down forever.
  * <p>
- * A filter is a suspect once two connections have ended before the broker answered for
- * it. Since that may have another cause, the filter is then unsubscribed alone, on a
- * connection that has been stable for a grace period. Only if that connection ends too is
- * the filter given up.
+ * A filter is a suspect once two connections have ended while a packet with that filter
+ * was unanswered. Those connections may have ended for another reason. So the filter is
+ * then unsubscribed alone, on a connection that has been stable for a grace period. Only
+ * if that connection ends too is the filter given up, which means that the session
+ * forgets it.
  * <p>
  * A filter with {@code $share/} is never given up. The session then stays
- * {@code DEGRADED}, and each start loses three connections to that filter.
+ * {@code DEGRADED}, and after each start that filter makes the broker close three
+ * connections.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class SuspectFilters {
@@ -71,8 +73,9 @@ final class SuspectFilters {
 	}
 
 	/**
-	 * Counts the end of the last connection against its unanswered filters. Must be
-	 * called after the filters in the {@link FilterBook} were told of the new connection.
+	 * Raises the suspicion against the filters that were unanswered when the last
+	 * connection ended. Must be called after the filters in the {@link FilterBook} were
+	 * told of the new connection.
 	 */
 	void connected() {
 		this.stableAt = this.ports.windowAfter(this.ports.clock().nanoTime());

@@ -15,11 +15,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Subscribes and unsubscribes a filter that still delivers after its removal. RabbitMQ
- * 3.10 confirms every UNSUBSCRIBE, but unbinds only filters of the current connection.
+ * 3.10 needs this: it confirms every UNSUBSCRIBE, but removes only filters that were
+ * subscribed on the current connection.
  * <p>
- * Over MQTT 3.1.1, we cannot tell which broker it is. A SUBSCRIBE also has side effects
- * there: it fetches retained messages, and may end the connection if it is forbidden. So
- * a filter is repaired only after it has delivered a message, and only once.
+ * Over MQTT 3.1.1, we cannot tell whether the broker is RabbitMQ. Repairing every filter
+ * would do harm, since a SUBSCRIBE fetches retained messages, and a forbidden SUBSCRIBE
+ * may end the connection. So a filter is repaired only if it has delivered a message
+ * after its removal, and only once.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class UnsubscribeRepair {

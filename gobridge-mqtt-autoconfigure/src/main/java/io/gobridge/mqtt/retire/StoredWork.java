@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished messages in a session's own stores, which remain when the session is
- * ended at the broker. A count is {@code null} if its store cannot tell.
+ * The unfinished messages in a session's own stores. Ending the session at the broker
+ * does not delete these messages. A count is {@code null} if its store cannot tell.
  *
  * @param storedRetries how many wait to be handled again later
  * @param outboxRecords how many wait to be published

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a handler, from its beginning to the end of the stage that it has returned.
- * Any thread may abandon it: the handler is interrupted, and nothing waits for it any
- * more, whether it ends or not.
+ * One call of a handler. If the handler returns a {@link CompletionStage}, the call lasts
+ * until that stage completes. Any thread may abandon the call. The handler is then
+ * interrupted, and the engine stops waiting for it, even if it keeps running.
  */
 public final class AbandonableCall {
 
@@ -105,7 +105,8 @@ public final class AbandonableCall {
 	}
 
 	/**
-	 * Sets the {@link Ending} explicitly, where the handler's result would not show it.
+	 * Sets the {@link Ending} explicitly, for cases in which it cannot be derived from
+	 * the handler's result.
 	 */
 	public void endsAs(Ending ending) {
 		this.known = ending;
@@ -143,8 +144,10 @@ public final class AbandonableCall {
 	/**
 	 * Records that the handler has returned. Only the thread that began the call may call
 	 * this.
-	 * @param stage its unfinished work, if any
-	 * @return that stage, which also fails when the call is abandoned
+	 * @param stage the stage that the handler has returned, or {@code null} if its work
+	 * is done
+	 * @return a copy of that stage, which also fails when the call is abandoned;
+	 * {@code null} if there is no stage
 	 */
 	public @Nullable CompletionStage<?> returned(@Nullable CompletionStage<?> stage) {
 		CURRENT.set(null);
@@ -187,8 +190,8 @@ public final class AbandonableCall {
 				return;
 			}
 			if (this.state == State.ON_THREAD) {
-				// Take the stack before the interrupt, while the monitor keeps the thread
-				// from leaving the call.
+				// Record the stack trace before the interrupt, while the monitor keeps
+				// the thread from leaving the call.
 				this.abandonedAt = List.of(this.thread.getStackTrace());
 				successor = this.relief.get();
 			}
@@ -222,8 +225,8 @@ public final class AbandonableCall {
 	}
 
 	/**
-	 * The handler's stack when the call was abandoned; empty if the handler was not on
-	 * its thread.
+	 * The handler's stack when the call was abandoned; empty if the handler method had
+	 * already returned a stage.
 	 */
 	public List<StackTraceElement> abandonedAt() {
 		return this.abandonedAt;

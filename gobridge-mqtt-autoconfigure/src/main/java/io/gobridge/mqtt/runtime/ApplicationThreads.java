@@ -14,7 +14,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
  * value that one session's code sets, such as a tenant, is not passed on to new threads.
  * Idle threads end, so nothing needs closing.
  * <p>
- * Each executor that a method returns has threads of its own. So a thread-local value
+ * Each executor that this class returns has threads of its own. So a thread-local value
  * that a task leaves behind reaches no other session, not even a later session of the
  * same name.
  */
@@ -31,8 +31,8 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 	private final InheritingThreads callerSource = new InheritingThreads();
 
 	/**
-	 * All sessions share one pool. With separate pools, each session would keep idle
-	 * threads for its own peak load.
+	 * The pool for the lanes of all sessions. With separate pools, each session would
+	 * keep idle threads for its own peak load.
 	 */
 	private final ElasticPool lanes = new ElasticPool(this.laneSource, Duration.ofSeconds(10));
 

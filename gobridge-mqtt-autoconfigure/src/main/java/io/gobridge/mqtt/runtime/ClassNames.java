@@ -5,8 +5,9 @@ import java.lang.reflect.Proxy;
 import org.springframework.util.ClassUtils;
 
 /**
- * Names classes of the application in messages. The simple name would be empty for an
- * anonymous class, and generated for a lambda or a proxy.
+ * Names the application's classes in log lines and error messages.
+ * {@link Class#getSimpleName()} is not enough: it is empty for an anonymous class, and a
+ * generated name for a lambda or a proxy.
  */
 public final class ClassNames {
 

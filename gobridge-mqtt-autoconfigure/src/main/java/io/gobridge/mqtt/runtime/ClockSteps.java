@@ -8,14 +8,14 @@ import java.util.Deque;
 /**
  * Computes the age of a timestamp, corrected for the forward steps (jumps) that the
  * system clock has made since this object was created. Steps are detected by comparing
- * the system clock with the monotonic clock. In doubt, the age is too low, never too
- * high. Safe for any thread.
+ * the system clock with the monotonic clock. An inexact age errs on the low side, never
+ * on the high side. Safe for any thread.
  */
 public final class ClockSteps {
 
 	/**
-	 * A smaller difference is no step, since it may come from reading the two clocks one
-	 * after the other.
+	 * The smallest difference between the two clocks that counts as a step. A smaller
+	 * difference may come from reading the clocks one after the other.
 	 */
 	private static final Duration LEAST_STEP = Duration.ofSeconds(1);
 
@@ -70,7 +70,10 @@ public final class ClockSteps {
 		return now;
 	}
 
-	/** A step back undoes the last steps forward. */
+	/**
+	 * Applies a backward step of the clock, by subtracting its length from the latest
+	 * recorded forward steps.
+	 */
 	private void takeBack(Duration length) {
 		Duration left = length;
 		while (!this.steps.isEmpty() && left.compareTo(Duration.ZERO) > 0) {

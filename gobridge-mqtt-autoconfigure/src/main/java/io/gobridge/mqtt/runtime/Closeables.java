@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Closes files and sockets where a failed close loses nothing. */
+/** Closes files and sockets in cases where a failure to close cannot lose data. */
 public final class Closeables {
 
 	private Closeables() {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * so callers must limit how many tasks they submit.
  * <p>
  * A thread serves one {@link #executor} for life, since a task may leave thread-local
- * values behind. The executors share only the limit on idle threads: beyond it, a new
- * thread of one executor ends an idle thread of another.
+ * values behind. The executors share only the limit on idle threads. At that limit,
+ * whenever one executor needs a new thread, an idle thread of another executor is ended.
  * <p>
  * While the system refuses new threads, an executor's tasks wait in order. They run when
  * one of its threads becomes free, or when another executor's thread ends and so makes
@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class ElasticPool {
 
 	/**
-	 * Once this many threads are idle, each new thread ends an idle thread. So the pool
-	 * has at most this many threads more than its peak load needed. With no spare
-	 * threads, two executors that alternate would start a thread for each task.
+	 * The limit on idle threads. Once it is reached, an idle thread is ended for each new
+	 * thread. The pool thus has at most this many threads more than its peak load needed.
+	 * With a limit of zero, two executors that get tasks alternately would end each
+	 * other's thread, and start a thread for each task.
 	 */
 	static final int SPARE_THREADS = 32;
 
@@ -57,7 +58,10 @@ public final class ElasticPool {
 		this((work) -> Threads.startNow(Threads.detached("gobridge-mqtt-starting", null, work)), idle);
 	}
 
-	/** Creates a pool whose threads come from a source that starts one for each task. */
+	/**
+	 * Creates a pool that gets its threads from {@code source}, which must run each task
+	 * on a new thread.
+	 */
 	ElasticPool(Executor source, Duration idle) {
 		this.source = source;
 		this.idleNanos = idle.toNanos();
@@ -73,9 +77,10 @@ public final class ElasticPool {
 	}
 
 	/**
-	 * Runs the last action of a task, which must not block. On a pool's thread, the
-	 * thread first becomes free, so that a task that the action submits to the same
-	 * executor needs no further thread.
+	 * Runs an action as the last step of the current task. The action must not block. A
+	 * pool's thread runs it only after becoming available again. If the action submits a
+	 * task to the same executor, this thread can therefore take that task, and no new
+	 * thread is needed.
 	 */
 	public static void endWith(Runnable action) {
 		PooledThread current = CURRENT.get();
@@ -142,8 +147,8 @@ public final class ElasticPool {
 
 	/**
 	 * Registers a new thread, but ends it if its executor already has an idle thread.
-	 * After a shortage of threads, the delayed starts would otherwise keep the process at
-	 * its thread limit.
+	 * When the system allows threads again after a shortage, all postponed threads start.
+	 * Keeping the surplus threads would hold the process at the system's thread limit.
 	 */
 	private synchronized void begin(PooledThread started) {
 		started.owner.starting--;
@@ -171,7 +176,10 @@ public final class ElasticPool {
 		}
 	}
 
-	/** Whether another executor waits for a thread that the system refuses. */
+	/**
+	 * Whether this thread should end to make room, because the system refuses new threads
+	 * and another executor has waiting tasks.
+	 */
 	private synchronized boolean isInTheWay(PooledThread free) {
 		return ThreadStarter.SHARED.isRetrying() && this.waitingTasks > free.owner.waiting.size();
 	}
@@ -233,8 +241,9 @@ public final class ElasticPool {
 		private @Nullable Runnable lastAction;
 
 		/**
-		 * Allocated in advance. An {@link OutOfMemoryError} on the new thread would end
-		 * it while the pool still counts it as starting.
+		 * Sets {@link #CURRENT}. The lambda is allocated before the thread starts. If the
+		 * new thread allocated it, an {@link OutOfMemoryError} could end that thread
+		 * while the pool still counts it as starting.
 		 */
 		private final Runnable mark = () -> CURRENT.set(this);
 
@@ -282,7 +291,8 @@ public final class ElasticPool {
 					retire(this);
 				}
 				else {
-					// Wakes early, to notice a shortage of threads.
+					// Park only briefly, so that the loop notices when this thread must
+					// end because the system is short of threads.
 					LockSupport.parkNanos(this, Math.min(left, ThreadStarter.INTERVAL.toNanos()));
 				}
 			}

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The ways in which a properties or {@code .env} file garbles a topic or a login. The
  * first constant that matches a value is its diagnosis. A value is never corrected, since
- * it may be intended, and no problem or remedy quotes it.
+ * it may be intended. The texts of the problems and remedies never quote the value.
  */
 public enum Garbling {
 
@@ -33,14 +33,14 @@ public enum Garbling {
 	COMMENT("has what looks like a comment", "Put the comment on a line of its own.", "[ \\t](#(?!\\d)|;|//)"),
 
 	/**
-	 * The pattern for topics also matches quotes around some of the levels, which a
-	 * placeholder may have filled in. It also matches an opening quote alone, as in the
-	 * first element of a quoted list.
+	 * Matches a value in quotes. In a topic, quotes around some of the levels match too,
+	 * since a placeholder may have inserted a quoted value. So does an opening quote
+	 * alone, as in the first element of a quoted list.
 	 */
 	QUOTES("has quotes", "Remove them, since a properties or .env file can pass them on as part of the value.",
 			"(^|/)(\"[^\"]*\"|'[^']*')(/|$)|^\"[^\"]*$|^[“„‘].*[”“’]$", "^([\"']).*\\1$|^[“„‘].*[”“’]$"),
 
-	/** Not for logins, since a password may be binary data. */
+	/** Logins are not checked for this, since a password may be binary data. */
 	CONTROL("has a line break or a tab",
 			"Save a .env file with LF line ends, and double each backslash in a properties file.", "[\\t\\n\\f\\r]",
 			null),
@@ -51,7 +51,10 @@ public enum Garbling {
 	INVISIBLE("has an invisible character, such as a no-break space or a byte order mark",
 			"Type the value again, and save the file without a byte order mark.", "[\\xA0\\xAD\\u200B\\uFEFF]"),
 
-	/** Not for logins, where a backslash may follow the name of a Windows domain. */
+	/**
+	 * Logins are not checked for this, since a backslash may follow the name of a Windows
+	 * domain.
+	 */
 	ESCAPE("has a Unicode escape that was not resolved", "Outside a properties file, write the character itself.",
 			"\\\\u\\p{XDigit}{4}", null),
 
@@ -84,7 +87,10 @@ public enum Garbling {
 		return Arrays.stream(values()).filter((kind) -> kind.inTopic.matcher(topic).find()).findFirst().orElse(null);
 	}
 
-	/** Diagnoses a user name, a password or a client identifier. */
+	/**
+	 * Diagnoses a user name, a password or a client identifier. Returns {@code null} if
+	 * the value does not look garbled.
+	 */
 	public static @Nullable Garbling ofLogin(@Nullable String value) {
 		return Arrays.stream(values())
 			.filter((kind) -> value != null && kind.inLogin != null && kind.inLogin.matcher(value).find())

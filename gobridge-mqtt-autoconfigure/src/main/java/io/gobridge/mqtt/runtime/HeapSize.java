@@ -2,7 +2,7 @@ package io.gobridge.mqtt.runtime;
 
 /**
  * Estimates the heap that a large array takes. G1 gives whole regions to an array of half
- * a region or more, which can double its size. Internal.
+ * a region or more, which can double the heap that the array occupies. Internal.
  */
 public final class HeapSize {
 

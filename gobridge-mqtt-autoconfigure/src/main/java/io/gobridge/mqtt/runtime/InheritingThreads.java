@@ -6,12 +6,13 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Starts a thread for each task. Each has the {@link InheritableThreadLocal} values of
- * the thread that created this executor, never those of the thread that submits the task.
+ * Starts a thread for each task. Each thread has the {@link InheritableThreadLocal}
+ * values of the thread that created this executor, never those of the thread that submits
+ * the task.
  * <p>
- * Java copies these values when a thread is created. So threads are created in advance,
- * and each creates its replacement when it starts. An unstarted thread uses no thread of
- * the operating system.
+ * Java copies these values when a thread is created. So spare threads are created in
+ * advance. When a spare thread starts, it creates the next spare thread before it runs
+ * its task. An unstarted thread uses no thread of the operating system.
  */
 public final class InheritingThreads implements Executor {
 
@@ -27,7 +28,10 @@ public final class InheritingThreads implements Executor {
 
 	private final Runnable start = this::startSpares;
 
-	/** Created in advance, since the heap may be full when it is needed. */
+	/**
+	 * This method reference is allocated in advance, since the heap may be full when it
+	 * is needed.
+	 */
 	private final Runnable replenish = this::replenish;
 
 	/** How many started threads have yet to take their task. */

@@ -5,7 +5,7 @@ import java.util.function.UnaryOperator;
 import io.gobridge.mqtt.Runbook;
 
 /**
- * The ways in which a session loses messages or an operator's decision.
+ * The ways in which a session loses messages, or loses a pause that an operator has set.
  */
 public enum Loss implements TagValue {
 
@@ -121,7 +121,7 @@ public enum Loss implements TagValue {
 
 	/**
 	 * The remedy for one session. A session with {@code session.mode=exclusive} cannot
-	 * have an inbox, so it is pointed to the replicated preset instead.
+	 * have an inbox, so its remedy recommends switching to the replicated preset.
 	 */
 	String remedy(boolean exclusive) {
 		return this.remedy.apply(exclusive ? Remedies.REPLICATED : Remedies.QOS0_INBOX);

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one session has lost since the process started. Every loss is reported here, and
- * so reaches the endpoint, the console and the counter that the alerts read. Thread-safe.
+ * Counts the losses of one session since the process started. Every loss is reported
+ * here. The endpoint, the console and the meter that the alerts use all read these
+ * counts. Thread-safe.
  */
 public final class Losses {
 
@@ -28,8 +29,8 @@ public final class Losses {
 	private static final Duration BURST = Duration.ofSeconds(1);
 
 	/**
-	 * The maximum number of topics with their own count. Losses on further topics are
-	 * only in the total.
+	 * The maximum number of topics whose losses are counted separately. Losses on further
+	 * topics are counted only in the total.
 	 */
 	private static final int COUNTED_TOPICS = 1000;
 
@@ -116,7 +117,7 @@ public final class Losses {
 
 	/**
 	 * Counts and logs a loss whose report names its topic.
-	 * @param topic in the short form for a log
+	 * @param topic the topic name, already shortened for logging
 	 */
 	public void addForTopic(Loss kind, String topic) {
 		this.lock.run(() -> {
@@ -145,7 +146,10 @@ public final class Losses {
 		}
 	}
 
-	/** Says what was lost, how many, and on which topics the most, if that is known. */
+	/**
+	 * Describes a tally: the kind of loss, its count and, if they are known, the topics
+	 * with the most losses.
+	 */
 	public String problem(Tally tally) {
 		Map<String, Long> counts = this.lock.get(() -> Map.copyOf(this.byTopic.getOrDefault(tally.kind, Map.of())));
 		List<String> largest = counts.keySet()

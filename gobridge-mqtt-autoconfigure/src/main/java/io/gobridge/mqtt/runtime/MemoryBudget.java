@@ -28,7 +28,10 @@ public final class MemoryBudget {
 		this.sessions = sessions;
 	}
 
-	/** Gives each share the same limit, and lends nothing. */
+	/**
+	 * Creates a budget that gives each {@link Share} the same fixed limit, and has no
+	 * common pool.
+	 */
 	public static MemoryBudget fixed(long bytes) {
 		return new MemoryBudget(bytes, 0, () -> 1);
 	}
@@ -48,8 +51,9 @@ public final class MemoryBudget {
 	}
 
 	/**
-	 * The floor plus an equal part of the common pool. It ignores current loans, so it
-	 * suits soft limits such as page sizes.
+	 * The floor plus an equal part of the common pool. The result ignores what the
+	 * sessions have borrowed at the moment, so it suits only soft limits such as page
+	 * sizes.
 	 */
 	public long evenPart() {
 		return this.floor + this.common / this.sessions.getAsInt();
@@ -70,8 +74,8 @@ public final class MemoryBudget {
 	public final class Share {
 
 		/**
-		 * The count of a closed share. It is so far below zero that bytes added later
-		 * borrow nothing from the pool.
+		 * The value of {@code held} after the share is closed. It is so far below zero
+		 * that bytes added later borrow nothing from the pool.
 		 */
 		private static final long CLOSED = Long.MIN_VALUE / 2;
 
@@ -104,7 +108,7 @@ public final class MemoryBudget {
 			return limit() - held();
 		}
 
-		/** Counts bytes, or with a negative number gives them back. */
+		/** Adds bytes to this share, or releases them if the number is negative. */
 		public void add(long bytes) {
 			long before = this.held.getAndAdd(bytes);
 			changed(before, before + bytes);

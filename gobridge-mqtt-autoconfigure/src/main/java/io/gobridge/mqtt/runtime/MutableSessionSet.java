@@ -76,8 +76,8 @@ public final class MutableSessionSet<T> implements SessionSet<T> {
 				watcher.accept(session);
 			}
 			catch (RuntimeException ex) {
-				// A watcher that throws, as through the application's meter filter, must
-				// not keep the session from running.
+				// A watcher may throw, for example because the application's meter filter
+				// does. That must not keep the session from running.
 				logger.error("Session '{}' has been added or removed, but an observer of it has failed", name, ex);
 			}
 		}

@@ -16,8 +16,8 @@ public final class Mutex extends ReentrantLock {
 	private static final int SPINS = 100;
 
 	/**
-	 * Takes the lock, and spins before it parks. For critical sections so short that
-	 * parking would cost more.
+	 * Takes the lock, spinning for a moment before it parks the thread. Use this for
+	 * critical sections so short that parking would cost more than spinning.
 	 */
 	public void lockBriefly() {
 		for (int i = 0; i < SPINS; i++) {

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts the workers of a JDK pool through the {@link ThreadStarter}. If the pool itself
  * failed to start one, it would throw without saying whether it has queued the task, and
- * never try again. So this factory declines the pool's own requests, which makes the pool
- * queue every task, and {@link #replenish()} then starts the missing workers.
+ * never try again. So this factory returns {@code null} when the pool itself asks for a
+ * thread, and the pool then queues the task. {@link #replenish()} starts the missing
+ * workers afterwards.
  */
 final class PoolWorkers implements ThreadFactory {
 
@@ -86,7 +87,8 @@ final class PoolWorkers implements ThreadFactory {
 	/** Replaces a worker if tasks are left. Returns {@code false} if the heap is full. */
 	private boolean replace(boolean last) {
 		try {
-			// One worker is enough to wait for a scheduler's tasks.
+			// Replace only a scheduler's last worker. One worker is enough to wait until
+			// the queued tasks are due.
 			if (last || !(this.pool instanceof Scheduler)) {
 				replenish();
 			}
@@ -97,7 +99,10 @@ final class PoolWorkers implements ThreadFactory {
 		}
 	}
 
-	/** A pool that replenishes its workers wherever the JDK would start one. */
+	/**
+	 * A pool that starts its missing workers through {@link PoolWorkers} whenever it gets
+	 * a task or is resized.
+	 */
 	static final class Pool extends ThreadPoolExecutor {
 
 		private final PoolWorkers workers;

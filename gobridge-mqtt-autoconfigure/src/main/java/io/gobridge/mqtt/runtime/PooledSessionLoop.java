@@ -11,9 +11,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session loop as a {@link SerialQueue} on the pool of all sessions. The pool keeps a
- * thread for each loop in use, up to {@value #USUAL_THREADS}. It keeps them while they
- * are idle, since the system may later refuse a new thread.
+ * A session loop that is a {@link SerialQueue} on a thread pool that all sessions share.
+ * The pool has a thread for each loop in use, up to {@value #USUAL_THREADS}. Idle threads
+ * are kept, since the system may later refuse a new thread.
  * <p>
  * A loop must not block, but a log appender can still block it. The pool then grows, up
  * to {@value #MAX_THREADS} threads, so that the sessions that log nothing continue.
@@ -63,8 +63,8 @@ final class PooledSessionLoop implements SessionLoop {
 	private static synchronized int resize(int stalled) {
 		stalledLoops = stalled;
 		int size = sizeWith(stalled);
-		// The core size may never exceed the maximum. Lowering the maximum ends surplus
-		// threads even if traffic never lets them idle.
+		// Raise the maximum first, since the core size may never exceed it. Then lower
+		// the maximum again: that ends surplus threads, even if they are never idle.
 		THREADS.setMaximumPoolSize(MAX_THREADS);
 		THREADS.setCorePoolSize(Math.min(loopsInUse, size));
 		THREADS.setMaximumPoolSize(size);
@@ -72,8 +72,9 @@ final class PooledSessionLoop implements SessionLoop {
 	}
 
 	/**
-	 * Returns the pool's size for a number of stalled loops. Each adds two threads, so
-	 * the pool grows quickly when hundreds of loops are about to block too.
+	 * Returns the pool's size for a number of stalled loops. Each stalled loop adds two
+	 * threads. The pool must grow quickly, since the same cause may be about to block
+	 * hundreds of other loops.
 	 */
 	static int sizeWith(int stalled) {
 		return Math.min(USUAL_THREADS + 2 * stalled, MAX_THREADS);
@@ -168,8 +169,8 @@ final class PooledSessionLoop implements SessionLoop {
 			Set.copyOf(this.pending).forEach(Task::cancel);
 			if (this.inUse) {
 				this.inUse = false;
-				// Shrink the pool through the queue, since a running task still needs the
-				// loop's thread.
+				// Shrink the pool in a queued task, and not at once: a task that is still
+				// running needs the loop's thread.
 				this.queue.execute(() -> countLoops(-1));
 			}
 		}

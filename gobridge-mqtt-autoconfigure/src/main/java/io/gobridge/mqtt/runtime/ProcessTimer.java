@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The timer that all sessions share. Its tasks must neither block nor call the
- * application. Its thread ends when no task is scheduled. The JDK's timer would not do
- * for the keep alive, since the application's own callbacks may block it.
+ * application. Its thread ends when no task is scheduled. The JDK's shared timer is not
+ * used, because the application's callbacks may block it, and would then delay the MQTT
+ * keep alive.
  */
 public final class ProcessTimer {
 

@@ -8,13 +8,14 @@ package io.gobridge.mqtt.runtime;
 public final class Remedies {
 
 	/**
-	 * Appended to advice to use the embedded store, if the kind of session is unknown.
+	 * The caveat for a remedy that recommends the embedded store without knowing the kind
+	 * of session.
 	 */
 	public static final String UNLESS_SHARED = " (an exclusive or replicated session cannot use embedded)";
 
 	/**
-	 * Appended to advice to start clean, which an exclusive or replicated session
-	 * refuses.
+	 * The caveat for a remedy that recommends a clean start. An exclusive or replicated
+	 * session does not allow a clean start.
 	 */
 	public static final String UNLESS_ELECTED = " (an exclusive or replicated session takes another client-id instead, "
 			+ "and ends the old one by gobridge.mqtt.retired)";

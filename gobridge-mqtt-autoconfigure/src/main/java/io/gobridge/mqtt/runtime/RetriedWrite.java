@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats an asynchronous write until it succeeds or is given up. Attempts never overlap,
- * and their futures are not chained, so that a long outage takes no memory.
+ * Repeats an asynchronous write until it succeeds or is given up. Attempts never overlap.
+ * Their futures are not chained to each other, since the chain would keep growing during
+ * a long outage.
  *
  * @param <T> the result of the write
  * @param attempt makes one attempt
@@ -20,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public record RetriedWrite<T extends @Nullable Object>(Supplier<CompletableFuture<T>> attempt,
 		BiPredicate<Throwable, Boolean> again, Executor pause) {
 
-	/** Makes the first attempt on this thread, and returns the outcome of the last. */
+	/**
+	 * Makes the first attempt on this thread, and returns a future with the outcome of
+	 * the last attempt.
+	 */
 	public CompletableFuture<T> start() {
 		CompletableFuture<T> written = new CompletableFuture<>();
 		run(written, true);

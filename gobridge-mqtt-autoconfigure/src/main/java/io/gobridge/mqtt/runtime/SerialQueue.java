@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * other queues. An empty queue holds no thread, and need not be closed.
  * <p>
  * While a thread works for the queue, it has the queue's name and the class loader of the
- * queue's creator. A task's failure is logged, and its interrupt does not reach the next
- * task.
+ * queue's creator. A task's failure is logged. The thread's interrupt flag is cleared
+ * after each task.
  */
 public final class SerialQueue implements Executor {
 
@@ -95,8 +95,8 @@ public final class SerialQueue implements Executor {
 
 	/**
 	 * Makes a thread the queue's worker, unless the queue has a worker already. Two
-	 * threads can arrive because a pool whose {@code execute} has thrown may still have
-	 * queued the submission.
+	 * threads can get here at once: if the pool's {@code execute} throws, {@link #turn}
+	 * is submitted again later, but the pool may have queued it the first time too.
 	 */
 	private synchronized boolean beginTurn(Thread thread) {
 		if (this.worker != null) {

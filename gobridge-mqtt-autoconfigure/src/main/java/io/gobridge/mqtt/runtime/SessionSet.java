@@ -7,8 +7,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions that an application has now, each as an element of some type. Sessions may
- * come and go, so a reader keeps the set and not its elements. Safe for any thread.
+ * The application's current sessions, each represented by an object of type {@code T}.
+ * Sessions may be added and removed, so callers should keep a reference to this set, and
+ * not to its elements. Safe for any thread.
  *
  * @param <T> the type that represents a session
  */
@@ -25,13 +26,17 @@ public interface SessionSet<T> {
 	/**
 	 * Registers callbacks for added and removed sessions. They run one at a time, and
 	 * must not block.
-	 * @param entered gets the present sessions at once, and each later one before it has
-	 * routes or starts
-	 * @param left gets a session after it has stopped, and before its successor enters
+	 * @param entered called at once for each existing session, and later for each new
+	 * session before that session has routes or starts
+	 * @param left called after a session has stopped, and before {@code entered} is
+	 * called for a session that replaces it
 	 */
 	void watch(Consumer<T> entered, Consumer<T> left);
 
-	/** Returns a view that applies a function at each access. */
+	/**
+	 * Returns a live view of this set, which applies the function to a session each time
+	 * that session is accessed.
+	 */
 	default <R> SessionSet<R> map(Function<T, R> part) {
 		SessionSet<T> source = this;
 		return new SessionSet<>() {

@@ -17,13 +17,17 @@ import java.util.function.IntUnaryOperator;
  * when they are idle.
  * <p>
  * A task may block indefinitely, on a locked row or in an outage, while the task that
- * would unblock it is still queued. So a task that runs from one periodic check to the
- * next while others wait counts as stalled, and the pool grows until that task ends. At
- * worst, each queue then has a thread.
+ * would unblock it is still queued. So while tasks are waiting, the pool checks the
+ * running tasks periodically. A task that is still running since the previous check
+ * counts as stalled, and the pool's limit is raised until that task ends. At worst, each
+ * queue then has a thread.
  */
 public final class StorePool implements Executor {
 
-	/** Far more than the number of cores, since a disk combines concurrent syncs. */
+	/**
+	 * The limit for one store. It is far above the number of cores, since a disk combines
+	 * concurrent syncs.
+	 */
 	private static final int LIMIT = 64;
 
 	private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
@@ -35,7 +39,10 @@ public final class StorePool implements Executor {
 
 	private static final Map<Object, WeakReference<StorePool>> POOLS = new WeakHashMap<>();
 
-	/** Keeps the entry in {@link #POOLS} for as long as this pool is in use. */
+	/**
+	 * A strong reference to this pool's key in the weak map {@link #POOLS}, so that the
+	 * entry stays while the pool is in use.
+	 */
 	final Object store;
 
 	final Executor threads;
@@ -56,7 +63,7 @@ public final class StorePool implements Executor {
 
 	private boolean checkScheduled;
 
-	/** Creates a pool for other short tasks of all sessions, with a limit of its own. */
+	/** Creates a pool that belongs to no store, for short tasks of all sessions. */
 	public StorePool(int limit) {
 		this(new Object(), limit, CHECKS);
 	}
@@ -66,7 +73,8 @@ public final class StorePool implements Executor {
 	}
 
 	/**
-	 * Creates a pool with its own threads and growth.
+	 * Creates a pool that runs its tasks on the given threads, and gets its limit from
+	 * {@code resize}.
 	 * @param resize is told the number of stalled tasks, and returns the pool's new size
 	 */
 	StorePool(Object store, Executor threads, IntUnaryOperator resize, Executor checks) {
@@ -150,8 +158,9 @@ public final class StorePool implements Executor {
 		private final Runnable work;
 
 		/**
-		 * Allocated in advance. An {@link OutOfMemoryError} at the end of the task would
-		 * leave it counted as running.
+		 * Tells the pool that this task has ended. The lambda is allocated in advance,
+		 * since an {@link OutOfMemoryError} at the end of the task would leave the task
+		 * counted as running.
 		 */
 		private final Runnable end = () -> ended(this);
 

@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs actions that start threads, and repeats an action if the operating system refuses
- * its thread. While any action waits for its retry, new actions queue behind it, because
- * the JVM prints a warning for each refusal.
+ * its thread. While any action waits for its retry, new actions queue behind it without
+ * being tried. They would probably fail too, and the JVM prints a warning for each
+ * refused thread.
  */
 final class ThreadStarter {
 
@@ -56,8 +57,10 @@ final class ThreadStarter {
 	}
 
 	/**
-	 * The JDK starts the timer of {@link CompletableFuture} on first use, and never ends
-	 * it. Using it now means that neither a retry nor a timeout needs a new thread later.
+	 * Returns an executor that delays its tasks on the timer of
+	 * {@link CompletableFuture}. The JDK starts that timer's thread on first use, and
+	 * never ends it. An empty task starts the thread now, so that neither a retry nor a
+	 * timeout needs a new thread later.
 	 */
 	private static Executor jdkTimer() {
 		Executor timer = CompletableFuture.delayedExecutor(INTERVAL.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
@@ -120,7 +123,10 @@ final class ThreadStarter {
 		}
 	}
 
-	/** Dequeues the oldest action, and gives its class loader to the calling thread. */
+	/**
+	 * Dequeues the oldest action, and sets the calling thread's context class loader to
+	 * the loader that was saved with the action. Returns {@code null} if no action waits.
+	 */
 	private synchronized @Nullable Runnable takeNext() {
 		if (this.waiting.isEmpty()) {
 			return null;

@@ -26,16 +26,18 @@ public final class Threads {
 	/**
 	 * Creates a daemon thread, not yet started. It inherits the caller's thread-local
 	 * values, so it must not serve another session.
-	 * @param loader its context class loader, or {@code null} to inherit the caller's,
-	 * which may belong to whichever web application needs the thread first
+	 * @param loader its context class loader, or {@code null} to inherit the caller's
+	 * loader. For a thread that several web applications share, that would be the loader
+	 * of whichever application needs the thread first
 	 */
 	public static Thread daemon(String name, @Nullable ClassLoader loader, Runnable task) {
 		return asDaemon(new Thread(task, name), loader);
 	}
 
 	/**
-	 * Creates a {@link #daemon} thread that inherits no thread-local value. Its creator
-	 * may have selected a tenant's database in an {@link InheritableThreadLocal}.
+	 * Creates a {@link #daemon} thread that inherits no thread-local value. The creating
+	 * thread may have selected a tenant's database in an {@link InheritableThreadLocal},
+	 * and the new thread must not use that database.
 	 */
 	public static Thread detached(String name, @Nullable ClassLoader loader, Runnable task) {
 		return asDaemon(new Thread(null, task, name, 0, false),
@@ -58,7 +60,7 @@ public final class Threads {
 	/**
 	 * Starts a thread, now or as soon as possible. Until then it is not alive, so
 	 * {@link Thread#join()} does not wait for it.
-	 * @return says whether the thread has been started
+	 * @return a supplier that tells whether the thread has been started by now
 	 */
 	public static BooleanSupplier start(Thread thread) {
 		AtomicBoolean started = new AtomicBoolean();
@@ -98,8 +100,9 @@ public final class Threads {
 
 	/**
 	 * Wraps an executor of virtual threads so that a failed start is repeated. A start
-	 * throws if no carrier thread can be started, yet the virtual thread may still run. A
-	 * repeat can thus create a second thread, so only the first to run executes the task.
+	 * throws if no carrier thread can be started, yet the virtual thread may still run.
+	 * Repeating the start can thus create a second thread for the same task. Only the
+	 * thread that runs first executes the task.
 	 */
 	static Executor retrying(Executor virtual) {
 		return (task) -> {

@@ -5,14 +5,14 @@ import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
- * Decides which exception messages health and the endpoints show to everybody. A message
- * is masked, unless the engine wrote it and quoted no value. Values are the payload,
- * correlation data and the values of user properties; topic and content type are shown
- * anyway.
+ * Decides which exception messages the health indicator and the endpoints may show to
+ * everybody. An exception message is masked, unless the engine wrote it and it quotes no
+ * value. A value here means an MQTT message's payload, correlation data or user property
+ * values. Topic and content type do not count, since they are shown anyway.
  * <p>
- * The code that writes such a message marks the exception here. The exception's class,
- * text or fields cannot be trusted, since an application may throw the engine's public
- * exceptions with any text. Safe for any thread.
+ * The code that writes a message without values calls {@link #mark} for its exception.
+ * The exception's class, text or fields cannot be trusted, since an application may throw
+ * the engine's public exceptions with any text. Safe for any thread.
  */
 public final class ValueFreeText {
 

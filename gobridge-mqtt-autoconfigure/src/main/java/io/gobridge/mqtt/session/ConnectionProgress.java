@@ -13,7 +13,7 @@ public final class ConnectionProgress {
 
 	/** Records that a message got through for the first time. */
 	public void newMessage() {
-		// Reading first saves a volatile write for each message.
+		// Test the flag first, to avoid a volatile write for every message.
 		if (!this.newMessage) {
 			this.newMessage = true;
 		}
@@ -36,8 +36,9 @@ public final class ConnectionProgress {
 	/**
 	 * Returns whether this connection has made progress. After a lost connection, a
 	 * broker marks its whole window as redelivered, including messages that never
-	 * arrived. So redeliveries count as progress, unless the first acknowledged packet
-	 * identifier was the same on both connections.
+	 * arrived. A redelivered message may thus be new to us, and counts as progress. The
+	 * exception is a connection whose first acknowledged packet identifier is the same as
+	 * on the previous connection: the broker has then just repeated the same messages.
 	 * @param previous the progress of the previous connection
 	 * @return whether new messages got through on this connection
 	 */

@@ -4,8 +4,8 @@ import io.gobridge.mqtt.RunsOn;
 
 /**
  * An {@link InboundFlow} that can keep storing messages in its inbox while its session
- * stops. The handlers then end separately from the intake, which is the receiving of
- * messages. Internal.
+ * stops. The stop then has two separate steps: ending the handlers, and ending the
+ * intake, which is the receiving of messages. Internal.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 public interface ContinuedIntake {
@@ -29,8 +29,8 @@ public interface ContinuedIntake {
 	boolean areHandlersIdle();
 
 	/**
-	 * Interrupts the handlers that still run. If they finish a message anyway, that is
-	 * still recorded.
+	 * Interrupts the handlers that still run. If an interrupted handler finishes its
+	 * message anyway, the message is still recorded as handled.
 	 */
 	void interruptHandlers();
 

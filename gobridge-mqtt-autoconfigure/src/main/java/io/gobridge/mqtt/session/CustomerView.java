@@ -11,10 +11,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what the snapshot of a provided session says, which the application may show to
- * the session's customer. A text is kept only if it is known to concern nothing but that
- * session and its broker. Any other text is replaced as a whole, since it may name
- * another session, a path or a database. Internal, thread-safe.
+ * Filters the texts in the snapshot of a session that a topology provider has declared.
+ * The application may show that snapshot to the customer for whom it runs the session. A
+ * text is kept only if it is known to concern nothing but that session and its broker.
+ * Any other text is replaced as a whole, since it may name another session, a path or a
+ * database. Internal, thread-safe.
  */
 public final class CustomerView {
 
@@ -30,8 +31,8 @@ public final class CustomerView {
 			"ask the application's operator to decide");
 
 	/**
-	 * How many errors are remembered, which is more than a snapshot lists. The text of an
-	 * error that is not remembered is withheld.
+	 * How many allowed errors are remembered. The number exceeds the number of errors
+	 * that a snapshot lists, because the text of a forgotten error would be withheld.
 	 */
 	private static final int MAX_ERRORS = 32;
 
@@ -96,8 +97,9 @@ public final class CustomerView {
 	}
 
 	/**
-	 * Whether the broker, the network or a setting has ended a connection, and not a
-	 * store or a bean of the application.
+	 * Whether the customer may read why a connection has ended. That is so if the cause
+	 * is the broker, the network or a setting, but not if it is a store or a bean of the
+	 * application.
 	 */
 	public static boolean mayShow(Disconnection reason) {
 		return switch (reason.kind()) {
@@ -111,7 +113,8 @@ public final class CustomerView {
 		if (cause instanceof IOException) {
 			return !(cause instanceof FileNotFoundException || cause instanceof FileSystemException);
 		}
-		// A subclass of InvalidSettingException reports a failed bean.
+		// Compare the exact class: a subclass of InvalidSettingException reports a failed
+		// bean of the application, which the customer must not see.
 		return cause == null || cause instanceof TimeoutException || cause.getClass() == InvalidSettingException.class;
 	}
 

@@ -8,10 +8,16 @@ package io.gobridge.mqtt.session;
  */
 record Disclosure(Scope scope, String replacement) {
 
-	/** For texts that quote only the session's routes and topics, and its broker. */
+	/**
+	 * Shows the whole problem. Use it if the texts name only the session's own routes,
+	 * topics and broker.
+	 */
 	static final Disclosure ALL = new Disclosure(Scope.ALL, "");
 
-	/** Like {@link #ALL}, but the detail is an error that may have to be withheld. */
+	/**
+	 * Like {@link #ALL}, but the problem's detail is shown only if {@link CustomerView}
+	 * has allowed that error text.
+	 */
 	static final Disclosure ALLOWED_DETAIL = new Disclosure(Scope.ALLOWED_DETAIL, "");
 
 	static final Disclosure NOTHING = only("the application has a problem of its own");

@@ -8,7 +8,7 @@ import java.util.List;
  * that key would create a configured session. Internal.
  *
  * @param session the name of the session
- * @param own the prefix of the {@link #PROVIDED_KEYS}
+ * @param own the prefix of the keys that are listed in {@link #PROVIDED_KEYS}
  * @param common the prefix of all other keys
  */
 public record KeyPrefix(String session, String own, String common) {
@@ -28,7 +28,10 @@ public record KeyPrefix(String session, String own, String common) {
 			"reconcile.max-filters-per-packet", "publish.own-connection", "publish.rate-limit", "publish.reply-topic",
 			"subscriptions.filter", "subscriptions.qos", "ledger.unknown-history");
 
-	/** Returns the prefixes of a session from the properties. */
+	/**
+	 * Returns the prefixes of a session that is configured in the application's
+	 * properties.
+	 */
 	public static KeyPrefix ofConfigured(String session) {
 		return new KeyPrefix(session, SessionSettings.prefix(session), SessionSettings.prefix(session));
 	}
@@ -43,7 +46,8 @@ public record KeyPrefix(String session, String own, String common) {
 
 	/**
 	 * Whether the session can also set the keys that are never inherited, such as
-	 * {@code session.clean-start}.
+	 * {@code session.clean-start}. Only a configured session can, and not a provided
+	 * session.
 	 */
 	public boolean hasAllKeys() {
 		return this.own.equals(this.common);
@@ -55,9 +59,10 @@ public record KeyPrefix(String session, String own, String common) {
 	}
 
 	/**
-	 * Replaces {@link SessionSettings#prefix} with {@link #own} in a finished text. This
-	 * is only for the checks of settings and for the transport, which know a session by
-	 * its name alone. All other advice is written with the right prefix.
+	 * Replaces {@link SessionSettings#prefix} with {@link #own} in a finished text. Use
+	 * this only for texts from the validation of settings and from the transport. That
+	 * code knows only the session's name, and so always writes the prefix of a configured
+	 * session. All other advice is written with the right prefix from the start.
 	 */
 	public String spell(String text) {
 		return text.replace(SessionSettings.prefix(this.session), this.own);

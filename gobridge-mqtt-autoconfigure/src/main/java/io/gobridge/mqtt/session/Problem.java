@@ -63,7 +63,7 @@ public final class Problem {
 	/**
 	 * Sets the detail that the customer of a provided session sees. The customer then
 	 * also sees the subject, summary and remedy, even if the kind would withhold them.
-	 * With {@code null}, the kind decides.
+	 * With {@code null}, the {@link ProblemKind} decides what the customer sees.
 	 */
 	public Problem withCustomerDetail(@Nullable String detail) {
 		this.customerDetail = detail;
@@ -71,15 +71,16 @@ public final class Problem {
 	}
 
 	/**
-	 * Adds the message of an exception, which may quote values. It is logged, and shown
-	 * only to those who may see values.
+	 * Adds the message of an exception, which may quote sensitive values such as a
+	 * payload. The text is logged, but shown only to users who are allowed to see such
+	 * values.
 	 */
 	public Problem withExceptionText(@Nullable String text) {
 		this.exceptionText = (text != null) ? StringUtils.truncate(text, MAX_EXCEPTION_TEXT) : null;
 		return this;
 	}
 
-	/** Replaces the runbook of the kind. */
+	/** Sets a runbook in place of the default runbook of this problem's kind. */
 	public Problem withRunbook(@Nullable Runbook runbook) {
 		this.runbook = runbook;
 		return this;
@@ -95,8 +96,9 @@ public final class Problem {
 	}
 
 	/**
-	 * Sets when the problem began. Only a {@link ProblemList#poll polled} check has to
-	 * call this.
+	 * Sets when the problem began. Only a check that is registered with
+	 * {@link ProblemList#poll} or {@link ProblemList#pollWhileDegraded} has to call this.
+	 * For other problems, the list sets the time.
 	 */
 	public Problem since(Instant since) {
 		this.since = since;
@@ -123,9 +125,11 @@ public final class Problem {
 	}
 
 	/**
-	 * Like {@link #show()}, but a problem that stops all acknowledgements also says how
-	 * full the window is, which tells how much time is left.
-	 * @param windowUse returns {@code null} without a connection
+	 * Like {@link #show()}, but for a problem that stops all acknowledgements, the text
+	 * also says how full the window is. An operator can tell from this how soon the
+	 * broker will stop sending.
+	 * @param windowUse describes how full the window is, or returns {@code null} if there
+	 * is no connection
 	 */
 	public Degradation showWithWindow(Supplier<@Nullable String> windowUse) {
 		Reason reason = this.kind.reason();

@@ -58,10 +58,17 @@ public enum ProblemKind {
 
 	// Receiving and handling
 
-	/** The broker's subscriptions differ from those that are wanted. Polled. */
+	/**
+	 * The broker's subscriptions differ from those that are wanted. The list of problems
+	 * asks the reconciler for this problem whenever it is read while the session is
+	 * degraded.
+	 */
 	SUBSCRIPTIONS(Reason.SUBSCRIPTIONS, null, Effect.STATE, Disclosure.ALL),
 
-	/** Messages of a wanted filter wait for a route. Polled. */
+	/**
+	 * Messages of a wanted filter wait for a route. The list of problems asks the router
+	 * for this problem whenever it is read while the session is degraded.
+	 */
 	MESSAGES_WAIT(Reason.MESSAGES_WAIT, null, Effect.STATE, Disclosure.ALL),
 
 	/** A route waits for a dependency, or because most of its keys fail. */
@@ -81,7 +88,7 @@ public enum ProblemKind {
 	/** A message fails on one connection after another. */
 	REDELIVERY_REPEATS(Reason.REDELIVERY_REPEATS, null, Effect.STATE, Disclosure.ALL),
 
-	/** A handler still works on a message that was skipped. */
+	/** A handler still runs, although an operator has skipped its message. */
 	ABANDONED_CALL(Reason.ABANDONED_CALL, Runbook.STUCK_HANDLER, Effect.STATE, Disclosure.ALL),
 
 	/** A handler does not end, or does not acknowledge. */
@@ -95,18 +102,18 @@ public enum ProblemKind {
 	/** Messages that were left to the broker wait for a new connection. */
 	RECOVERY_PENDING(Reason.RECOVERY_PENDING, Runbook.STUCK_HANDLER, Effect.HEALTH, Disclosure.NOTHING),
 
-	/** Messages queue, so the broker may drop later ones. */
+	/** Messages are piling up, so the broker may drop later messages. */
 	BROKER_QUEUEING(Reason.BROKER_QUEUEING, Runbook.BROKER_QUEUEING, Effect.NONE, Disclosure.NOTHING),
 
 	// Publishing
 
-	/** The outbox fails, or holds a message that the broker does not take. */
+	/** The outbox fails, or holds a message that the broker does not accept. */
 	OUTBOX(Reason.OUTBOX, null, Effect.STATE, Disclosure.only("not all durable messages can be sent"), LEASE_LAPSED),
 
 	/** The broker does not answer a durable publish. */
 	PUBLISH_UNANSWERED(Reason.PUBLISH_STALLED, Runbook.OUTBOX_BACKLOG, Effect.STATE, Disclosure.ALL),
 
-	/** The broker refuses durable publishes for now. */
+	/** The broker temporarily refuses durable publishes, as when a quota is exceeded. */
 	PUBLISH_OVER_QUOTA(Reason.PUBLISH_STALLED, Runbook.QUOTA, Effect.STATE, Disclosure.ALL),
 
 	/** The broker refuses the durable publishes of some topics. */
@@ -134,7 +141,10 @@ public enum ProblemKind {
 	/** A provider fails or hangs. */
 	PROVIDER_FAILING(Reason.TOPOLOGY_PROVIDER, Runbook.PROVIDED_ROUTES, Effect.STATE, Disclosure.NOTHING),
 
-	/** A standby's providers have not answered yet. Polled. */
+	/**
+	 * A standby's providers have not answered yet. The list of problems checks for this
+	 * problem whenever it is read.
+	 */
 	PROVIDER_AWAITED(Reason.TOPOLOGY_PROVIDER, Runbook.PROVIDED_ROUTES, Effect.HEALTH, Disclosure.NOTHING),
 
 	/** A provided route or session is refused. */
@@ -153,8 +163,9 @@ public enum ProblemKind {
 
 	/**
 	 * Creates an entry.
-	 * @param runbook the runbook whose address ends the remedy. It is {@code null} only
-	 * for older kinds, whose texts must not change
+	 * @param runbook the runbook whose address is appended to the remedy. It is
+	 * {@code null} only for kinds that were released without a runbook, since their texts
+	 * must not change
 	 * @param disclosure what the customer of a provided session may read
 	 * @param causes the kinds that can bring this one about. While such a cause lasts,
 	 * operators see the cause alone, since no other remedy would help. A cause is
@@ -174,21 +185,26 @@ public enum ProblemKind {
 	}
 
 	/**
-	 * What a problem degrades. The meter of degradations counts problems of every effect.
+	 * What a problem degrades. The meter of degradations counts all problems, whatever
+	 * their effect.
 	 */
 	enum Effect {
 
 		/**
-		 * The session's state and its health. Unless it is
-		 * {@link ProblemList#pollWhileDegraded polled}, the problem is also in the
-		 * session's snapshot, and its beginning and end are events.
+		 * The problem degrades both the session's state and its health. It also appears
+		 * in the session's snapshot, and events announce its beginning and end. A problem
+		 * that is found through {@link ProblemList#pollWhileDegraded} is an exception: it
+		 * is not in the snapshot, and causes no events.
 		 */
 		STATE,
 
-		/** Only health. */
+		/** The problem degrades the health, but not the session's state. */
 		HEALTH,
 
-		/** Nothing. The problem is a warning, which its check logs itself. */
+		/**
+		 * The problem degrades nothing. It is only a warning, and the code that reports
+		 * it also logs it.
+		 */
 		NONE
 
 	}

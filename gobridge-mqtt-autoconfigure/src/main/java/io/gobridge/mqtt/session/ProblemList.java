@@ -22,10 +22,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The current problems of a session, or of the application. Most checks report a
  * problem's beginning and end through a {@link Degradations}, and this list logs both. A
- * few checks are polled instead, each time the problems are read.
+ * few checks report nothing themselves: this list polls them each time the problems are
+ * read.
  * <p>
- * There are three views: {@link #ofState()}, {@link #forOperator(SessionSnapshot)} and
- * {@link #forCustomer}. Internal, thread-safe.
+ * The problems can be read in three views: {@link #ofState()},
+ * {@link #forOperator(SessionSnapshot)} and {@link #forCustomer}. Internal, thread-safe.
  */
 public final class ProblemList {
 
@@ -46,7 +47,7 @@ public final class ProblemList {
 
 	volatile boolean degradedAtStop;
 
-	/** How texts name the session's properties. */
+	/** The prefixes with which the texts of problems name the session's properties. */
 	volatile KeyPrefix keys;
 
 	volatile BiConsumer<Degradation, Boolean> listener = (degradation, over) -> {
@@ -92,8 +93,9 @@ public final class ProblemList {
 	}
 
 	/**
-	 * Sets the check that explains a degraded state, for the parts that degrade the
-	 * session without reporting a problem. It must not block.
+	 * Sets a check that is called whenever the problems of a degraded session are read.
+	 * It returns the problems of the components that degrade the session without
+	 * reporting to this list. It must not block.
 	 */
 	public void pollWhileDegraded(Function<SessionSnapshot, List<Problem>> check) {
 		this.polledWhileDegraded = check;
@@ -170,8 +172,9 @@ public final class ProblemList {
 		try {
 			List<Problem> next = new ArrayList<>(this.reported);
 			Problem known = find(problem.kind(), problem.subject());
-			// Check the owner under the lock. If it stops at the same time, either this
-			// report is ignored or endOwnerless() ends it.
+			// Check under the lock that the reporting component still runs. If it stops
+			// at the same time, then either this report is ignored, or endOwnerless()
+			// ends the problem afterwards.
 			if (!owner.isRunning() || (known == null
 					&& next.stream().filter((other) -> other.kind().reason() == reason).count() == CAPACITY)) {
 				return;
@@ -207,7 +210,7 @@ public final class ProblemList {
 		return Degradations.APPLICATION.equals(this.session) ? "The application" : "Session '" + this.session + "'";
 	}
 
-	/** Ends the problems whose owners have stopped. */
+	/** Ends the problems that were reported by components that have since stopped. */
 	void endOwnerless() {
 		this.lock.lock();
 		try {

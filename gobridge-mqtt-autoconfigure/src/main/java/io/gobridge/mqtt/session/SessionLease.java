@@ -19,15 +19,15 @@ public interface SessionLease {
 	boolean isConfirmed();
 
 	/**
-	 * Frees the lease once the inbox has closed, unless another replica has it. The
-	 * caller has to apply a timeout.
+	 * Closes the inbox and then frees the lease, unless another replica already has the
+	 * lease. The caller has to apply a timeout.
 	 * @return completes with whether another replica is expected to take over
 	 */
 	CompletableFuture<Boolean> handOver();
 
 	/**
 	 * How many sessions this replica has. A successor may have to take all of them over
-	 * at once, which takes longer.
+	 * at once, so a handover takes longer the more sessions there are.
 	 */
 	int sessions();
 

@@ -23,8 +23,9 @@ final class Answer {
 	private static final Logger logger = LoggerFactory.getLogger(MqttTopologyManager.class);
 
 	/**
-	 * The count of leadership takeovers before the providers were asked. If a session has
-	 * begun to lead since then, this answer may be too old for it.
+	 * How many times a session had become active on this instance before the providers
+	 * were asked. If a session becomes active later, this answer may be too old for that
+	 * session.
 	 */
 	final long mark;
 
@@ -36,14 +37,19 @@ final class Answer {
 		this.mark = mark;
 	}
 
-	/** Adds the entries of a provider. After a failure, the answer is incomplete. */
+	/**
+	 * Asks a provider, and adds its entries. If this throws, the answer is incomplete.
+	 */
 	void ask(MqttTopologyProvider provider) throws Exception {
 		try (Call call = new Call(ClassNames.ofInstance(provider))) {
 			provider.provide(call);
 		}
 	}
 
-	/** Calls the callback that puts a session's keys, and returns them as text. */
+	/**
+	 * Lets the application's callback fill a map with a session's property keys, and
+	 * returns that map with the values converted to text.
+	 */
 	static Map<String, String> textOf(Consumer<Map<String, @Nullable Object>> keys) {
 		Map<String, @Nullable Object> values = new LinkedHashMap<>();
 		keys.accept(values);
@@ -70,8 +76,8 @@ final class Answer {
 		}
 		else if (value != null) {
 			String text = value.toString();
-			// The default toString() differs in each answer, and would restart the
-			// session each time.
+			// Refuse a value with Object's toString(). Its text would differ in each
+			// answer, and so restart the session each time.
 			if (text.startsWith(value.getClass().getName() + "@")) {
 				throw ValueFreeText.mark(new IllegalArgumentException(
 						"The value of " + key + " is a " + value.getClass().getTypeName() + ". Put a String"));
@@ -113,8 +119,8 @@ final class Answer {
 			}
 			else if (this.valid.remove(id) != null || this.invalid.containsKey(id)) {
 				this.unfinished.remove(id);
-				// Both duplicates are refused, since the order of rows may differ between
-				// instances.
+				// Refuse both duplicates. Keeping the first could give each instance a
+				// different entry, since a provider may read its rows in any order.
 				this.invalid.put(id, Cause.own("the providers declare its " + this.key + " more than once"));
 			}
 			else if (failure != null) {

@@ -26,7 +26,7 @@ import org.springframework.util.StringUtils;
 /**
  * Applies an answer of the topology providers, the full set of sessions and routes that
  * they declare, to the running sessions and the route registry. Sessions are created
- * before their routes, and started after them. For one thread at a time.
+ * before their routes, and started after them. Only one thread at a time may use it.
  */
 record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) {
 
@@ -36,8 +36,9 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 			+ "Give the provider's @Bean method the return type MqttTopologyProvider", null);
 
 	/**
-	 * Returns an applier that refuses all sessions. It is used if no provider was
-	 * recognisable from the bean definitions, so that no stores were prepared.
+	 * Returns an applier that refuses all sessions. It is used if the bean definitions
+	 * revealed no provider, since the stores for provided sessions have then not been
+	 * prepared.
 	 */
 	static AnswerApplier refusingSessions(DefaultMqttRouteRegistry registry) {
 		return new AnswerApplier(registry,
@@ -75,8 +76,9 @@ record AnswerApplier(DefaultMqttRouteRegistry registry, SessionTarget sessions) 
 
 	/**
 	 * Returns the valid routes, plus the routes whose callback threw after it had named a
-	 * session. If that session were unknown, every provided session would have to await
-	 * the route.
+	 * session. The latter are refused, but including them tells the registry their
+	 * session. Otherwise every provided session would have to assume that the route is
+	 * its own, and keep its old filters for it.
 	 */
 	private static Map<String, MqttRouteDefinitionBuilder> routesOf(Answer answer) {
 		Map<String, MqttRouteDefinitionBuilder> routes = new LinkedHashMap<>(answer.routes.valid);

@@ -83,10 +83,12 @@ public final class DefaultMqttTopologyManager implements MqttTopologyManager {
 
 	@Override
 	public CompletableFuture<Void> erase(String name) {
-		// The caller gets a copy, so that its timeout cancels nothing.
+		// Return a copy of the future, so that a timeout that the caller sets on it does
+		// not cancel the erasure.
 		return refresh().thenCompose((none) -> this.erasures.apply(name)).whenComplete((none, failure) -> {
 			if (failure != null) {
-				// Logged, since a caller in a transaction cannot wait for the future.
+				// Log the failure, since a caller in a transaction cannot wait for the
+				// future and may never see it.
 				Throwable cause = Futures.unwrap(failure);
 				logger.warn("Session '{}' is not erased: {}", LogText.escaped(name), LogText.escaped(cause.toString()));
 			}

@@ -25,8 +25,8 @@ public final class LocalChangeWarning {
 	private static final ThreadLocal<@Nullable Boolean> EXEMPT = new ThreadLocal<>();
 
 	/**
-	 * The sessions whose routes were changed before the sessions existed;
-	 * {@link #sharedIf} checks them later.
+	 * The names of the sessions whose routes were changed before {@link #sharedIf} was
+	 * called. That method checks them.
 	 */
 	private final Set<String> early = new HashSet<>();
 

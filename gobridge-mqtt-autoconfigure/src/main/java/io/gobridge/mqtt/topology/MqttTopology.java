@@ -24,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * If a route is refused after its session has restarted, no previous version of it
  * exists, so its filters are unknown. Until its entry is corrected or deleted, the
  * session therefore keeps all filters that were subscribed at run time before the
- * restart. The log shows the text of a callback's exception unmasked.
+ * restart.
  * <p>
- * A session's earlier subscriptions are unknown, and it needs a baseline, in two cases:
- * its very first connection ends before the ledger has recorded the session, or a
- * failover loses that record.
+ * If an entry's callback throws, the log shows the exception's message unmasked.
+ * <p>
+ * In two cases, a session does not know its earlier subscriptions, and needs a baseline
+ * (a list of those filters that you supply). Either its very first connection ends before
+ * the ledger has recorded the session, or a database failover loses that record.
  */
 public interface MqttTopology {
 
@@ -37,8 +39,8 @@ public interface MqttTopology {
 	 * not resolved.
 	 * <p>
 	 * If the callback throws, the route is invalid, or the id is missing or used twice,
-	 * only this entry is refused. Its previous version keeps running, and a problem of
-	 * the session names it.
+	 * only this entry is refused. The route's previous version keeps running, and the
+	 * session reports a problem that names the route.
 	 * @param id identifies the route and its backlog, in every answer and on every
 	 * instance
 	 * @param route sets the topics, the handler and other settings; called at once
@@ -56,10 +58,10 @@ public interface MqttTopology {
 	 * routes are refused. Their previous versions keep running.
 	 * @param name identifies the session's stored data, so never reuse it for another
 	 * user. Up to 64 ASCII letters, digits, dots, underscores and dashes
-	 * @param keys puts the keys that describe the connection, such as {@code url} and
-	 * {@code session.keep-alive}; called at once. A {@code null} value is unset, a
-	 * collection is a list, and any other value counts as its text. Placeholders and
-	 * expressions are not resolved
+	 * @param keys fills the given map with the keys that describe the connection, such as
+	 * {@code url} and {@code session.keep-alive}; called at once. A {@code null} value is
+	 * unset, a collection is a list, and any other value counts as its text. Placeholders
+	 * and expressions are not resolved
 	 * @throws IllegalStateException if the provider has already returned
 	 */
 	void session(String name, Consumer<Map<String, @Nullable Object>> keys);

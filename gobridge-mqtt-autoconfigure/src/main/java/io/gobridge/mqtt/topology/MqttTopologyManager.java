@@ -70,10 +70,10 @@ public interface MqttTopologyManager {
 	 * <p>
 	 * The keys are checked as for a provided session, but not against other sessions.
 	 * Credentials providers, authenticators and customizers apply if they opt in to the
-	 * session name {@code connection-test}; a customizer of Paho's options still has the
-	 * last word on Clean Start, the expiry and the will. The connect timeouts of all
-	 * addresses together are cut to a minute. Up to 16 tests run at once, and calls with
-	 * equal keys share a test that has not ended.
+	 * session name {@code connection-test}; a customizer of Paho's options can override
+	 * the test's Clean Start, session expiry and will. The connect timeouts are shortened
+	 * so that all addresses together take at most a minute. Up to 16 tests run at once,
+	 * and calls with equal keys share a test that has not ended.
 	 * <p>
 	 * If the broker derives the client identifier from the login, the test takes over
 	 * that login's session. The client that was using the session is disconnected, and
@@ -81,7 +81,8 @@ public interface MqttTopologyManager {
 	 * 2, and has the broker's longest expiry until that client reconnects. If the test
 	 * has created a new session at the broker, it ends that session, unless the
 	 * connection breaks first.
-	 * @param keys puts the keys, as for {@link MqttTopology#session}; called at once
+	 * @param keys fills the given map with the keys, as for {@link MqttTopology#session};
+	 * called at once
 	 * @return completes when one address has accepted the connection; its callbacks may
 	 * block. Fails with what {@code keys} throws, or with a message that the user may
 	 * see: an {@link IllegalArgumentException} for invalid keys, a
@@ -109,7 +110,7 @@ public interface MqttTopologyManager {
 	 * may block. Fails like {@link #refresh()}, with what a store throws, with an
 	 * {@link IllegalArgumentException} for a configured session, and with an
 	 * {@link IllegalStateException} if a provider declares the session or the wait times
-	 * out. The messages are for operators, and are also logged
+	 * out. The exception messages are meant for operators, and are also logged
 	 */
 	default CompletableFuture<Void> erase(String name) {
 		return CompletableFuture.failedFuture(new UnsupportedOperationException("This manager erases no sessions"));

@@ -5,8 +5,9 @@ package io.gobridge.mqtt.topology;
  * <p>
  * Every instance, even a standby, asks all its providers: at the start, after the
  * database's migrations; after each {@code gobridge.mqtt.topology.refresh-interval}; at a
- * takeover; and for {@link MqttTopologyManager#refresh()}. One thread calls them in their
- * order, outside any transaction. Together, their entries are one answer.
+ * takeover; and for {@link MqttTopologyManager#refresh()}. One thread calls the providers
+ * in their order, outside any transaction. The entries of all providers together are
+ * called an answer.
  */
 @FunctionalInterface
 public interface MqttTopologyProvider {
@@ -15,9 +16,10 @@ public interface MqttTopologyProvider {
 	 * Declares all routes that this provider wants now. A route that it no longer
 	 * declares is removed, so throw if the data cannot be read.
 	 * <p>
-	 * This method may block. After 10 seconds, the sessions are {@code DEGRADED} until it
-	 * returns. A stop does not wait for the call, ignores its answer, and interrupts it
-	 * once it has run for 10 seconds.
+	 * This method may block. If it takes more than 10 seconds, the sessions are
+	 * {@code DEGRADED} until it returns. When the application stops, it does not wait for
+	 * a running call, and ignores the call's entries. It interrupts the call once the
+	 * call has run for 10 seconds.
 	 * @param topology takes the entries until this method returns
 	 * @throws Exception if there is no complete answer. The last complete answer then
 	 * stays in force, and the sessions are {@code DEGRADED}

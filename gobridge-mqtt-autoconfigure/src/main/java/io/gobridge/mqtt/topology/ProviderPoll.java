@@ -59,7 +59,10 @@ public final class ProviderPoll implements AutoCloseable {
 
 	private final SessionClock clock;
 
-	/** Runs the application's callbacks, which may work for any session. */
+	/**
+	 * Runs the application's callbacks. Each gets a new thread, since a callback may work
+	 * for any session, and must not see another session's thread-local values.
+	 */
 	private final Executor callers = new ApplicationThreads().singleUseCallers("gobridge-mqtt-topology-callers");
 
 	private final AtomicBoolean enabled = new AtomicBoolean();
@@ -88,12 +91,15 @@ public final class ProviderPoll implements AutoCloseable {
 	private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
 
 	/**
-	 * The future of {@link #freshAnswer} whose round has not begun yet; {@code null} if
-	 * there is no such request.
+	 * The future that {@link #freshAnswer} has returned for the next round, or
+	 * {@code null} if nobody has asked for that round.
 	 */
 	private @Nullable CompletableFuture<Void> fresh;
 
-	/** The futures of {@link #freshAnswer} for which a round has begun. */
+	/**
+	 * The futures of {@link #freshAnswer} for which a round has begun, but no answer has
+	 * been applied yet.
+	 */
 	private final List<CompletableFuture<Void>> unanswered = new CopyOnWriteArrayList<>();
 
 	/** Counted down to start the next round without waiting for the interval. */
@@ -225,8 +231,8 @@ public final class ProviderPoll implements AutoCloseable {
 				return;
 			}
 			this.waiting.add(refresh);
-			// Forget a future that its caller has timed out, so that futures do not pile
-			// up while a provider hangs.
+			// Remove the future as soon as it completes, even by its caller's timeout.
+			// Otherwise futures would pile up while a provider hangs.
 			refresh.whenComplete((none, failure) -> this.lock.run(() -> this.waiting.remove(refresh)));
 			wake();
 		});
@@ -234,9 +240,10 @@ public final class ProviderPoll implements AutoCloseable {
 
 	/**
 	 * Triggers a round, and completes when the answer of a round that begins after this
-	 * call has been applied. Unlike a refresh, the future does not wait for sessions or
-	 * routes, and does not fail when a provider fails. The providers are then asked again
-	 * within seconds. Callbacks must not block.
+	 * call has been applied. Unlike a refresh, the future does not wait until sessions
+	 * have started or route changes are in effect. If a provider fails, the future stays
+	 * pending, and the providers are asked again within seconds. Callbacks must not
+	 * block.
 	 */
 	public CompletableFuture<Void> freshAnswer() {
 		return this.lock.get(() -> {
@@ -478,9 +485,9 @@ public final class ProviderPoll implements AutoCloseable {
 		private void failed(Throwable failure, List<CompletableFuture<Void>> refreshes) {
 			try {
 				Cause cause = Cause.thrown(this.callee + " threw", failure);
-				// Log each new kind of failure here. The published status is logged only
-				// when it first shows a failure, which may have been a hang rather than
-				// this exception.
+				// Log each new kind of failure here, and do not rely on the listener of
+				// the status. The listener logs only the first failure, which may have
+				// been a hanging provider rather than this exception.
 				if (isCurrent() && this.logged.add(cause.summary())) {
 					logger.warn("The providers have given no complete answer: {}", cause.summary(), failure);
 				}

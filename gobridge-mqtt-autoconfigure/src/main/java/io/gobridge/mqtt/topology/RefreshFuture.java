@@ -10,12 +10,16 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a refresh. It refuses to block a thread that the refresh itself waits
- * for, and so do the stages that are derived from it.
+ * The result of a refresh. Waiting for it throws an exception instead of deadlocking, if
+ * the refresh cannot complete until the calling thread continues. Stages derived from
+ * this future behave the same way.
  */
 final class RefreshFuture<T> extends CompletableFuture<T> {
 
-	/** Says why the calling thread must not wait, or gives {@code null}. */
+	/**
+	 * Supplies the reason why the calling thread must not wait, or {@code null} if it may
+	 * wait.
+	 */
 	private final Supplier<@Nullable String> deadlock;
 
 	RefreshFuture(Supplier<@Nullable String> deadlock) {

@@ -60,9 +60,10 @@ public final class StatusShares {
 		if (isSession(entry) || absent.contains(entry.named())) {
 			return Set.of();
 		}
-		// The filters of a refused route that has never run here are unknown, so old
-		// subscriptions are kept in case they are its own. That affects the provided
-		// session that it names, or else all configured sessions.
+		// This refused route has never run here, so its filters are unknown. Sessions
+		// therefore keep their old subscriptions, in case those belong to the route. If
+		// the route names a provided session, only that session is affected. Otherwise
+		// all configured sessions are.
 		return (entry.named() != null && provided.contains(entry.named())) ? Set.of(entry.named()) : this.configured;
 	}
 
@@ -72,8 +73,8 @@ public final class StatusShares {
 	}
 
 	/**
-	 * Returns the part of the status that no session reports, and so falls to the
-	 * application.
+	 * Returns the part of the status that belongs to no session. It is reported as
+	 * problems of the application.
 	 */
 	public TopologyStatus ofApplication() {
 		return share(this.configured.isEmpty(), this.rest);

@@ -26,8 +26,8 @@ import org.springframework.util.StringUtils;
 public final class TopologyReport {
 
 	/**
-	 * The most refused entries that get a problem each. Further refusals share one
-	 * problem, and the endpoint lists them all.
+	 * The maximum number of refused entries that are each reported as a separate problem.
+	 * Further refusals share one problem, and the endpoint lists them all.
 	 */
 	private static final int NAMED = 10;
 
@@ -125,9 +125,9 @@ public final class TopologyReport {
 	}
 
 	private static Problem problem(Refusal entry) {
-		// If the entry would move a route to another session, it belongs to that
-		// session's customer. The customer of the route's current session must not see
-		// its cause.
+		// An entry that would move a route to another session belongs to the customer of
+		// that other session. The customer of the route's current session must not see
+		// why the entry was refused.
 		boolean own = entry.runsIn() == null || entry.runsIn().equals(entry.named());
 		return new Problem(ProblemKind.ENTRY_REFUSED, subject(entry), "the provided " + subject(entry) + " is refused",
 				effect(entry) + " until you correct or remove the entry.")

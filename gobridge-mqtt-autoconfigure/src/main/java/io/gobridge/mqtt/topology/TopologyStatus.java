@@ -16,7 +16,8 @@ import org.springframework.util.StringUtils;
  * The result of asking the topology providers for their sessions and routes. Internal.
  *
  * @param answeredAt when the last answer was applied; {@code null} before the first
- * @param failure why there is no newer answer, or {@code null}
+ * @param failure why the latest attempt to ask the providers gave no answer, or
+ * {@code null} if there was no such failure
  * @param refused the refused entries of the last answer, sessions first, and then by id
  */
 public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failure, List<Refusal> refused) {
@@ -34,7 +35,8 @@ public record TopologyStatus(@Nullable Instant answeredAt, @Nullable Cause failu
 	 * @param id the id of the route or the name of the session, or an empty text if it
 	 * has none
 	 * @param cause why it was refused
-	 * @param runsIn the session of its previous version, or {@code null} if it has none
+	 * @param runsIn the session in which the entry's previous version still runs, or
+	 * {@code null} if there is no previous version
 	 * @param named the session that the entry declares or names, if that is known
 	 */
 	public record Refusal(Kind kind, String id, Cause cause, @Nullable String runsIn, @Nullable String named) {

@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * pile up. Thread-safe.
  * <p>
  * A thread that hangs in a name lookup or in the application's code outlives its
- * connection, and each further attempt could add another. Such a thread may never return,
- * so the attempts must not stop altogether. Instead, once {@link #MAX_HANGING} is
- * reached, only attempts number 8, 16, 32 and so on get a thread. The count restarts when
- * all threads of some connection have ended.
+ * connection, and each further attempt could add another. The attempts cannot simply wait
+ * for those threads, since the threads may never return. Instead, once
+ * {@link #MAX_HANGING} is reached, an attempt gets a thread only if its number is a power
+ * of two: 8, 16, 32 and so on. The numbering restarts whenever the last thread of any
+ * connection ends.
  */
 final class ConnectionThreads {
 
@@ -37,7 +38,10 @@ final class ConnectionThreads {
 
 	private final Map<BrokerConnection, Runnable> waiting = new LinkedHashMap<>();
 
-	/** The attempts since all threads of a connection last ended. */
+	/**
+	 * The number of connection attempts since a connection's last thread most recently
+	 * ended.
+	 */
 	private long attempts;
 
 	ConnectionThreads(String prefix, Executor readers) {
@@ -65,7 +69,10 @@ final class ConnectionThreads {
 				&& this.running.stream().filter(BrokerConnection::isOver).distinct().count() >= MAX_HANGING;
 	}
 
-	/** Starts a further thread of a connection that has its reader. */
+	/**
+	 * Starts another thread, such as the writer, for a connection whose reader has been
+	 * started.
+	 */
 	synchronized Thread start(BrokerConnection connection, String role, Runnable task) {
 		Thread thread = Threads.daemon(this.prefix, null, () -> run(connection, role, task));
 		Threads.start(thread);

@@ -12,8 +12,9 @@ import io.gobridge.mqtt.transport.codec.PacketEncoder;
  * <p>
  * A PINGRESP has no identifier, so only the n-th answer proves that the broker has read
  * the n-th request. Mosquitto discards answers when too many packets wait for the socket,
- * and we cannot tell a discarded answer from a late one. So further requests are sent for
- * as long as a caller waits, at the cost of a round trip for each discarded answer.
+ * and we cannot tell a discarded answer from a late one. So further requests are sent
+ * until a waiting caller has its n-th answer. Each discarded answer thus makes callers
+ * wait for one more round trip.
  */
 final class Pings {
 
@@ -36,8 +37,8 @@ final class Pings {
 	private volatile long bytesAheadOfNewest;
 
 	/**
-	 * How many bytes had been queued before the first PINGREQ that was sent after the
-	 * last incoming byte.
+	 * The position in the outgoing byte stream of the first PINGREQ since data last
+	 * arrived.
 	 */
 	private volatile long bytesAheadOfSilence;
 
@@ -102,8 +103,8 @@ final class Pings {
 
 	/**
 	 * Whether the writer is still sending bytes that were queued before the newest
-	 * PINGREQ. If several were sent since the last incoming byte, the first of them is
-	 * used instead.
+	 * PINGREQ. If several PINGREQ packets were sent since data last arrived, the first of
+	 * them counts instead of the newest.
 	 */
 	boolean isWritingAhead() {
 		return this.queue.totalWritten() < (this.silent ? this.bytesAheadOfSilence : this.bytesAheadOfNewest);

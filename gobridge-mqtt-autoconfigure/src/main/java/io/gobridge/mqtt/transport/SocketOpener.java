@@ -68,7 +68,10 @@ final class SocketOpener {
 		this.custom = options.getSocketFactory();
 	}
 
-	/** Returns {@code null} after a failure, which has ended the attempt. */
+	/**
+	 * Opens the transport. On a failure, ends the connection attempt and returns
+	 * {@code null}.
+	 */
 	@Nullable Transport open() {
 		boolean inHandshake = false;
 		try {
@@ -105,8 +108,9 @@ final class SocketOpener {
 
 	/**
 	 * Interrupts the reader of an ended attempt repeatedly, until {@link #open()}
-	 * returns. Closing the socket does not end a wait in a socket factory or a trust
-	 * manager. The interrupt itself may block, so it runs on a separate thread.
+	 * returns. The interrupt is needed because closing the socket does not wake a reader
+	 * that is blocked in a socket factory or a trust manager. The interrupt itself may
+	 * block, so it runs on a separate thread.
 	 */
 	private void interruptUntilReturned() {
 		ProcessTimer.after(INTERRUPT_INTERVAL, () -> {
@@ -168,8 +172,8 @@ final class SocketOpener {
 		SocketFactory factory = plainFactory();
 		this.connection.dialsProxy(proxy);
 		try {
-			// NO_PROXY, because a default socket would reach our proxy through the JVM's
-			// SOCKS proxy.
+			// Use NO_PROXY, because a default socket would itself go through the JVM's
+			// SOCKS proxy to reach our proxy.
 			Socket socket = connect((factory != null) ? factory::createSocket : () -> new Socket(Proxy.NO_PROXY),
 					proxy.host(), proxy.port());
 			tunnel.open(socket.getInputStream(), socket.getOutputStream());
@@ -213,7 +217,8 @@ final class SocketOpener {
 	/**
 	 * Registers the socket to be closed when the connection is ended, even while the
 	 * socket is still connecting. Closing the JDK's plain socket never blocks, and also
-	 * ends TLS on top of it. A custom socket may block.
+	 * ends TLS on top of it. Closing a custom socket may block, so that is done on a
+	 * separate thread.
 	 */
 	private Socket guarded(Socket socket, boolean isCustom) throws IOException {
 		ConnectionEnd end = this.connection.end();

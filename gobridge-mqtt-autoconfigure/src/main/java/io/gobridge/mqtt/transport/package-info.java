@@ -1,6 +1,7 @@
 /**
- * The connection to the broker, behind the interfaces of {@code session}. Eclipse Paho
- * supplies the options, and encodes the MQTT 5 CONNECT.
+ * The connection to the broker, which implements the interfaces of the {@code session}
+ * package. Eclipse Paho supplies the class of the connection options, and encodes the
+ * MQTT 5 CONNECT.
  */
 @NullMarked
 package io.gobridge.mqtt.transport;

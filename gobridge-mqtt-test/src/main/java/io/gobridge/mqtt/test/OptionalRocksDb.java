@@ -17,11 +17,13 @@ import org.springframework.asm.SpringAsmInfo;
 import org.springframework.util.ClassUtils;
 
 /**
- * Lets HiveMQ start without RocksDB's jar. The broker stores with Xodus, but the class
- * with HiveMQ's settings has two constants of a RocksDB type, so that class is defined
- * here from bytecode without them. A stub for that type, or one of RocksDB's smaller
- * jars, could hide the RocksDB of an application that has its own, for Kafka Streams for
- * example.
+ * Lets HiveMQ start without RocksDB's jar. The broker stores its data with Xodus, but
+ * HiveMQ's settings class has two constants of a RocksDB type. So this class defines the
+ * settings class itself, from bytecode with those constants removed.
+ * <p>
+ * Shipping a stub for that type, or one of RocksDB's smaller jars, is no alternative.
+ * Either could shadow the RocksDB that an application uses itself, for example for Kafka
+ * Streams.
  */
 final class OptionalRocksDb {
 

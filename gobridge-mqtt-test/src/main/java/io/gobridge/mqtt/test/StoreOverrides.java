@@ -22,8 +22,9 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Hides the application's {@code store.path} and {@code store.import-from} from a test,
- * which would otherwise consume real messages. The test's own values stay.
+ * Hides the application's {@code store.path} and {@code store.import-from} from a test.
+ * With the application's values, the test would consume real messages. Values that the
+ * test sets itself still apply.
  */
 final class StoreOverrides implements BeanFactoryPostProcessor {
 
@@ -36,8 +37,9 @@ final class StoreOverrides implements BeanFactoryPostProcessor {
 	private final Path folder;
 
 	/**
-	 * Inserts an empty property source for the overrides. It goes after the test's own
-	 * highest-priority sources, which may still get values and must win.
+	 * Inserts an empty property source for the overrides. It ranks below the test's own
+	 * highest-priority sources. Those sources may still get values later, and their
+	 * values must take precedence.
 	 */
 	StoreOverrides(ConfigurableEnvironment environment, TestOwnedProperties test, Path folder) {
 		this.environment = environment;

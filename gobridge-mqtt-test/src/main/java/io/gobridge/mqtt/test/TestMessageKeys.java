@@ -30,7 +30,10 @@ final class TestMessageKeys implements MessageKeys.Factory {
 
 	private static final String MANAGER = "org.springframework.transaction.PlatformTransactionManager";
 
-	/** The payload digests that were handled, by key. */
+	/**
+	 * For each de-duplication key, the digests of the payloads that were handled with
+	 * that key.
+	 */
 	private final Map<ByteBuffer, Set<ByteBuffer>> known = new ConcurrentHashMap<>();
 
 	private final ConfigurableListableBeanFactory beans;
@@ -48,8 +51,10 @@ final class TestMessageKeys implements MessageKeys.Factory {
 		HandlerTransaction transaction = hasManager() ? HandlerTransaction.of(this.beans, method) : null;
 		return new MessageKeys() {
 
-			// Needs no lock: a key includes its route and topic, so only one handler
-			// thread uses it at a time.
+			// This method reads and later updates entries of 'known' without a lock.
+			// Messages with the same de-duplication key have the same route and topic. A
+			// route that orders by topic, as by default, handles such messages one at a
+			// time, so no two threads work on the same entry.
 			@Override
 			public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
 				Map<ByteBuffer, Set<ByteBuffer>> written = new HashMap<>();

@@ -26,8 +26,8 @@ import org.springframework.util.ResourceUtils;
 
 /**
  * Distinguishes the properties that a test or its resources set from those that the real
- * application has too. In doubt, as with system properties and environment variables, a
- * property is the application's.
+ * application has too. A property whose owner is unclear, such as a system property or an
+ * environment variable, counts as the application's.
  */
 final class TestOwnedProperties {
 

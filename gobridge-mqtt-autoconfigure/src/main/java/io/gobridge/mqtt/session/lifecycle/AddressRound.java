@@ -14,8 +14,9 @@ import io.gobridge.mqtt.session.Disconnection;
  * delay the round by the whole connect timeout.
  * <p>
  * A session may have a second connection, and an address that either connection found
- * silent comes last for both. The address counts as silent until it accepts either
- * connection, or until the connection that avoided it has ended.
+ * silent comes last for both. An address stops counting as silent when either connection
+ * succeeds there. Each connection also forgets its silent addresses when it has been
+ * connected to another address and is disconnected.
  */
 @RunsOn(RunsOn.Kind.SESSION)
 final class AddressRound {
@@ -58,7 +59,7 @@ final class AddressRound {
 		this.handle.silentAddressesOfOther().remove(current());
 	}
 
-	/** Begins the round that follows a connection to the current address. */
+	/** Begins a new round after the connection to the current address has ended. */
 	void connectionEnded(boolean wentSilent) {
 		this.silent.clear();
 		if (wentSilent) {

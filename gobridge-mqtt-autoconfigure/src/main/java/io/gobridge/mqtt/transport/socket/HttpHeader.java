@@ -6,7 +6,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the header of an HTTP response, and no byte of the stream behind it.
+ * Reads the header of an HTTP response, without consuming any byte that follows the
+ * header.
  */
 final class HttpHeader {
 

@@ -23,8 +23,8 @@ public final class ProxyException extends IOException {
 
 	/**
 	 * Creates the exception for a failure of the socket to the proxy. That failure is
-	 * only added as suppressed: as the cause, it would be mistaken for a failure to reach
-	 * the broker.
+	 * attached as a suppressed exception. If it were the cause, it would be mistaken for
+	 * a failure to reach the broker.
 	 */
 	public static ProxyException unreachable(ProxyServer proxy, IOException failure) {
 		ProxyException named = new ProxyException(Kind.UNREACHABLE, proxy,

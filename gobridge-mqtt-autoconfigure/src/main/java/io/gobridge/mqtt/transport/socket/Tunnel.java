@@ -6,8 +6,9 @@ import java.io.OutputStream;
 
 /**
  * Asks a proxy to connect a socket through to the broker. The proxy gets the broker's
- * name and resolves it. The JDK's own tunnels take credentials only from the one
- * {@link java.net.Authenticator} of the JVM, so they cannot serve several sessions.
+ * name and resolves it. The JDK's own proxy support is not used. It takes credentials
+ * only from the JVM's single {@link java.net.Authenticator}, so sessions could not have
+ * different credentials.
  */
 public sealed interface Tunnel permits HttpTunnel, SocksTunnel {
 
