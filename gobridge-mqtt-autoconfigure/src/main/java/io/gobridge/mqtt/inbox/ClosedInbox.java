@@ -73,8 +73,9 @@ public final class ClosedInbox implements AutoCloseable {
 	public void moveTo(ClosedInbox target) {
 		UnaryOperator<QueueKey> keys = target.queues.history().append(this.queues.history());
 		target.queues.orders().takeOver(this.queues.orders());
-		// The copies get higher sequence numbers, so that a message id that an operator
-		// has noted cannot name a different message afterwards.
+		// Give the copies higher sequence numbers than any record of this inbox.
+		// Operators use these numbers as message ids, so an id that was noted earlier
+		// must not name a different message afterwards.
 		target.log.neverUse(this.log.nextSequence() - 1);
 		this.log.space().deleteReserveFile();
 		Qos0Mark mark = new Qos0Mark(this.directory.path());

@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the messages of a session from their arrival until their routes have settled
- * them. Safe for any thread, and only {@link #open} blocks. All file work runs on the
- * given executor, one task at a time.
+ * them. Any thread may call this class, and only {@link #open} blocks. All file work runs
+ * on the given executor, one task at a time.
  * <p>
  * A commit appends new messages to a segment file and syncs it. Other work is done in
  * small steps between the commits. Each route gets its messages from an
@@ -65,8 +65,8 @@ import org.jspecify.annotations.Nullable;
 public final class Inbox {
 
 	/**
-	 * After a power cut, the messages that were settled within this interval are handled
-	 * again.
+	 * The time between two checkpoints. After a power cut, the messages that were settled
+	 * since the last checkpoint are handled again.
 	 */
 	static final Duration CHECKPOINT_INTERVAL = Duration.ofMillis(500);
 
@@ -134,7 +134,10 @@ public final class Inbox {
 
 	private final MemoryBudget.Share memory;
 
-	/** Counts the signals of new work. Zero while no task is scheduled or running. */
+	/**
+	 * Counts how often new work has been signalled. The count is zero while no
+	 * {@link #work} task is queued or running.
+	 */
 	private final AtomicInteger signals = new AtomicInteger();
 
 	private final AtomicBoolean timerSet = new AtomicBoolean();
@@ -163,8 +166,8 @@ public final class Inbox {
 	private List<Segment<InboxQueue>> sparse = List.of();
 
 	/**
-	 * Whether the last step has left work to do. If so, a commit does not wait for more
-	 * messages.
+	 * Whether the last {@link #step} has left work to do. If so, the next commit is not
+	 * delayed to collect more messages.
 	 */
 	private boolean busy;
 
@@ -184,8 +187,8 @@ public final class Inbox {
 		this.health = new InboxHealth(settings.session(), settings.maxSize(), directory, degradations,
 				settings.damage());
 		this.log = LogRecovery.open(directory, settings.maxSize(), this.queues, this.health);
-		// From here on, a failed read is retried between other work. Sleeping would hold
-		// up new messages.
+		// From here on, a failed read is retried later, between other work. Sleeping
+		// until the retry would delay the storing of new messages.
 		this.readErrors.waitWith(null);
 		FailoverBuffer failover = settings.failover();
 		this.journal = JournalReplay.apply(this.log, this.queues, settings.session())
@@ -240,8 +243,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether a directory has segment files. After an orderly stop, they remain only if
-	 * there is a backlog.
+	 * Whether a directory has segment files. After an orderly stop, segment files remain
+	 * only if there is a backlog.
 	 */
 	public static boolean hasSegments(Path directory) {
 		try {
@@ -261,7 +264,10 @@ public final class Inbox {
 		return SharedVolume.of(directory) != null;
 	}
 
-	/** Whether a directory has a backlog, or a loss to report. */
+	/**
+	 * Whether an inbox directory has a backlog, or records a loss of messages that a
+	 * session has to report.
+	 */
 	public static boolean needsOpening(Path directory) {
 		return hasSegments(directory) || InboxHealth.reportsLoss(directory);
 	}
@@ -294,7 +300,8 @@ public final class Inbox {
 		changeRoutes(() -> {
 			if (this.scheduler.hasPredecessor(reader)) {
 				// The new reader has to wait until the route's previous reader closes.
-				// Assign the older queues first, so that they go to the previous reader.
+				// Begin the sweep before adding the new reader, so that the existing
+				// queues are assigned to the previous reader.
 				beginDueSweep();
 			}
 			this.scheduler.add(reader);
@@ -303,7 +310,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Replaces the sorter, and has it reassign the records of queues without a reader.
+	 * Replaces the sorter, and requests a sweep. The sweep applies the new sorter to the
+	 * records of the queues that have no reader.
 	 */
 	public void sort(RecordSorter sorter) {
 		changeRoutes(() -> {
@@ -367,16 +375,17 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether no message waits to be stored and acknowledged. QoS 0 messages do not
-	 * count, since they may never stop arriving and {@link #close} stores them.
+	 * Whether no QoS 1 or 2 message waits to be stored and acknowledged. QoS 0 messages
+	 * do not count, because they may never stop arriving. {@link #close} stores the
+	 * remaining QoS 0 messages.
 	 */
 	public boolean isIdle() {
 		return this.uncommitted.get() == 0;
 	}
 
 	/**
-	 * Whether new messages have to wait, because the inbox is full, cannot be written or
-	 * hangs.
+	 * Whether new messages have to wait, because the inbox is full, a write has failed,
+	 * or the inbox {@linkplain #isStalled is stalled}.
 	 */
 	public boolean isBlocked() {
 		return this.blocked || isStalled();
@@ -384,7 +393,7 @@ public final class Inbox {
 
 	/**
 	 * Whether the disk hangs or, for an inbox in a database, this replica cannot renew
-	 * its lease. Either also holds up the handlers.
+	 * its lease. In both cases, handler calls have to wait too.
 	 */
 	public boolean isStalled() {
 		SharedVolume shared = SharedVolume.of(this.settings.directory());
@@ -396,14 +405,17 @@ public final class Inbox {
 		return this.log.bytes();
 	}
 
-	/** The backlogs, oldest queue first. Settlements show within half a second. */
+	/**
+	 * The backlogs, oldest queue first. A settled message may still be counted for up to
+	 * half a second.
+	 */
 	public List<QueueBacklog> backlogs() {
 		return this.queues.backlogs();
 	}
 
 	/**
-	 * Whether the messages of a key are kept for a route that may still be registered.
-	 * Only for the thread of the inbox.
+	 * Whether the messages under a queue key are kept for a route that may be registered
+	 * later. Only for the thread of the inbox.
 	 */
 	public boolean awaitsRoute(QueueKey key) {
 		return this.sorter == null || this.sorter.awaitsRoute(key);
@@ -417,7 +429,7 @@ public final class Inbox {
 		return this.queues.history();
 	}
 
-	/** Lists and counts the backlogs. */
+	/** The scanner, which lists and counts the messages of backlogs. */
 	public BacklogScanner scanner() {
 		return this.scanner;
 	}
@@ -460,7 +472,7 @@ public final class Inbox {
 		this.scheduler.rewritten();
 	}
 
-	/** Discards and moves backlogs. */
+	/** The operator, which discards and moves backlogs. */
 	public BacklogOperator operator() {
 		return this.operator;
 	}
@@ -480,8 +492,8 @@ public final class Inbox {
 			this.failed.clear();
 			attempt(WRITTEN, this::writeQos0);
 			if (!attemptLastCheckpoint() && this.log.space().isExhausted()) {
-				// The failure has freed the reserve's disk space. Retry now, since no
-				// timer runs after the close.
+				// The failed write has caused the reserve file to be deleted, so there
+				// may be room. Retry here, since no timer runs after the close.
 				this.failed.clear();
 				attemptLastCheckpoint();
 			}
@@ -520,8 +532,8 @@ public final class Inbox {
 		this.journal.flush();
 		this.journal.conclude();
 		applySettlements();
-		// Write both alternating checkpoint files, so that either one is enough for the
-		// next start.
+		// Write twice, so that each of the two alternating checkpoint files has the final
+		// state. The next start then needs only one of the files.
 		for (int i = 0; i < 2; i++) {
 			this.log.markDirty();
 			this.log.checkpoint(true);
@@ -542,8 +554,9 @@ public final class Inbox {
 	}
 
 	/**
-	 * Queues a change of the readers or the sorter. Consecutive changes share one sweep,
-	 * because each sweep begins with a costly visit of every queue.
+	 * Queues a change of the readers or the sorter. Unlike {@link #run}, this method does
+	 * not begin a pending sweep first. Consecutive changes thus share one sweep, which
+	 * saves a costly visit of every queue for each change.
 	 */
 	private void changeRoutes(Runnable change) {
 		submit(change);
@@ -583,14 +596,17 @@ public final class Inbox {
 		}
 	}
 
-	/** Takes one step and queues the next, so that other inboxes can have the thread. */
+	/**
+	 * Runs one {@link #step}, and queues a new task for the next step. Other inboxes can
+	 * use the shared thread in between.
+	 */
 	private void work() {
 		int seen = this.signals.get();
 		try {
 			boolean more = step();
-			// Keep the thread while the next sync waits for more messages. Otherwise this
-			// task would go back to the executor's queue after each millisecond of that
-			// wait.
+			// Keep the thread while the next commit is delayed to collect more messages.
+			// Each step of that delay lasts a millisecond, and would otherwise need a new
+			// task in the executor's queue.
 			while (more && !this.busy) {
 				more = step();
 			}
@@ -644,8 +660,8 @@ public final class Inbox {
 		// compaction.
 		more |= discard();
 		if (this.reserveDue) {
-			// Restore the reserve last, so that dead letters and compaction can use its
-			// room first.
+			// Recreate the reserve file last, so that dead letters and compaction can
+			// first use the disk space that its deletion has freed.
 			this.reserveDue = false;
 			more |= holdReserve();
 		}
@@ -669,8 +685,8 @@ public final class Inbox {
 	private void checkRoomForQos0() {
 		this.fullForQos0 = this.appender.isDropping();
 		if (this.fullForQos0) {
-			// Keep the timer running even without a backlog: only its checkpoint notices
-			// that the volume has room again.
+			// Keep the timer running even without a backlog. Only the timer's checkpoint
+			// measures the free disk space, and so can show that there is room again.
 			setTimer();
 		}
 	}
@@ -680,10 +696,10 @@ public final class Inbox {
 	}
 
 	private boolean commit() {
-		// Check that the directory still exists, which costs a system call, in two cases
-		// only. The first commit after each run of the timer checks, because the timer
-		// does not run while the inbox is idle. A commit of dead letters checks too,
-		// before they are logged as kept.
+		// Checking that the directory still exists costs a system call, so only two kinds
+		// of commit do it. The first commit after each run of the timer checks, because
+		// the timer's own check does not run while the inbox is idle. A commit with dead
+		// letters checks too, because they are about to be logged as kept.
 		if (!this.directoryChecked || this.appender.hasDeadLetters()) {
 			this.directoryChecked = true;
 			checkDirectory();
@@ -801,9 +817,8 @@ public final class Inbox {
 
 	/**
 	 * Pauses discards and sweeps if new messages are waiting. One commit can store only
-	 * as many messages as the broker's in-flight window allows. With a slow segment
-	 * rewrite after every commit, the inbox would fall behind until the broker's queue
-	 * overflows.
+	 * as many messages as the broker's window allows. If a slow segment rewrite followed
+	 * every commit, messages would pile up at the broker until its queue overflows.
 	 */
 	private void yieldToIntake() {
 		if (!this.tasks.isEmpty()) {
@@ -815,7 +830,7 @@ public final class Inbox {
 		}
 	}
 
-	/** Rewrites at most one segment: for a repair, a sweep, or to reclaim space. */
+	/** Does at most one rewrite of segments, for a repair, a sweep or a compaction. */
 	private boolean rewrite() {
 		Segment<InboxQueue> damaged = this.log.firstDamaged();
 		QueueSweep sweep = (this.sweep == null || this.resting || this.operator.delays(this.sweep)) ? null : this.sweep;
@@ -833,8 +848,9 @@ public final class Inbox {
 		if (sweep != null && this.failed.contains(SORTED)) {
 			// A reader normally waits while the sweep may still give it older messages.
 			// Messages that matched no filter may go to any reader, so they make all
-			// readers wait. Stop waiting for unmatched messages while the sweep fails: if
-			// the disk is full, only running routes can free space.
+			// readers wait. While the sweep fails, let the readers stop waiting for those
+			// unmatched messages. The cause may be a full disk, and only running routes
+			// can free space.
 			this.scheduler.release(sweep.sorter,
 					(queue) -> sweep.includes(queue) && queue.key().kind() != QueueKey.Kind.UNMATCHED);
 		}
@@ -862,8 +878,8 @@ public final class Inbox {
 	}
 
 	/**
-	 * Runs one kind of work. After a failure, which is reported, that kind waits for the
-	 * timer, while the other kinds continue.
+	 * Runs one kind of work. If the work fails, the failure is reported, and that kind of
+	 * work is skipped until the timer fires. The other kinds continue.
 	 */
 	private boolean attempt(String action, Work work) {
 		// Write nothing once the directory is gone, since another process may use its
@@ -907,8 +923,9 @@ public final class Inbox {
 		public void checkpoint() throws IOException {
 			IOException failure = null;
 			boolean stored = false;
-			// Write both alternating checkpoint files, so that either one is enough. If
-			// the first write lacks room, the reserve is freed for the second.
+			// Write twice, so that each of the two alternating checkpoint files has the
+			// new state. If the first write fails on a full disk, the reserve file is
+			// deleted to make room for the second write.
 			for (int i = 0; i < 2; i++) {
 				try {
 					Inbox.this.log.markDirty();

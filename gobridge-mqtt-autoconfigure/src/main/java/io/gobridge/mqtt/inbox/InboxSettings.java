@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * inboxes share the heap
  * @param sleeper sleeps between the retries of a failed read, during a start or an import
  * @param failover keeps the last stored messages in memory, if the inbox is in a database
- * @param damage is told the names of the files that are kept as evidence of damage
+ * @param damage receives the names of the files that are kept as evidence of damage
  */
 public record InboxSettings(String session, Path directory, long maxSize, int window, MemoryBudget memory,
 		LongSupplier frameLimit, Consumer<Duration> sleeper, @Nullable FailoverBuffer failover,
@@ -40,7 +40,10 @@ public record InboxSettings(String session, Path directory, long maxSize, int wi
 				});
 	}
 
-	/** Settings with a fixed memory limit, whose sleeper really blocks the thread. */
+	/**
+	 * Settings with a fixed memory limit, and with a sleeper that blocks the thread in
+	 * real time.
+	 */
 	public InboxSettings(String session, Path directory, long maxSize, int window, long memory) {
 		this(session, directory, maxSize, window, memory, (time) -> LockSupport.parkNanos(time.toNanos()));
 	}

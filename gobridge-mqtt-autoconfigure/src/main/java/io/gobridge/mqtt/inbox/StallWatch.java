@@ -10,7 +10,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 
 /**
  * Reports an inbox that hangs in one step of its file work. The checks run on the
- * session's thread, since the inbox's own thread is blocked then.
+ * session's thread, since the inbox's own thread is the thread that hangs.
  */
 final class StallWatch {
 
@@ -61,8 +61,8 @@ final class StallWatch {
 		boolean explained = this.health.isBlockageExplained();
 		this.health.stalled(this.stalled && !explained, age);
 		if (sameStep) {
-			// While another reported problem explains the stall, the step's age restarts
-			// at zero.
+			// While another reported problem explains the stall, count the step's
+			// duration from zero again at each check.
 			checkLater(step, explained ? Duration.ZERO : age);
 			return;
 		}

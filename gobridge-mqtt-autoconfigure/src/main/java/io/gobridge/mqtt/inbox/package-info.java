@@ -1,6 +1,7 @@
 /**
- * Holds acknowledged messages on a disk or in a database until their routes have finished
- * with them, and schedules the work on its log and queues. Internal.
+ * The inbox, which keeps acknowledged messages on a disk or in a database until their
+ * routes have settled them. This package schedules the work of its sub-packages
+ * {@code log} and {@code queue}. Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.inbox;

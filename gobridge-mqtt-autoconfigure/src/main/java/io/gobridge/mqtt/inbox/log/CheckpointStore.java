@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the checkpoint of an inbox: the progress of its queues and a summary of each
  * segment, so that a start need not read unchanged segments. Two files are overwritten
- * alternately, so one is always intact, and a full disk needs no new file.
+ * alternately. One of them is therefore always intact, and no new file has to be created
+ * on a full disk.
  */
 final class CheckpointStore {
 
@@ -34,8 +35,8 @@ final class CheckpointStore {
 	private final @Nullable Long[] salts = new Long[2];
 
 	/**
-	 * Which files have an earlier format. They get a new header when they are written, so
-	 * that an earlier release refuses the new content.
+	 * Which of the two files have an earlier format. The next write gives such a file a
+	 * new header, so that an earlier release refuses the file instead of misreading it.
 	 */
 	private final boolean[] outdated = new boolean[2];
 
@@ -70,7 +71,7 @@ final class CheckpointStore {
 		return !Files.notExists(file(directory, 0)) || !Files.notExists(file(directory, 1));
 	}
 
-	/** Returns the newest checkpoint that is whole, or {@code null}. */
+	/** Returns the newest intact checkpoint, or {@code null} if there is none. */
 	byte @Nullable [] read() throws IOException {
 		byte[] newest = null;
 		IOException failure = null;
@@ -84,12 +85,13 @@ final class CheckpointStore {
 			}
 			catch (IOException ex) {
 				if (this.directory.shared() != null) {
-					// An inbox in a database fails only when the replica has lost its
-					// lease, so the file is not damaged.
+					// In a database, a read fails only when the replica has lost its
+					// lease. The failure therefore does not mean that the file is
+					// damaged.
 					throw ex;
 				}
-				// If the other checkpoint file is intact, the volume works, and this file
-				// is simply created again.
+				// Have the next write create this file again. The failure is thrown below
+				// only if the other file has no intact checkpoint either.
 				this.salts[index] = null;
 				failure = ex;
 			}
@@ -116,8 +118,8 @@ final class CheckpointStore {
 		}
 		this.outdated[index] = !this.directory.hasVersion(file(index), FORMAT);
 		try (FrameFile file = this.directory.open(file(index), salt)) {
-			// Sync the file before relying on it, since a killed process may not have
-			// done so.
+			// Sync the file before relying on it. The previous process may have been
+			// killed before it synced the file.
 			file.force();
 			return file.read(FrameFile.START, file.size());
 		}
@@ -126,8 +128,8 @@ final class CheckpointStore {
 	void write(byte[] checkpoint) throws IOException {
 		int index = (int) ((this.generation + 1) % 2);
 		Long salt = this.salts[index];
-		// Use notExists, since !exists is also true if the volume merely fails. The file
-		// would then be created again, which needs free space.
+		// Use notExists, since !exists is also true when the volume cannot be read. An
+		// existing file would then be created again, which needs free space.
 		boolean create = salt == null || Files.notExists(file(index));
 		Path temporary = this.directory.path().resolve("progress" + TEMPORARY);
 		if (create) {

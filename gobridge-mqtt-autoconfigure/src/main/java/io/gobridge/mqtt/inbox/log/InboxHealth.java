@@ -54,7 +54,10 @@ public final class InboxHealth {
 
 	private boolean mayBeDamaged = true;
 
-	/** The maximum size, or what the volume allows if that is less. */
+	/**
+	 * The size at which the inbox is full: its maximum size, or less if the volume has
+	 * less room.
+	 */
 	private long limit;
 
 	private boolean mostlyDeadLetters;
@@ -63,7 +66,10 @@ public final class InboxHealth {
 
 	private boolean gone;
 
-	/** Keeps one failure that hits many readers from being logged for each of them. */
+	/**
+	 * The failure that was logged last. One failure can hit many readers, and is logged
+	 * only once.
+	 */
 	private @Nullable Throwable lastLogged;
 
 	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations) {
@@ -73,7 +79,7 @@ public final class InboxHealth {
 
 	/**
 	 * Creates the health reporting of a running session's inbox.
-	 * @param damage is told the names of all evidence files
+	 * @param damage receives the names of all evidence files
 	 */
 	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations,
 			Consumer<List<String>> damage) {
@@ -85,7 +91,10 @@ public final class InboxHealth {
 		this.degradations = degradations.newOwner();
 	}
 
-	/** Keeps a copy of a file that is about to be replaced by its readable part. */
+	/**
+	 * Reports a damaged file, and keeps a copy of it as evidence. The caller is about to
+	 * replace the file by its readable part.
+	 */
 	public void damaged(Path file, String consequence) throws IOException {
 		Path copy = newEvidencePath(file);
 		try {
@@ -115,8 +124,8 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * Reports that an inbox which may have held messages is gone. It is either this
-	 * inbox, or the inbox of the session's earlier name.
+	 * Reports that an inbox which may have held messages is gone. The lost inbox is
+	 * either this inbox, or the inbox that the session had under an earlier name.
 	 */
 	public void lost(Path inbox) throws IOException {
 		logger.error(
@@ -181,8 +190,8 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * Moves the evidence files to the inbox that has imported the messages, which then
-	 * reports the damage.
+	 * Moves the evidence files to the inbox that has imported this inbox's messages. From
+	 * then on, that inbox reports the damage.
 	 */
 	public void moveEvidenceTo(Path inbox) throws IOException {
 		for (Path file : listEvidence()) {
@@ -290,7 +299,8 @@ public final class InboxHealth {
 		}
 		StoreException explained = this.directory.explain(action,
 				(failure instanceof IOException io) ? io : new IOException(failure.getClass().getName()));
-		// A failing disk fails several kinds of work, which need only one remedy.
+		// A failing disk makes several kinds of work fail. Name their common fault, so
+		// that the remedy is given only once.
 		this.degradations.begin(new Problem(ProblemKind.INBOX_FAILING, action,
 				"the inbox fails, and acknowledges only what it can store. " + explained.getProblem(),
 				(explained.getKind() == StoreException.Kind.FULL) ? StoreDirectory.MAKE_ROOM : explained.getRemedy())
@@ -298,8 +308,8 @@ public final class InboxHealth {
 	}
 
 	/**
-	 * Checks whether the directory is gone. If so, reports that problem in place of the
-	 * failures that it causes.
+	 * Checks whether the directory is gone. If so, this method reports the missing
+	 * directory, and ends the reports of the failures that result from it.
 	 * @param needed whether any message needs the directory. If not, its absence is not
 	 * reported, since users may delete an empty inbox that is switched off
 	 */

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segment files of an inbox. Records are appended to the last segment, in checksummed
- * batches called frames; a sealed segment is only ever replaced as a whole. A record is
- * kept until each {@link RecordOwner}, normally the queue of a route, has finished it. A
- * checkpoint stores the owners' progress and the list of segments. Only for the thread of
- * the inbox, except for {@link #bytes()}.
+ * batches called frames. A sealed segment gets no more records, and can only be replaced
+ * or deleted as a whole. A record is kept until each {@link RecordOwner}, normally the
+ * queue of a route, has finished it. A checkpoint stores the owners' progress and the
+ * list of segments. Only for the thread of the inbox, except for {@link #bytes()}.
  */
 public final class InboxLog<O extends RecordOwner> {
 
 	/**
-	 * Below this size, the active segment stays in use although all its records are
-	 * finished, which saves creating a new file.
+	 * An active segment below this size is not deleted when all its records are finished.
+	 * Continuing to use it saves creating a new file.
 	 */
 	private static final int WORTH_DELETING = 64 << 10;
 
@@ -105,7 +105,7 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.recoveredEnd;
 	}
 
-	/** Makes sure that all later records get a higher sequence number than this. */
+	/** Makes sure that all later records get a sequence number above the given number. */
 	public void neverUse(long sequence) {
 		this.nextSequence = Math.max(this.nextSequence, sequence + 1);
 	}
@@ -114,7 +114,7 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.directory.path();
 	}
 
-	/** Names the cause and the remedy of a failure. */
+	/** Wraps an I/O failure in an exception that names its cause and its remedy. */
 	public StoreException explain(String action, IOException failure) {
 		return this.directory.explain(action, failure);
 	}
@@ -136,7 +136,7 @@ public final class InboxLog<O extends RecordOwner> {
 		return this.space;
 	}
 
-	/** Roughly how many bytes the chosen owners have not finished. */
+	/** Roughly the bytes of the records that the chosen owners have not finished. */
 	public long unfinishedBytes(Predicate<O> owners) {
 		long unfinished = 0;
 		for (Segment<O> segment : this.segments.values()) {
@@ -192,8 +192,8 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * Truncates the frame of a failed write. Its messages are written again, so the next
-	 * start would otherwise find them twice.
+	 * Cuts the frame of a failed write off its segment. The frame's messages are written
+	 * again, so the next start would otherwise find them twice.
 	 */
 	private void trimFailedWrite() throws IOException {
 		Segment<O> segment = this.untrimmed;
@@ -205,7 +205,7 @@ public final class InboxLog<O extends RecordOwner> {
 
 	/**
 	 * Creates a segment under a temporary name and renames it, so that a crash never
-	 * leaves a segment without its preamble.
+	 * leaves a segment without its file header.
 	 */
 	private Segment<O> create(long first) throws IOException {
 		Segment<O> segment;
@@ -228,8 +228,8 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * Renames the temporary file to a segment. The next checkpoint makes the rename
-	 * durable.
+	 * Gives the temporary file the name of a segment. The next checkpoint makes the
+	 * rename durable.
 	 */
 	void install(Segment<O> segment) throws IOException {
 		this.renamed = true;
@@ -306,10 +306,13 @@ public final class InboxLog<O extends RecordOwner> {
 		});
 	}
 
-	/** Stops keeping a record for an owner, unless it is finished already. */
+	/**
+	 * Marks a record as finished for one owner. Does nothing if that owner has finished
+	 * the record already.
+	 */
 	public void finish(RecordOwner owner, long sequence, int size, long receivedAt) {
-		// A record that finishes out of order says nothing about the age of the oldest
-		// unfinished record.
+		// If this record was the owner's oldest, its arrival time is a lower bound for
+		// the remaining records. A record that finishes out of order gives no such bound.
 		long othersSince = owner.isFirstUnfinished(sequence) ? receivedAt : Long.MIN_VALUE;
 		if (owner.finish(sequence)) {
 			Objects.requireNonNull(this.segments.floorEntry(sequence)).getValue().finished(owner, size, othersSince);
@@ -335,19 +338,20 @@ public final class InboxLog<O extends RecordOwner> {
 
 	/**
 	 * Stores the progress, and deletes the segments that are finished.
-	 * @param all whether a finished active segment is deleted too, however small
+	 * @param all whether to delete the active segment too if its records are finished,
+	 * even if it is small
 	 */
 	public void checkpoint(boolean all) throws IOException {
 		if (this.renamed) {
-			// A rewritten segment must be durable before the checkpoint lists it and its
-			// sources are deleted.
+			// Make the rename of a rewritten segment durable first. This checkpoint lists
+			// the new segment, and then deletes the segments that it replaces.
 			this.directory.sync();
 			this.renamed = false;
 		}
 		Segment<O> last = this.active;
 		if (last != null && Files.notExists(last.path)) {
-			// The active segment was deleted. Writes to the open file would still
-			// succeed, and be lost.
+			// The file of the active segment was deleted from outside. Writes to the open
+			// file would still succeed, but their data would be lost.
 			seal();
 			if (!last.shares.isEmpty()) {
 				markDamaged(last);
@@ -391,8 +395,8 @@ public final class InboxLog<O extends RecordOwner> {
 
 	/**
 	 * Replaces obsolete segments with empty marker files, to free space when no
-	 * checkpoint can be written. Deleting them would look like damage, since the last
-	 * checkpoint lists them.
+	 * checkpoint can be written. The last checkpoint still lists these segments, so
+	 * without the markers a start would report them as missing.
 	 */
 	private void emptyObsolete() throws IOException {
 		for (Path file : this.obsolete) {
@@ -404,8 +408,8 @@ public final class InboxLog<O extends RecordOwner> {
 	}
 
 	/**
-	 * The empty file that replaces an obsolete segment which the last checkpoint still
-	 * lists.
+	 * The path of the empty marker file that {@link #emptyObsolete} leaves in place of a
+	 * segment.
 	 */
 	static Path finishedMarker(Path segment) {
 		return segment.resolveSibling(segment.getFileName() + ".finished");

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 public record InboxRecord<O extends RecordOwner>(long sequence, long receivedAt, List<O> owners, long at, int length,
 		int checksum) {
 
-	/** The bytes that a record with one owner takes in the list of its frame. */
+	/**
+	 * The size in bytes of a record's entry in the list of its frame, if the record has
+	 * one owner.
+	 */
 	public static final int LIST_BYTES = 32;
 
 	public int size() {

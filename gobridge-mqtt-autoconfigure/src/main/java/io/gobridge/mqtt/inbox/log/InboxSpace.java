@@ -12,9 +12,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides how far the log of an inbox may grow: up to its maximum size, as long as a
- * reserve stays free on the volume. Working off a backlog needs that reserve for
- * compaction, checkpoints and dead letters. Since other programs can fill the volume too,
- * a {@link ReserveFile} occupies a part of the reserve while there is a backlog.
+ * reserve stays free on the volume. While the routes handle a backlog, the inbox needs
+ * that reserve for compaction, checkpoints and dead letters. Other programs can fill the
+ * volume too, so a {@link ReserveFile} occupies a part of the reserve while there is a
+ * backlog.
  * <p>
  * The volume is measured with each checkpoint, so that an append needs no extra system
  * call. Only for the thread of the inbox.
@@ -59,7 +60,10 @@ public final class InboxSpace {
 
 	private boolean writeRefused;
 
-	/** Whether a write was refused, and the reserve file has not been restored since. */
+	/**
+	 * Whether a write has failed on a full volume, and the reserve file has not been
+	 * restored since.
+	 */
 	private boolean exhausted;
 
 	InboxSpace(StoreDirectory directory, long maxSize) {
@@ -69,7 +73,10 @@ public final class InboxSpace {
 		divide(0);
 	}
 
-	/** Finds the volume. A volume that does not report its size counts as unlimited. */
+	/**
+	 * Finds the file store on which the directory lies, so that its free space can be
+	 * measured. A volume that does not report its size counts as unlimited.
+	 */
 	public void open(String session, String prefix) {
 		this.reserveFile.open();
 		try {
@@ -89,8 +96,8 @@ public final class InboxSpace {
 	}
 
 	/**
-	 * Measures the usable space of the volume, and recomputes the limits from it and from
-	 * the log's size in bytes.
+	 * Measures the usable space of the volume, and recomputes the limits from that space
+	 * and from the log's present size in bytes.
 	 */
 	public void measure(long bytes) {
 		this.writeRefused = false;
@@ -99,7 +106,8 @@ public final class InboxSpace {
 			this.appended = 0;
 		}
 		catch (IOException ex) {
-			// If the volume fails, so do the writes, which are reported.
+			// No report is needed here. If the volume fails, the writes fail too, and
+			// their failures are reported.
 			logger.debug("The usable space of {} is unknown", this.directory.path(), ex);
 			return;
 		}
@@ -123,7 +131,7 @@ public final class InboxSpace {
 		return this.segmentSize;
 	}
 
-	/** The size at which the log takes no more messages. */
+	/** The size in bytes at which the log accepts no more messages. */
 	public long limit() {
 		return this.limit;
 	}
@@ -132,7 +140,7 @@ public final class InboxSpace {
 		this.appended += bytes;
 	}
 
-	/** How many bytes of messages a log of this size can still take. */
+	/** How many more bytes of messages the log can accept, given its present size. */
 	public long roomForMessages(long bytes) {
 		if (this.exhausted) {
 			return 0;
@@ -141,17 +149,18 @@ public final class InboxSpace {
 	}
 
 	/**
-	 * How many bytes of QoS 0 messages the log can still take. The last fifth is kept for
-	 * QoS 1 and 2.
+	 * How many more bytes of QoS 0 messages the log can accept. The last fifth of the
+	 * {@link #limit()} is kept for QoS 1 and 2.
 	 */
 	public long roomForQos0(long bytes) {
 		return roomForMessages(bytes) - this.limit / 5;
 	}
 
 	/**
-	 * How many bytes of dead letters the log can still take. A failed message leaves the
-	 * backlog only once its dead letter is stored. So dead letters may exceed the maximum
-	 * size by an eighth, and use all of the volume that a compaction does not need.
+	 * How many more bytes of dead letters the log can accept. A failed message leaves the
+	 * backlog only once its dead letter is stored, so dead letters must still fit into a
+	 * full inbox. They may exceed the maximum size by an eighth, and may use all free
+	 * space except the space that a compaction needs.
 	 */
 	public long roomForDeadLetters(long bytes) {
 		long forCompaction = Math.min(this.segmentSize, this.usable / 2);
@@ -163,7 +172,10 @@ public final class InboxSpace {
 		return this.exhausted || this.limit < this.maxSize;
 	}
 
-	/** Whether less than the reserve is free, or the volume has refused a write. */
+	/**
+	 * Whether the free space is smaller than the reserve, or a write has failed on a full
+	 * volume.
+	 */
 	public boolean isTight() {
 		return this.exhausted || this.usable < this.reserve;
 	}
@@ -173,8 +185,8 @@ public final class InboxSpace {
 	}
 
 	/**
-	 * Handles a failed write. If the volume was full, this stops new messages and deletes
-	 * the reserve file to make room.
+	 * Handles a failed write. If the volume was full, the log accepts no new messages for
+	 * now, and the reserve file is deleted to make room.
 	 */
 	public void failed(IOException failure) {
 		if (this.directory.explain("written", failure).getKind() == StoreException.Kind.FULL) {
@@ -198,10 +210,11 @@ public final class InboxSpace {
 	}
 
 	/**
-	 * Resizes the reserve file to suit the backlog. A disk quota does not show in the
-	 * usable space, so after a refused write only writing this file shows that there is
-	 * room again.
-	 * @return whether the log takes messages again, after a refused write
+	 * Resizes the reserve file to suit the backlog. After a write has failed for lack of
+	 * space, resizing also tests whether there is room again. Measuring the usable space
+	 * cannot tell, since it ignores disk quotas.
+	 * @return whether the log accepts messages again, after a write had failed for lack
+	 * of space
 	 */
 	public boolean holdReserve(long backlogBytes) {
 		// An inbox in a database has no reserve file, since deleting rows frees no space

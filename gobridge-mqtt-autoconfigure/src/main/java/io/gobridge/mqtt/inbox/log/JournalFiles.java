@@ -35,7 +35,10 @@ public final class JournalFiles {
 
 	private final CRC32C checksum = new CRC32C();
 
-	/** A stream, because an interrupt of a writing thread would close a channel. */
+	/**
+	 * The file that is being written, or {@code null} if none is open. It is not a
+	 * channel, because an interrupt of a writing thread would close a channel.
+	 */
 	private @Nullable OutputStream stream;
 
 	private long length;
@@ -79,8 +82,8 @@ public final class JournalFiles {
 	}
 
 	/**
-	 * Prefers {@link FileOutputStream}, which has the least overhead, since each message
-	 * causes a write.
+	 * Creates a file. A {@link FileOutputStream} is used where possible, because it has
+	 * the least overhead for each write, and every message causes a write.
 	 */
 	private static OutputStream create(Path file) throws IOException {
 		return (file.getFileSystem() == FileSystems.getDefault()) ? new FileOutputStream(file.toFile())
@@ -102,8 +105,8 @@ public final class JournalFiles {
 	}
 
 	/**
-	 * Hands a chunk to the operating system, unless no file is open. A failure closes the
-	 * file, since nothing behind a torn chunk could be read.
+	 * Writes a chunk without a sync, or does nothing if no file is open. A failure closes
+	 * the file, since no chunk that follows a partly written chunk could be read.
 	 * @param chunk its content lies between {@link #HEADER} and its position
 	 */
 	public void write(ByteBuffer chunk) throws IOException {
@@ -124,8 +127,9 @@ public final class JournalFiles {
 	}
 
 	/**
-	 * The checksum includes the file's number, so that chunks of an older file in reused
-	 * disk blocks are invalid.
+	 * Computes the checksum of a chunk. It includes the file's number, because after a
+	 * power cut a file may show disk blocks of an older file. Chunks in such blocks then
+	 * fail the check.
 	 */
 	private int checksum(long number, byte[] bytes, int from, int size) {
 		this.checksum.reset();
@@ -133,12 +137,14 @@ public final class JournalFiles {
 		return (int) this.checksum.getValue() ^ Long.hashCode(number);
 	}
 
-	/** Whether there is a file that is not written to. */
+	/** Whether any journal file exists besides the file that is open for writing. */
 	public boolean hasClosedFiles() {
 		return this.numbers.size() > (isOpen() ? 1 : 0);
 	}
 
-	/** Deletes the files that are not written to, oldest first. */
+	/**
+	 * Deletes all journal files except the file that is open for writing, oldest first.
+	 */
 	public void deleteClosedFiles() throws IOException {
 		while (hasClosedFiles()) {
 			Files.deleteIfExists(file(this.numbers.first()));

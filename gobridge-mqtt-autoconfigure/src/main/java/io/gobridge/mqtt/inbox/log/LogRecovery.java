@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Rebuilds the state of a log from its last checkpoint and the segments that have changed
  * since. Every frame (a batch of records) is synced before the next begins, so a crash
- * can only tear the last one, whose messages were never acknowledged. Anything else that
- * is unreadable is damage.
+ * can leave only the last frame incomplete. The messages of that frame were never
+ * acknowledged. Any other unreadable data counts as damage.
  */
 public final class LogRecovery<O extends RecordOwner> {
 
@@ -32,7 +32,9 @@ public final class LogRecovery<O extends RecordOwner> {
 
 	private final InboxLog<O> log;
 
-	/** The first sequence number that the checkpoint did not know. */
+	/**
+	 * The first sequence number that was still unused when the checkpoint was written.
+	 */
 	private long checkpointEnd;
 
 	private LogRecovery(InboxLog<O> log) {
@@ -134,16 +136,16 @@ public final class LogRecovery<O extends RecordOwner> {
 			boolean intact = segment.scan((number, key) -> this.log.owners.recover(number, key, this.checkpointEnd),
 					(record) -> segment.add(record.withOwners(record.unfinishedOwners())));
 			if (!intact || segment.length < synced) {
-				// Report the damage now, and not during the repair. The repair runs after
-				// the next checkpoint, whose counts no longer show that records are
-				// missing.
+				// Report the damage here, and not during the repair. The next checkpoint
+				// comes before the repair, and stores counts without the unreadable
+				// records. The repair therefore could not tell that records are missing.
 				this.log.health.damaged(file, "a part is unreadable");
 				segment.damaged = true;
 				segment.damageReported = true;
 				skipUnseenNumbers(segment);
 			}
-			// Sync the segment before relying on it, since a killed process may not have
-			// done so.
+			// Sync the segment before relying on it. The previous process may have been
+			// killed before it synced the file.
 			segment.file().force();
 		}
 		finally {
@@ -155,8 +157,8 @@ public final class LogRecovery<O extends RecordOwner> {
 	/**
 	 * Skips the sequence numbers and queue numbers that unreadable records may use. Those
 	 * records may become readable again before the repair, and would then clash with new
-	 * records. A segment cannot have more records than bytes, so that many numbers are
-	 * skipped.
+	 * records. One number is skipped for each byte of the segment, since a segment cannot
+	 * have more records than bytes.
 	 */
 	private void skipUnseenNumbers(Segment<O> segment) {
 		this.log.neverUse(Math.max(segment.first, segment.last) + segment.length);

@@ -14,7 +14,8 @@ public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLook
 
 	/**
 	 * Finds or recreates the owner of a stored record, while the log is being opened.
-	 * @param checkpointEnd the first sequence number that the checkpoint did not know
+	 * @param checkpointEnd the first sequence number that was still unused when the
+	 * checkpoint was written
 	 */
 	O recover(long number, byte[] encodedKey, long checkpointEnd);
 
@@ -31,7 +32,10 @@ public interface OwnerTable<O extends RecordOwner> extends InboxRecord.OwnerLook
 	default void readTrailer(FieldReader checkpoint, Path directory) {
 	}
 
-	/** Skips the next owner numbers, since unreadable records may already use them. */
+	/**
+	 * Leaves the given count of owner numbers unused, since unreadable records may
+	 * already refer to those numbers.
+	 */
 	default void skipNumbers(long count) {
 	}
 

@@ -37,7 +37,7 @@ public abstract class RecordOwner {
 
 	protected abstract boolean isUnfinished(long sequence);
 
-	/** Whether no earlier record is unfinished. */
+	/** Whether this owner has finished all records before the given sequence number. */
 	protected abstract boolean isFirstUnfinished(long sequence);
 
 	protected abstract boolean wasHandedOut(long sequence);
@@ -46,8 +46,8 @@ public abstract class RecordOwner {
 	protected abstract boolean finish(long sequence);
 
 	/**
-	 * After a segment was rewritten, forgets the records in its range that were not
-	 * copied.
+	 * Called after a segment was rewritten. Forgets the records from {@code first} to
+	 * {@code last} that were not copied to the new segment.
 	 */
 	protected abstract void retain(long first, long last, Set<Long> copied);
 

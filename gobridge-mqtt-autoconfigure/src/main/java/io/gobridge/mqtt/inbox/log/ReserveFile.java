@@ -24,7 +24,7 @@ final class ReserveFile {
 		this.path = directory.resolve("reserve");
 	}
 
-	/** Finds the file that an earlier run has left. */
+	/** Reads the size of the file, in case an earlier run has left it behind. */
 	void open() {
 		try {
 			this.size = Files.size(this.path);

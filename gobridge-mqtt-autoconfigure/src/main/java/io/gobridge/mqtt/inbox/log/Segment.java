@@ -16,9 +16,10 @@ import io.gobridge.mqtt.store.StoreDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the inbox's log, and how much of it each owner (a queue) has not finished.
- * Records are written in checksummed batches called frames, in the order of their
- * sequence numbers. Each frame carries the number of its first record.
+ * One file of the inbox's log. For each owner (a queue), this object counts the
+ * unfinished records in the file. Records are written in checksummed batches called
+ * frames, in the order of their sequence numbers. Each frame carries the number of its
+ * first record.
  * <p>
  * A frame lists the keys of its queues, and then each record's sequence number, time,
  * length, checksum and queues. The messages follow.
@@ -47,7 +48,10 @@ public final class Segment<O extends RecordOwner> {
 	/** The bytes of all records, finished or not. */
 	long recordBytes;
 
-	/** Whether a record was finished since segments were last chosen for compaction. */
+	/**
+	 * Whether one of this segment's records was finished since segments were last chosen
+	 * for compaction. Such a segment is not chosen, since it is still being read.
+	 */
 	boolean advancing;
 
 	/** Whether the segment has to be rewritten without its unreadable parts. */
@@ -203,16 +207,17 @@ public final class Segment<O extends RecordOwner> {
 	}
 
 	/**
-	 * Whether a part of the file stays unreadable. That counts as damage even if the part
-	 * held only finished records.
+	 * Whether a part of the file could not be read, even after retries. The segment then
+	 * counts as damaged, even if that part held only finished records.
 	 */
 	boolean hasBadSectors() {
 		return this.directory.readErrors().hasGivenUp(this.path);
 	}
 
 	void write(FieldWriter fields) {
-		// The counts of a damaged segment may lack its unreadable records. Storing a
-		// wrong length makes the next start scan it again.
+		// The counts of a damaged segment may leave out its unreadable records. So store
+		// a wrong length for such a segment, which makes the next start scan the file
+		// again.
 		fields.writeLong(this.first)
 			.writeLong(this.salt)
 			.writeLong(this.damageReported ? FrameFile.START : this.length)

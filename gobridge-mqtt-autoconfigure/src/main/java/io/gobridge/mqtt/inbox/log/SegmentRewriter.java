@@ -14,10 +14,10 @@ import java.util.function.BiFunction;
 import io.gobridge.mqtt.store.FrameFile;
 
 /**
- * Replaces neighbouring segments by one that holds their unfinished, readable records.
- * This reclaims space, gets rid of damage, and moves records to other owners (the queues
- * for which a record is kept). The records keep their sequence numbers, and so their
- * order.
+ * Replaces neighbouring segments by one new segment that holds their unfinished, readable
+ * records. A rewrite reclaims space, removes damaged parts, and can move records to other
+ * owners (the queues for which a record is kept). The records keep their sequence
+ * numbers, and so their order.
  */
 public final class SegmentRewriter<O extends RecordOwner> {
 
@@ -25,7 +25,7 @@ public final class SegmentRewriter<O extends RecordOwner> {
 
 	private final InboxLog<O> log;
 
-	/** Decides from a record and its value which owners it has from now on. */
+	/** Returns the new owners of a record, given the record and its encoded message. */
 	private final BiFunction<InboxRecord<O>, byte[], List<O>> reassignment;
 
 	private final List<InboxRecord<O>> records = new ArrayList<>();
@@ -147,7 +147,10 @@ public final class SegmentRewriter<O extends RecordOwner> {
 		}
 	}
 
-	/** Returns for how many owners the record was unfinished and readable. */
+	/**
+	 * Copies a record, and returns the number of owners that had not finished it. Returns
+	 * 0 if the record is unreadable.
+	 */
 	private int copy(InboxRecord<O> record, Segment<O> source, Segment<O> target, FrameFile file) throws IOException {
 		List<O> unfinished = record.unfinishedOwners();
 		if (unfinished.isEmpty()) {

@@ -1,6 +1,8 @@
 /**
- * The files of an inbox: segments, checkpoints, recovery and rewriting. It knows a queue
- * only as a {@code RecordOwner}, and a message as bytes. Internal.
+ * The files of an inbox: segments, checkpoints, recovery and rewriting. A queue of the
+ * inbox is the sequence of stored messages for one recipient, usually a route. This
+ * package sees a queue only as a {@code RecordOwner}, and a message only as bytes.
+ * Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.inbox.log;

@@ -14,14 +14,18 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through the unfinished records of one route in small steps. Its position is a
- * sequence number, so segments may be rewritten or deleted between two steps, and an
- * abandoned cursor keeps no file. It does not visit records that are stored after its
- * first step. Only the thread of the inbox moves it.
+ * Walks through the unfinished records of one route in small steps. The cursor's position
+ * is a sequence number, so segments may be rewritten or deleted between two steps. A
+ * cursor that is no longer used does not prevent the deletion of any file. Records that
+ * are stored after the first step are not visited. Only the thread of the inbox moves a
+ * cursor.
  */
 public final class BacklogCursor {
 
-	/** The bytes that one step may read before the inbox stores new messages again. */
+	/**
+	 * The bytes that one step may read. After each step, the inbox can store new
+	 * messages.
+	 */
 	private static final int BUDGET = 128 << 10;
 
 	/**
@@ -55,8 +59,8 @@ public final class BacklogCursor {
 	}
 
 	/**
-	 * Returns a fresh cursor over the same range. Call it only while no request uses this
-	 * cursor.
+	 * Returns a new cursor that starts at the beginning of the same range. Call this
+	 * method only while no scan uses this cursor.
 	 */
 	public BacklogCursor again() {
 		return new BacklogCursor(this.selection, this.after);
@@ -80,8 +84,8 @@ public final class BacklogCursor {
 	}
 
 	/**
-	 * Excludes the queues from the given number on, unless the selection already has such
-	 * a limit.
+	 * Limits the selection to the queues whose number is below the given number, unless
+	 * the selection already has such a limit.
 	 */
 	void endWithQueue(LongSupplier number) {
 		if (this.selection.endQueue() == Long.MAX_VALUE) {

@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Stores and carries out each {@link BacklogOrder}: an operator's request to discard,
  * move or dead-letter the backlog of a route. This class runs the discards itself. The
  * next {@link QueueSweep} carries out a move, and a separate reader writes the dead
- * letters. Any thread may attach the routes, and list, submit or end orders; the other
- * methods are for the thread of the inbox.
+ * letters. Any thread may call {@link #attach}, and may list, submit or end orders; the
+ * other methods are for the thread of the inbox.
  * <p>
- * An operator counts the messages before a discard. The discard spares messages that a
- * move or a rename adds to the backlog after that count. The target route of a move gets
- * the moved messages ahead of its newer messages, unless it already has those newer
- * messages in memory.
+ * An operator counts the messages before a discard. If a move or a rename adds messages
+ * to the backlog after that count, they are not discarded.
+ * <p>
+ * The target route of a move gets the moved messages before its own newer messages. Only
+ * newer messages that the route already has in memory come first.
  * <p>
  * After a restart, an unfinished discard or move is completed before the route gets any
  * of the affected messages.
@@ -92,8 +93,8 @@ public final class BacklogOperator {
 	}
 
 	/**
-	 * How many messages are stored under a route's id, but are not read by a running
-	 * route.
+	 * How many messages are stored under a route's id, but have no running route that
+	 * reads them.
 	 */
 	public long stranded(String route) {
 		return this.queues.strandedOf(route);
@@ -196,8 +197,8 @@ public final class BacklogOperator {
 
 	private void endDiscard(BacklogOrder order) {
 		if (order.isResumed()) {
-			// A crash loses the last updates of the progress, so count all messages as
-			// discarded.
+			// The order was interrupted by a restart, and a crash may have lost the last
+			// updates of its progress. So count all its messages as discarded.
 			order.progress(order.total());
 		}
 		long spared = order.total() - order.done();
@@ -238,7 +239,10 @@ public final class BacklogOperator {
 		});
 	}
 
-	/** Refuses the orders that are not stored yet, and all later ones. */
+	/**
+	 * Refuses the orders that are not stored yet, and all orders that are submitted
+	 * later.
+	 */
 	public void close() {
 		this.closed = true;
 		for (BacklogOrder order = this.submitted.poll(); order != null; order = this.submitted.poll()) {

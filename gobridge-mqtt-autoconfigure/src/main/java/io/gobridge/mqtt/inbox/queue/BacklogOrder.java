@@ -10,8 +10,8 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's request to discard, move or dead-letter the backlog of one route, and its
- * progress. Any thread may read it.
+ * An operator's request to discard, move or dead-letter the backlog of one route,
+ * together with the progress of that request. Any thread may read an order.
  */
 public final class BacklogOrder {
 
@@ -39,7 +39,8 @@ public final class BacklogOrder {
 
 	/**
 	 * Creates an order.
-	 * @param target the route that gets the messages of a move
+	 * @param target the route that gets the messages of a move; {@code null} for the
+	 * other actions
 	 * @param total how many messages the order is expected to affect
 	 */
 	public BacklogOrder(Action action, BacklogSelection selection, @Nullable String target, long total,
@@ -182,7 +183,8 @@ public final class BacklogOrder {
 	 *
 	 * @param completed {@code false} if it has failed
 	 * @param at when it has ended
-	 * @param message why it has failed, or which messages it has left in the backlog
+	 * @param message why it has failed, or which messages it has left in the backlog;
+	 * {@code null} if there is nothing to explain
 	 */
 	public record Outcome(boolean completed, Instant at, @Nullable String message) {
 

@@ -12,9 +12,9 @@ import io.gobridge.mqtt.store.StoreException;
 
 /**
  * The running and the recently ended {@link BacklogOrder orders} of an inbox, which are
- * operators' requests such as a discard. They are stored at the end of the checkpoint, so
- * they need no new file on a full volume, and always match the stored progress. Safe for
- * any thread.
+ * operators' requests such as a discard. The orders are stored at the end of the
+ * checkpoint. They therefore need no new file on a full volume, and are always consistent
+ * with the stored progress of the queues. Safe for any thread.
  */
 public final class BacklogOrderBook {
 
@@ -62,8 +62,8 @@ public final class BacklogOrderBook {
 	}
 
 	/**
-	 * Whether a reader has to wait for a running discard from its route, or a move to its
-	 * route.
+	 * Whether the reader with this key has to wait, because messages of its route are
+	 * being discarded, or a backlog is being moved to its route.
 	 */
 	boolean holds(QueueKey reader) {
 		for (BacklogOrder order : this.orders) {
@@ -104,8 +104,8 @@ public final class BacklogOrderBook {
 	}
 
 	/**
-	 * Writes nothing if there are no orders, so that the checkpoint keeps the form of
-	 * earlier releases.
+	 * Writes the orders to a checkpoint. If there are none, nothing is written, so that
+	 * the checkpoint has the same format as in earlier releases.
 	 */
 	void write(FieldWriter checkpoint) {
 		List<BacklogOrder> orders = List.copyOf(this.orders);

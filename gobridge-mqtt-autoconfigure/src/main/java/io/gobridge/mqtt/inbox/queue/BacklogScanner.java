@@ -17,7 +17,7 @@ import io.gobridge.mqtt.inbox.log.InboxRecord;
  */
 public final class BacklogScanner {
 
-	/** A page ends with the message that makes it reach this size. */
+	/** The size limit of a page. The message that reaches the limit is still included. */
 	private static final int PAGE_BYTES = 1 << 20;
 
 	private final InboxLog<InboxQueue> log;
@@ -34,7 +34,7 @@ public final class BacklogScanner {
 
 	/**
 	 * Creates a scanner.
-	 * @param signal has the thread of the inbox call {@link #advance()}
+	 * @param signal makes the thread of the inbox call {@link #advance()}
 	 */
 	public BacklogScanner(InboxLog<InboxQueue> log, QueueTable queues, String session, Runnable signal) {
 		this.log = log;
@@ -43,7 +43,10 @@ public final class BacklogScanner {
 		this.signal = signal;
 	}
 
-	/** Reads the next page, after which the cursor can be used again. */
+	/**
+	 * Reads the next page of messages. Once the future has completed, the same cursor can
+	 * be used for the following page.
+	 */
 	public CompletableFuture<BacklogPage> page(BacklogCursor cursor, int limit) {
 		return submit(new PageScan(cursor, limit));
 	}
@@ -86,7 +89,7 @@ public final class BacklogScanner {
 		return false;
 	}
 
-	/** Fails the requests that are open, and all later ones. */
+	/** Fails the unfinished requests, and all later requests. */
 	public void close() {
 		this.closed = true;
 		for (Scan<?> scan = this.scans.poll(); scan != null; scan = this.scans.poll()) {
@@ -175,9 +178,9 @@ public final class BacklogScanner {
 
 		@Override
 		boolean advance() {
-			// Limit the selection to the queues that exist now. Messages that are moved
-			// to this route later get new queues, so a discard that confirms this count
-			// cannot delete them.
+			// Limit the selection to the queues that exist now. An operator may confirm
+			// this count to start a discard. Messages that are moved to this route in the
+			// meantime go to new queues, so that discard cannot delete them.
 			this.cursor.endWithQueue(BacklogScanner.this.queues::sealQueues);
 			return super.advance();
 		}

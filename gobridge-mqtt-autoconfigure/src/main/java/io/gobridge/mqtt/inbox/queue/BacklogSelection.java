@@ -7,14 +7,15 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of one route's backlog.
+ * A part of one route's backlog. A message is selected if it meets all conditions.
  *
  * @param route the id of the route, which need not be registered
- * @param topicFilter only the messages whose topic it matches
- * @param olderThan only the messages that were received before this time
- * @param endSequence only the messages with a lower sequence number
- * @param endQueue only the messages in a queue with a lower number, which leaves out
- * messages that the route takes over later
+ * @param topicFilter must match the message's topic; {@code null} for any topic
+ * @param olderThan the message must have arrived before this time; {@code null} for any
+ * time
+ * @param endSequence the message's sequence number must be below this number
+ * @param endQueue the number of the message's queue must be below this number. This limit
+ * leaves out messages that the route takes over later
  */
 public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, @Nullable Instant olderThan,
 		long endSequence, long endQueue) {
@@ -38,8 +39,9 @@ public record BacklogSelection(String route, @Nullable TopicFilter topicFilter, 
 	 * checked.
 	 */
 	boolean mayInclude(long sequence, long receivedAt) {
-		// Arrival times are truncated to milliseconds, so the whole millisecond must
-		// precede the limit.
+		// Arrival times are truncated to milliseconds, so a message may have arrived up
+		// to a millisecond later. Select it only if even that time is not after
+		// olderThan.
 		return sequence < this.endSequence
 				&& (this.olderThan == null || !Instant.ofEpochMilli(receivedAt + 1).isAfter(this.olderThan));
 	}

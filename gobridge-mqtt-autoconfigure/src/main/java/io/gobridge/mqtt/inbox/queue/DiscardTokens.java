@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Before a discard, an operator counts the messages and gets a token with which to
- * confirm it. This class issues and checks those tokens. A token is signed, so it need
- * not be remembered. It is valid only for its selection, and only while this inbox is
- * open.
+ * confirm it. This class issues and checks those tokens. A token carries a signature, so
+ * this class need not store the tokens. A token is valid only for the selection that was
+ * counted, and only while this inbox is open.
  */
 public final class DiscardTokens {
 

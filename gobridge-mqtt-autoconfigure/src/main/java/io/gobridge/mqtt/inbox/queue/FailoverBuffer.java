@@ -27,10 +27,10 @@ import org.slf4j.LoggerFactory;
  * During a recovery, the buffers of all sessions can exceed their shared memory limit by
  * a quarter.
  * <p>
- * A handler call that runs during a failover may commit before the earlier messages are
- * handled again, and so out of order. That can happen only if its database connection
- * survives the failover, as with PgBouncer, or if the failover takes less than about two
- * seconds.
+ * A failover can break the order of messages: a handler call that is running at the time
+ * may commit before the earlier messages are handled again. That can happen only if the
+ * call's database connection survives the failover, as with PgBouncer, or if the failover
+ * takes less than about two seconds.
  */
 public final class FailoverBuffer implements FailoverMemory.Buffer {
 
@@ -40,8 +40,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	private static final int OVERHEAD = 80;
 
 	/**
-	 * A {@link Mark} is added after this many renewals of the lease, which take about a
-	 * second.
+	 * A new {@link Mark} is added after this many renewals of the lease, that is, about
+	 * once a second.
 	 */
 	private static final int RENEWALS_PER_MARK = 4;
 
@@ -58,8 +58,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	private final Deque<Kept> kept = new ArrayDeque<>();
 
 	/**
-	 * Samples of when messages were stored. They outlast evicted messages, so that a loss
-	 * report can give times.
+	 * Samples of when messages were stored. A sample is kept when its message is evicted,
+	 * so that a report of lost messages can say when they were stored.
 	 */
 	private final Deque<Mark> marks = new ArrayDeque<>();
 
@@ -128,9 +128,10 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * Offers no message for eviction while a recovery could need it. The buffers of all
-	 * sessions share one memory limit, and the first session to recover stores a burst of
-	 * messages, which would evict those of the other sessions.
+	 * Returns empty while a recovery could need this buffer, so that other sessions
+	 * cannot evict its messages. The first session to recover stores a burst of messages.
+	 * Under the shared memory limit, that burst would otherwise evict messages that the
+	 * other sessions still need.
 	 */
 	@Override
 	public synchronized OptionalLong oldestBeyond(long floor) {
@@ -158,8 +159,9 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * Keeps a message that a closing inbox has not stored, if a reopened inbox may store
-	 * it. Returns whether the message was kept.
+	 * Keeps a message that the closing inbox has not stored, so that the reopened inbox
+	 * can store it. A message is kept during a recovery, or if it was already
+	 * acknowledged. Returns whether the message was kept.
 	 */
 	synchronized boolean takes(Unstored message) {
 		return !this.closed && (this.recovering || message.intake instanceof Acknowledged)
@@ -208,8 +210,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 					this.session, lacking.stream().filter((message) -> message.intake instanceof Acknowledged).count(),
 					reportMissing(next));
 		}
-		// The new lease counts its renewals from 0, so reset the renewal counts of the
-		// marks that are kept.
+		// The new lease counts its renewals from 0, so the counts in the older marks
+		// cannot be compared with it. Mark them as older than any renewal.
 		List<Mark> earlier = this.marks.stream().filter((mark) -> mark.sequence < next).toList();
 		this.marks.clear();
 		earlier.forEach((mark) -> this.marks.add(new Mark(mark.sequence, Long.MIN_VALUE, mark.time)));
@@ -228,9 +230,11 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	 */
 	public synchronized void close() {
 		long surviving = (this.volume != null) ? this.volume.survivingRenewals() : Long.MAX_VALUE;
-		// A message is safe if the database has kept a later renewal of the lease. A mark
-		// covers the messages that were stored during RENEWALS_PER_MARK renewals. Add 1,
-		// since a renewal may have been under way when a message was stored.
+		// Find the first mark whose messages may be lost. A message is safe if the
+		// database has kept a lease renewal that was written after the message. A mark
+		// covers the messages that were stored during RENEWALS_PER_MARK renewals. One
+		// more renewal is required, since a renewal may already have been under way when
+		// a message was stored.
 		this.marks.stream()
 			.filter((mark) -> mark.renewals + RENEWALS_PER_MARK + 1 > surviving)
 			.findFirst()
@@ -250,8 +254,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * Counts and describes the messages that neither the database nor this buffer has,
-	 * from the given sequence number on.
+	 * Records as lost the messages from the given sequence number on that neither the
+	 * database nor this buffer has. Returns a text about them for the log.
 	 */
 	private String reportMissing(long from) {
 		String earlier = "";
@@ -268,7 +272,10 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 		return report.isEmpty() ? "" : report + " " + Loss.FAILOVER.remedy();
 	}
 
-	/** Counts a range of sequence numbers as lost, and describes it. */
+	/**
+	 * Records the messages of a range as lost, and returns a sentence about them for the
+	 * log.
+	 */
 	private String report(Range lost, String cause, String ending) {
 		if (lost.messages <= 0) {
 			return "";

@@ -12,10 +12,11 @@ import io.gobridge.mqtt.runtime.MemoryBudget;
 
 /**
  * The memory limit that the {@link FailoverBuffer failover buffers} of several sessions
- * share. The buffers never drain by themselves, and a failover loses the newest commits
- * of all sessions. So the oldest message of any session is evicted first, except that
- * each buffer keeps a minimum size ({@code floor}). Thread-safe; this monitor is taken
- * before a buffer's monitor.
+ * share. A buffer keeps its messages until they are evicted. A failover loses the newest
+ * commits, whichever session wrote them, so the oldest message is the least likely to be
+ * needed. The oldest message of all buffers is therefore evicted first, but no buffer is
+ * reduced below a minimum size ({@code floor}). Thread-safe; this monitor is taken before
+ * a buffer's monitor.
  */
 public final class FailoverMemory {
 
@@ -45,20 +46,23 @@ public final class FailoverMemory {
 		this.buffers.remove(buffer);
 	}
 
-	/** Numbers the messages of all buffers in one order. */
+	/**
+	 * Returns the number for a new message. All buffers share this counter, so that the
+	 * ages of their messages can be compared.
+	 */
 	long nextArrival() {
 		return this.arrivals.incrementAndGet();
 	}
 
-	/** Counts bytes, or with a negative number gives them back. */
+	/** Adds bytes to the total that is in use. A negative number frees bytes. */
 	void charge(long weight) {
 		this.bytes.addAndGet(weight);
 	}
 
 	/**
-	 * Evicts messages if a buffer's new message has exceeded the limit. That buffer is
-	 * not reduced below its minimum size. So the total can stay above the limit while the
-	 * other buffers refuse eviction, as they do while they wait for their recovery.
+	 * Evicts messages if the limit is exceeded, after {@code taker} has added a message.
+	 * The total can stay above the limit: {@code taker} is not reduced below its minimum
+	 * size, and the other buffers refuse eviction while they wait for their recovery.
 	 */
 	void makeRoom(Buffer taker) {
 		if (isExceeded()) {
@@ -98,8 +102,8 @@ public final class FailoverMemory {
 	interface Buffer {
 
 		/**
-		 * The arrival number of the buffer's oldest message, if that message may be
-		 * evicted for another session.
+		 * The arrival number of the buffer's oldest message, or empty if that message
+		 * must not be evicted to make room for another session.
 		 */
 		OptionalLong oldestBeyond(long floor);
 

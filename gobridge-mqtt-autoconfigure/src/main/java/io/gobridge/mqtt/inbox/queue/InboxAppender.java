@@ -27,29 +27,30 @@ import org.jspecify.annotations.Nullable;
  * use more disk space, since a failed message frees its space only once its dead letter
  * is stored.
  * <p>
- * QoS 0 messages share a queue with QoS 1 and 2, which keeps the order. They may use less
- * disk space, and are dropped when their space runs out. Otherwise they would block the
- * messages behind them, which still fit. Only for the thread of the inbox.
+ * QoS 0 messages share a queue with QoS 1 and 2, which keeps the order. QoS 0 has a lower
+ * limit of disk space, and a QoS 0 message that exceeds this limit is dropped. If it
+ * waited, it would block the QoS 1 and 2 messages behind it, which still fit. Only for
+ * the thread of the inbox.
  */
 public final class InboxAppender {
 
 	private static final int FRAME_BYTES = 1 << 20;
 
 	/**
-	 * A route with a backlog of this many messages will not reach a new message soon, so
-	 * the sync may wait.
+	 * A route with a backlog of this many messages will not get to a new message soon.
+	 * The sync of that message may then wait for further messages.
 	 */
 	private static final int BEHIND = 32;
 
 	/**
-	 * A sync stops waiting at this many QoS 0 messages, since no window limits them and a
-	 * crash would lose them.
+	 * A sync waits for no further messages once this many QoS 0 messages are pending. The
+	 * broker's window does not limit their number, and a crash would lose them.
 	 */
 	private static final int MOST_WAITING_QOS0 = 16;
 
 	/**
-	 * The bytes allowed for the header and the keys of a frame, which the records'
-	 * estimates do not include.
+	 * The bytes allowed for the header and the keys of a frame. The size estimates of the
+	 * single messages do not include these bytes.
 	 */
 	private static final int FRAME_OVERHEAD = 1024;
 
@@ -84,9 +85,10 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Queues the messages from the failover buffer that the database has lost. Call it
-	 * before the first checkpoint: the {@link RouteHistory} has to learn the routes of
-	 * these messages before that checkpoint ends its recovery.
+	 * Queues the messages from the failover buffer that the database has lost. Call this
+	 * method before the first checkpoint. That checkpoint makes the {@link RouteHistory}
+	 * mark all earlier routes as ended, and the routes of these messages must be in the
+	 * history by then.
 	 * @return whether there are QoS 0 messages among them
 	 */
 	public boolean addLacking(AtomicInteger uncommitted) {
@@ -114,8 +116,8 @@ public final class InboxAppender {
 				break;
 			}
 		}
-		// Drop a QoS 0 message without room right away, since it could wait long behind
-		// blocked messages.
+		// If a QoS 0 message has no room, drop it right away. In the queue, it could wait
+		// a long time behind messages that do not fit.
 		if (!dropsForRoom(append, 0)) {
 			lineOf(append).add(append);
 		}
@@ -159,16 +161,17 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Whether a message found no room, and some messages have been waiting ever since.
+	 * Whether a message did not fit into the inbox, and there have been pending messages
+	 * ever since.
 	 */
 	public boolean isFull() {
 		return this.full;
 	}
 
 	/**
-	 * Whether the sync may wait for more messages: the broker can send more, and no route
-	 * would reach the pending messages soon. A sync now would only take disk and CPU time
-	 * from the handlers.
+	 * Whether the sync may wait for more messages. It may if the broker can still send
+	 * more, and every recipient of the pending messages has a long backlog. An immediate
+	 * sync would then only take disk and CPU time from the handlers.
 	 */
 	public boolean mayWaitForMore() {
 		if (this.pending.isEmpty() || this.full || !this.deadLetters.isEmpty()) {
@@ -225,9 +228,9 @@ public final class InboxAppender {
 				this.failover.stored(records.get(i).sequence(), records.get(i).receivedAt(), batch.get(i).keys,
 						values.get(i));
 			}
-			// Report the messages as stored in reverse order. Acknowledgements are sent
-			// in order of arrival, so they all wait for the first message, and are then
-			// sent together.
+			// Report the messages as stored in reverse order, so that their
+			// acknowledgements are sent together. Acknowledgements go out in order of
+			// arrival, so none is sent until the first message is reported.
 			for (int i = batch.size() - 1; i >= 0; i--) {
 				batch.get(i).number(records.get(i).sequence());
 				batch.get(i).intake.stored();
@@ -283,9 +286,9 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Whether a message has to be stored although it does not fit. That is so if there is
-	 * no backlog whose handling could make room. A message larger than the inbox would
-	 * otherwise block it forever.
+	 * Whether a message has to be stored although it does not fit, because there is no
+	 * backlog whose handling could make room. A message larger than the inbox would
+	 * otherwise block the inbox forever.
 	 */
 	private boolean isTakenAlone(PendingAppend append) {
 		return append.isDeadLetter() ? this.queues.backlogOf(append.keys.get(0)) == 0 : !this.queues.hasBacklog();
@@ -303,8 +306,9 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Drops the messages of ended connections, which the broker sends again. Otherwise
-	 * they would pile up with each reconnect while the inbox is full.
+	 * Drops the pending messages of connections that have ended, since the broker sends
+	 * those messages again. While the inbox is full, each reconnect would otherwise add
+	 * more copies.
 	 */
 	public void dropStale() {
 		for (Deque<PendingAppend> line : List.of(this.deadLetters, this.pending)) {
@@ -356,10 +360,13 @@ public final class InboxAppender {
 		append.reassign(List.copyOf(byRoute.values()));
 	}
 
-	/** Refuses all pending messages except those at QoS 0, which have no other copy. */
+	/**
+	 * Refuses all pending messages except QoS 0 messages, which the broker would not send
+	 * again.
+	 */
 	public void keepOnlyQos0() {
-		// After a failover, QoS 0 messages also go to the reopened inbox, so that the
-		// order is kept.
+		// In the recovery from a failover, hand the QoS 0 messages to the reopened inbox
+		// along with the other messages. Storing them here would break the order.
 		boolean recovering = this.failover != null && this.failover.isRecovering();
 		refuseIf((append) -> recovering || !append.isQos0());
 	}
@@ -377,8 +384,9 @@ public final class InboxAppender {
 	}
 
 	/**
-	 * Hands a message to the failover buffer or refuses it, because the inbox closes. The
-	 * message must not be in a queue of this appender.
+	 * Called for a message that cannot be stored because the inbox closes. Hands the
+	 * message to the failover buffer if the buffer accepts it, and otherwise refuses it.
+	 * The message must not be in a queue of this appender.
 	 */
 	public void refuse(PendingAppend append) {
 		if (this.failover == null || !this.failover
@@ -420,16 +428,16 @@ public final class InboxAppender {
 		}
 
 		/**
-		 * Whether the message is already acknowledged, and stored again after a failover.
-		 * It then cannot wait for room.
+		 * Whether the message was already acknowledged, and is being stored again after a
+		 * failover. Such a message is stored even if the inbox is full.
 		 */
 		private boolean isAcknowledged() {
 			return this.intake instanceof FailoverBuffer.Acknowledged;
 		}
 
 		/**
-		 * The estimated size on disk. A QoS 0 message is overestimated, so that QoS 0
-		 * never exceeds its documented share of the inbox.
+		 * The estimated size on disk. The estimate for a QoS 0 message is too high on
+		 * purpose, so that QoS 0 never exceeds its documented share of the inbox.
 		 */
 		private long size() {
 			int lists = isQos0() ? 1 + this.keys.size() : 1;

@@ -26,8 +26,8 @@ public final class InboxEntry {
 	final int checksum;
 
 	/**
-	 * Whether the message was dropped from memory (parked), and has been read from disk
-	 * again.
+	 * Whether this entry was read from disk again, after the message had been parked
+	 * (dropped from memory).
 	 */
 	final boolean recalled;
 
@@ -40,8 +40,9 @@ public final class InboxEntry {
 	private final QueueKey key;
 
 	/**
-	 * Cleared on release to free the payload at once, since the inbox processes settled
-	 * entries only periodically.
+	 * The message, or {@code null} after {@link #release()}. Clearing it frees the
+	 * payload at once, although the inbox keeps a settled entry until its next periodic
+	 * run.
 	 */
 	private @Nullable MqttDelivery delivery;
 

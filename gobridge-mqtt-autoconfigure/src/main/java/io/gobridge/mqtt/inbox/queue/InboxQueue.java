@@ -3,8 +3,8 @@ package io.gobridge.mqtt.inbox.queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A numbered queue of inbox records for one {@link QueueKey}: its progress, and the
- * reader that reads its records.
+ * The stored records of one {@link QueueKey}, in order of arrival. A queue has a number,
+ * its progress and at most one reader. One key may have several queues.
  */
 public final class InboxQueue extends QueueProgress {
 

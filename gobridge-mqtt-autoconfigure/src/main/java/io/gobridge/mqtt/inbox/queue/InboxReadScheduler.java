@@ -36,8 +36,8 @@ public final class InboxReadScheduler {
 	private final RecordRecall recall;
 
 	/**
-	 * The open readers of each recipient, oldest first. A route has several if it is
-	 * registered again while its previous version finishes.
+	 * The open readers of each recipient, oldest first. A route has several readers if it
+	 * is registered again while its previous version is still finishing.
 	 */
 	private final Map<String, List<InboxReader>> open = new LinkedHashMap<>();
 
@@ -83,9 +83,10 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Finds the open reader that may read all records of a key. The reader of a route
-	 * that has since dropped a filter does not qualify: it gets the route's earlier
-	 * records only through a sweep.
+	 * Finds the open reader that may read all records of a key. If the route has dropped
+	 * a filter since the records were stored, its new reader does not qualify. That
+	 * reader gets the earlier records only through a sweep. Returns {@code null} if no
+	 * reader qualifies.
 	 */
 	private @Nullable InboxReader readerOf(QueueKey key) {
 		InboxReader found = null;
@@ -103,7 +104,8 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Resumes each suspended reader to which no older records can be moved any more.
+	 * Resumes each suspended reader, unless older records may still be moved to that
+	 * reader.
 	 * @param unsorted whether the running sweep has yet to finish a queue
 	 */
 	public void release(RecordSorter sorter, Predicate<InboxQueue> unsorted) {
@@ -202,8 +204,9 @@ public final class InboxReadScheduler {
 		for (List<InboxReader> readers : this.open.values()) {
 			InboxReader reader = readers.get(0);
 			if (!reader.failed) {
-				// Clear an earlier read failure here, since a repair may have left the
-				// reader nothing to read.
+				// End the report of an earlier read failure here. After a repair, the
+				// reader may have nothing left to read, so no successful read would end
+				// the report.
 				this.health.succeeded(reader.action);
 			}
 			reader.failed = false;
@@ -219,8 +222,8 @@ public final class InboxReadScheduler {
 	void appended(List<InboxRecord<InboxQueue>> records, List<MqttDelivery> messages, long at) {
 		Set<InboxReader> readers = new LinkedHashSet<>();
 		Segment<InboxQueue> segment = this.log.segments().lastEntry().getValue();
-		// The encoded messages are at the end of the frame, so count back to the offset
-		// of the first.
+		// The encoded messages are at the end of the frame. Subtract their lengths to get
+		// the offset of the first message.
 		long valueAt = segment.length();
 		for (InboxRecord<InboxQueue> record : records) {
 			valueAt -= record.length();
@@ -262,7 +265,7 @@ public final class InboxReadScheduler {
 
 	/**
 	 * Checks again which readers have unread records, since rewriting a segment may add
-	 * or remove some.
+	 * records to a queue or remove records from it.
 	 */
 	public void rewritten() {
 		for (List<InboxReader> readers : this.open.values()) {

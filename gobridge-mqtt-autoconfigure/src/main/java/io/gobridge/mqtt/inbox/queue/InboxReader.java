@@ -32,20 +32,22 @@ public final class InboxReader {
 	final String action;
 
 	/**
-	 * The queues that this reader reads. Only for the thread of the inbox, like the four
-	 * fields below.
+	 * The queues that this reader reads. This field and the four fields below are only
+	 * for the thread of the inbox.
 	 */
 	final List<QueueProgress> queues = new ArrayList<>();
 
 	/**
-	 * Where reading continues: no unread record is before {@link #offset} in this
-	 * segment.
+	 * The segment in which reading continues, at {@link #offset}. It is {@code null} if
+	 * the position has to be searched for.
 	 */
 	@Nullable Segment<?> segment;
 
 	long offset;
 
-	/** Whether a read has failed, and waits for the inbox's periodic retry. */
+	/**
+	 * Whether a read has failed, so that the reader waits for the inbox's periodic retry.
+	 */
 	boolean failed;
 
 	/** Whether the reader is closed and has given up its queues. */
@@ -71,7 +73,7 @@ public final class InboxReader {
 
 	private final int capacity;
 
-	/** The bytes that all readers together hold. */
+	/** The heap budget that all readers of the inbox share. */
 	private final MemoryBudget.Share memory;
 
 	private final Queue<InboxEntry> ready = new ConcurrentLinkedQueue<>();
@@ -79,16 +81,17 @@ public final class InboxReader {
 	private final AtomicInteger readyCount = new AtomicInteger();
 
 	/**
-	 * The heap bytes of the entries that are ready or unsettled, except recalled entries.
+	 * The heap bytes of the entries that were read ahead or handed out, and are not
+	 * released yet. Recalled entries do not count.
 	 */
 	private final AtomicLong bytes = new AtomicLong();
 
 	private final Queue<Recalled> recalled = new ConcurrentLinkedQueue<>();
 
 	/**
-	 * The heap bytes of the recalled entries. They have their own limit: entries that
-	 * were read ahead may be waiting behind a parked entry, and must not use up the
-	 * memory for its recall.
+	 * The heap bytes of the recalled entries, which are limited separately. Entries that
+	 * were read ahead may have to wait for a parked entry. With a common limit, they
+	 * could use up the memory that is needed to recall that entry.
 	 */
 	private final AtomicLong recalledBytes = new AtomicLong();
 
@@ -141,8 +144,8 @@ public final class InboxReader {
 	}
 
 	/**
-	 * Whether recalls are waiting for memory, which the release of a recalled entry will
-	 * free.
+	 * Whether recalls are waiting for memory. They continue when a recalled entry is
+	 * released.
 	 */
 	public boolean isRecallStarved() {
 		return this.recallStarved;
@@ -182,8 +185,9 @@ public final class InboxReader {
 
 	/** Whether the reader has handed out all of its stored records. */
 	public boolean isExhausted() {
-		// Check in the order in which a message passes these stages, or a message that
-		// moves on meanwhile could be missed.
+		// Check the stages in the order in which a message passes through them. In
+		// another order, a message that reaches the next stage between two checks could
+		// be missed.
 		return !this.held && !this.behind && this.ready.isEmpty();
 	}
 
@@ -200,7 +204,7 @@ public final class InboxReader {
 	}
 
 	/**
-	 * Whether reading is waiting for memory, which the settlement of an entry will free.
+	 * Whether reading is waiting for memory. It continues when an entry is settled.
 	 */
 	public boolean isStarved() {
 		return this.behind && this.ready.isEmpty() && !hasMemory();
@@ -214,7 +218,10 @@ public final class InboxReader {
 		this.inbox.closed().accept(this);
 	}
 
-	/** Whether the reader has unread records on disk, and can take some now. */
+	/**
+	 * Whether the reader has unread records on disk, and is ready to load some of them
+	 * now.
+	 */
 	boolean needsFill() {
 		return this.behind && !this.held && !this.failed && wantsMore();
 	}
@@ -228,8 +235,9 @@ public final class InboxReader {
 	}
 
 	/**
-	 * Whether the reader may load another message. It may while it uses less memory than
-	 * is still free in the budget of all readers, and it may always load one message.
+	 * Whether the reader may load another message. A reader may use as much memory as is
+	 * still free in the shared budget. A reader that uses no memory may always load a
+	 * message.
 	 */
 	private boolean hasMemory() {
 		long held = this.bytes.get();
@@ -276,9 +284,9 @@ public final class InboxReader {
 	}
 
 	/**
-	 * Settles a duplicate of a record that is in several of this reader's queues.
-	 * Settling also writes to the inbox's journal, without which a crash would bring the
-	 * duplicate back.
+	 * Settles a duplicate of a record that is in several of this reader's queues. The
+	 * settlement is also written to the inbox's journal, so that the duplicate is not
+	 * delivered after a crash.
 	 */
 	void skipped(InboxEntry copy) {
 		copy.release();
@@ -291,7 +299,8 @@ public final class InboxReader {
 	 */
 	void rewind() {
 		this.held = true;
-		// An entry that is polled in between would overtake those that are put back.
+		// Lock out poll(). An entry that was polled during this loop would overtake the
+		// entries that are put back.
 		synchronized (this.ready) {
 			for (InboxEntry entry = this.ready.poll(); entry != null; entry = this.ready.poll()) {
 				this.readyCount.decrementAndGet();

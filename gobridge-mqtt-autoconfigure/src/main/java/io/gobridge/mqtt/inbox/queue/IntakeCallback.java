@@ -35,7 +35,7 @@ public interface IntakeCallback {
 	 */
 	void stored();
 
-	/** The inbox was closed before it could store the message. */
+	/** Called if the inbox was closed before it could store the message. */
 	void refused();
 
 }

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 enum JournalEvent {
 
 	/**
-	 * Cancels all earlier events except {@link #FINISHED}. The events that still apply
-	 * are written again after it.
+	 * Cancels all earlier events except {@link #FINISHED}. This event is written when a
+	 * new journal file is begun, and the events that still apply are repeated after it.
 	 */
 	RESTATED(0),
 

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * Applies the journal of a crashed process to a log that was just recovered. It marks as
  * finished the records that routes have settled since the last checkpoint, and finds the
  * suspects: the messages that were in a handler. Unreadable parts of the journal are
- * skipped, which at worst repeats some messages. Replaying twice changes nothing.
+ * skipped, which at worst repeats some messages. A second replay of the same journal has
+ * no further effect.
  */
 public final class JournalReplay {
 
@@ -41,7 +42,7 @@ public final class JournalReplay {
 
 	private final JournalFiles files;
 
-	/** The settlements that the checkpoint lacks. */
+	/** The sequence numbers that were settled after the last checkpoint, by queue. */
 	private final Map<InboxQueue, NavigableSet<Long>> finished = new HashMap<>();
 
 	private final Map<Subject, JournalEvent> running = new HashMap<>();
@@ -93,7 +94,8 @@ public final class JournalReplay {
 			JournalEvent event = JournalEvent.ofCode(chunk.get());
 			Subject subject = new Subject(chunk.getLong(), chunk.getLong());
 			// Never reuse a sequence number from the journal, even if its record is lost.
-			// Another replay would apply the old events to the new record.
+			// Otherwise, a replay after another crash would apply the old events to the
+			// new record.
 			this.log.neverUse(subject.sequence());
 			switch (event) {
 				case RESTATED -> {
@@ -152,10 +154,10 @@ public final class JournalReplay {
 	}
 
 	/**
-	 * Logs the messages that were in a handler, and continues the journal.
+	 * Logs the messages that were in a handler, and returns the journal for this run.
 	 * @param mayHaveCrashed {@code false} if this process wrote the journal itself, and a
-	 * database failover has lost the last entries. Calls without a recorded end then show
-	 * no crash
+	 * database failover has lost the last entries. A call without a recorded end then
+	 * does not indicate a crash
 	 */
 	public ProgressJournal resume(boolean mayHaveCrashed) {
 		if (!mayHaveCrashed) {
@@ -191,8 +193,8 @@ public final class JournalReplay {
 			}
 		}
 		catch (IOException ex) {
-			// The warning just names fewer messages. The route's reader reports the
-			// unreadable segment.
+			// The only effect is that the warning names fewer messages. The route's
+			// reader will report the unreadable segment.
 		}
 		if (named.size() < this.running.size()) {
 			named.add((this.running.size() - named.size()) + " not named here");

@@ -7,15 +7,16 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the inbox's disk sync wait for more messages, but only for as many as the broker
- * is known to send. A broker does not disclose its in-flight window, and waiting while
- * that window is full would slow intake until the broker's queue overflows.
+ * Delays the inbox's disk sync, so that one sync covers more messages. The sync must wait
+ * only for as many messages as the broker's window allows, and a broker does not disclose
+ * its window. Waiting while the window is full would slow down the intake until the
+ * broker's queue overflows.
  * <p>
- * The largest batch (frame) synced so far shows that the window is at least that large. A
- * sync waits for half as many messages as that batch had, so the broker can send the
- * other half meanwhile. If too few messages arrive in time, the estimate is reset, since
- * the window may have shrunk. Only for the thread of the inbox, except for
- * {@link #arrived}.
+ * The window is at least as large as the largest batch (frame) synced so far, which
+ * therefore serves as the estimate. A sync waits for half that many messages, so that the
+ * broker can send the other half during the sync. If too few messages arrive in time, the
+ * estimate is reset, since the window may have shrunk. Only for the thread of the inbox,
+ * except for {@link #arrived}.
  */
 public final class Linger {
 
@@ -28,8 +29,9 @@ public final class Linger {
 	static final int MAX_TURNS = 20;
 
 	/**
-	 * The estimate of the broker's window: the most QoS 1 and 2 messages in one frame,
-	 * counted since a sync last gave up waiting for more.
+	 * The estimate of the broker's window: the largest number of QoS 1 and 2 messages in
+	 * one batch. The estimate starts over whenever a sync has waited {@link #MAX_TURNS}
+	 * times without getting enough messages.
 	 */
 	private volatile int widest;
 

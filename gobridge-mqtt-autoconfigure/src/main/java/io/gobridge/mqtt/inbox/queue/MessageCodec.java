@@ -42,9 +42,10 @@ final class MessageCodec {
 				| (message.payloadIsUtf8() ? UTF_8 : 0) | (properties ? PROPERTIES : 0);
 		byte[] topic = message.topic().getBytes(StandardCharsets.UTF_8);
 		byte[] payload = message.payload();
-		// The size of the properties is unknown, so with properties the payload is left
-		// out of the estimate. The writer then grows to fit a large payload exactly,
-		// whereas a slightly low estimate would double its buffer.
+		// The argument is the initial size of the buffer. With properties, the exact size
+		// is unknown, so the payload is left out on purpose. The writer then grows the
+		// buffer to fit a large payload exactly. If the initial size were only slightly
+		// too small, the writer would double the buffer instead.
 		FieldWriter fields = new FieldWriter(
 				9 + topic.length + 4 * identifiers.length + (properties ? 256 : payload.length))
 			.writeByte(flags)

@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
- * The routes that read an inbox, as the {@link BacklogOperator} needs them to discard or
- * move a backlog. Called on the thread of the inbox.
+ * The operations on routes that the {@link BacklogOperator} needs to discard or move a
+ * backlog. Called on the thread of the inbox.
  */
 public interface OperatedRoutes {
 

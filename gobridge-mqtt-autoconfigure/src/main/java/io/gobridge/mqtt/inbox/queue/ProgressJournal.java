@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records which messages are in a handler, and which were settled since the last
- * checkpoint. Safe for any thread. Recording never waits for the disk; {@link #flush()}
- * may. If the journal cannot be written, the inbox continues with its checkpoints alone.
+ * checkpoint. Safe for any thread. Recording an event never waits for the disk, but
+ * {@link #flush()} may wait. If the journal cannot be written, the inbox continues with
+ * its checkpoints alone.
  * <p>
  * A suspect is a message that was in a handler when the process crashed. After the
  * restart, each suspect runs "alone", that is, while no other suspect runs. A further
@@ -57,8 +58,8 @@ public final class ProgressJournal {
 	private final Map<InboxEntry, JournalEvent> running = new IdentityHashMap<>();
 
 	/**
-	 * The running messages whose handler is ending the process. They stay recorded as
-	 * running, even if the call returns.
+	 * The messages whose handler is ending the process, as with {@code System.exit}. The
+	 * journal keeps them as running, even if the call returns.
 	 */
 	private final Set<InboxEntry> exiting = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -83,14 +84,16 @@ public final class ProgressJournal {
 		this.session = session;
 		this.files = files;
 		this.suspects = new ConcurrentHashMap<>(suspects);
-		// An ordinary stop leaves no file.
+		// An ordinary stop deletes the journal files, so existing files mean that the
+		// previous run has crashed.
 		this.firstAfterCrash = files.hasClosedFiles() ? nextSequence : 0;
 		this.writing.run(this::beginFile);
 	}
 
 	/**
-	 * Whether the last process crashed with this message in its inbox. No other message
-	 * can have caused the crash, since handlers get only stored messages.
+	 * Whether the last process crashed while this message was in its inbox. Only such a
+	 * message can have caused the crash, since a handler gets a message only after it is
+	 * stored.
 	 */
 	public boolean precedesCrash(InboxEntry entry) {
 		return entry.sequence < this.firstAfterCrash;
@@ -136,7 +139,8 @@ public final class ProgressJournal {
 
 	/**
 	 * Records that a handler is called with a message.
-	 * @param alone whether a crash counts against the message
+	 * @param alone whether the message is the only running suspect, so that a crash is
+	 * counted against it
 	 */
 	public void called(InboxEntry entry, boolean alone) {
 		record(alone ? JournalEvent.CALLED_ALONE : JournalEvent.CALLED, entry);
@@ -159,8 +163,9 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * Records a settlement. Call it only after the settlement is queued for the next
-	 * checkpoint, which may delete the journal file.
+	 * Records a settlement. Call this method only after the settlement is queued for the
+	 * next checkpoint. That checkpoint may delete the journal file, and must then include
+	 * the settlement.
 	 */
 	public void finished(InboxEntry entry) {
 		record(JournalEvent.FINISHED, entry);
@@ -203,9 +208,9 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * Flushes, or leaves that to the thread that is writing now. Handler threads take the
-	 * write lock for each message, so waiting for it would delay the storing of new
-	 * messages.
+	 * Flushes the journal without waiting for the write lock. If another thread has the
+	 * lock, that thread flushes instead. Handler threads take the lock for each message,
+	 * so waiting for it would delay the storing of new messages.
 	 */
 	public void flushWithoutQueueing() {
 		this.due = true;
@@ -257,8 +262,8 @@ public final class ProgressJournal {
 	 */
 	public void around(Checkpoint checkpoint) throws IOException {
 		this.writing.run(() -> {
-			// Begin no new file while closed files remain. Checkpoints are failing then,
-			// and more files would only fill the disk.
+			// Begin no new file while closed files remain. Such files mean that
+			// checkpoints are failing, and more files would only fill the disk.
 			if (!this.files.hasClosedFiles() && (!this.files.isOpen() || this.files.length() > FILE_BYTES)) {
 				beginFile();
 			}
@@ -308,9 +313,9 @@ public final class ProgressJournal {
 	}
 
 	/**
-	 * Ends the journal during the last checkpoint, which then deletes its files. If a
-	 * handler is ending the process, one file stays, which lists only that handler's
-	 * messages as running.
+	 * Ends the journal during the last checkpoint, so that the checkpoint deletes the
+	 * journal's files. If a handler is ending the process, one file remains. That file
+	 * lists only this handler's messages as running.
 	 */
 	public void conclude() {
 		boolean exits = this.recording.get(() -> {

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.inbox.queue;
 /** The callback of a QoS 0 message, which the broker never sends again. */
 public interface Qos0Callback extends IntakeCallback {
 
-	/** The inbox has no room for the message, which is lost. */
+	/** Called if the inbox has no room for the message. The message is lost. */
 	void dropped();
 
 	@Override

@@ -29,8 +29,8 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 
 	/**
 	 * Roughly the number of batches in which records are withdrawn from the route. The
-	 * number is limited, since each withdrawal scans all records that the route has set
-	 * aside (parked).
+	 * number is limited, since each withdrawal has to scan all parked records of the
+	 * route, that is, all records that wait on disk behind a failed message.
 	 */
 	private static final int WITHDRAWALS = 64;
 
@@ -47,8 +47,9 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	private final BacklogCursor cursor;
 
 	/**
-	 * The queues whose first unread record has to stay. Discarding later records from
-	 * them needs a rewrite of the segment.
+	 * The queues in which the cursor has passed an unread record that is not to be
+	 * discarded. Discarding a later record from such a queue needs a rewrite of the
+	 * segment.
 	 */
 	private final Set<InboxQueue> blocked = new HashSet<>();
 
@@ -173,9 +174,9 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 		catch (IOException ex) {
 			this.failedRewrites++;
 			if (!mayRewrite()) {
-				// Continue without rewrites. The queues must then remember each record
-				// that stays, in ascending order, so the cursor starts again from the
-				// beginning.
+				// Continue without rewrites. Each queue must then remember the sequence
+				// numbers of the records that are not discarded, in ascending order. The
+				// cursor has already passed some of those records, so it starts again.
 				this.blocked.clear();
 				this.cursor.restart();
 			}

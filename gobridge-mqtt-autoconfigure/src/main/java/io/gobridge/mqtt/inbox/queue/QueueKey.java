@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
  * the {@link RouteHistory}.
  * <p>
  * An encoded key has its kind, the route's id, whether the route is declared, its
- * filters, and a 32-bit number. In format 1, that many ids follow, of routes that shared
- * a filter. In format 2, the number is -1. The 64-bit ticks of the registration and of
- * the earliest record follow, and then the ids of the routes whose records it took over.
+ * filters, and a 32-bit number. In format 1, that number counts the routes that shared a
+ * filter with the route, and their ids follow. In format 2, the number is -1, and
+ * {@link #registeredAt()} and {@link #since()} follow with 64 bits each. Then come the
+ * ids of the {@link #earlierOwners()}. A key without a tick of registration has the
+ * number 0 in both formats, and nothing follows.
  */
 public final class QueueKey {
 
 	/**
-	 * In an encoded key, says that ticks follow. Format 1 has the number of peer routes
-	 * in this position.
+	 * In an encoded key, this marker says that the fields of format 2 follow. At this
+	 * position, format 1 has the number of routes that shared a filter.
 	 */
 	private static final int TICKS = -1;
 
@@ -35,7 +37,10 @@ public final class QueueKey {
 	/** How many messages for this key wait to be appended. */
 	final AtomicInteger uncommitted = new AtomicInteger();
 
-	/** Whether its route gets no more new messages under this key. */
+	/**
+	 * Whether the route's registration has ended, so that new messages no longer get this
+	 * key.
+	 */
 	volatile boolean ended;
 
 	private final Kind kind;
@@ -91,7 +96,7 @@ public final class QueueKey {
 		return new QueueKey(Kind.GIVEN_UP, route, List.of(), false);
 	}
 
-	/** A key of messages without a route. */
+	/** Creates a key for messages that have no route. */
 	public static QueueKey of(Kind kind, List<String> filters) {
 		return new QueueKey(kind, "", filters, false);
 	}
@@ -100,7 +105,7 @@ public final class QueueKey {
 		return this.kind;
 	}
 
-	/** The id of the route, or empty. */
+	/** The id of the route, or an empty string for messages that have no route. */
 	public String route() {
 		return this.route;
 	}
@@ -136,7 +141,7 @@ public final class QueueKey {
 
 	/**
 	 * Whether this key's reader may read all records of an older key with the same
-	 * recipient, so that no sweep has to check them one by one.
+	 * recipient. If not, a sweep has to decide about each of those records.
 	 */
 	public boolean continues(QueueKey older) {
 		return older == this || older.kind != Kind.ROUTE
@@ -157,8 +162,9 @@ public final class QueueKey {
 	}
 
 	/**
-	 * A name for the recipient that stays the same when a route is registered again. Keys
-	 * have the same name if their readers may read each other's records.
+	 * A name for the recipient that stays the same when a route is registered again. A
+	 * reader can be given the records of another key only if both keys have the same
+	 * name.
 	 */
 	String recipient() {
 		return ((this.kind == Kind.DEAD_LETTER) ? Kind.GIVEN_UP : this.kind).code + this.route;

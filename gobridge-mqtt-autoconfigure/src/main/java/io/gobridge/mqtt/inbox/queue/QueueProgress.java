@@ -16,15 +16,15 @@ import io.gobridge.mqtt.store.FieldWriter;
 
 /**
  * Tracks which records of a queue are unread, handed out to the reader, finished, or
- * parked. A parked record is dropped from memory until the reader recalls it. This object
- * grows with the records that have been read, not with the backlog. Only for the thread
- * of the inbox.
+ * parked. A parked record is dropped from memory until the reader recalls it. The memory
+ * of this object grows with the number of records that were read but not finished, and
+ * not with the backlog. Only for the thread of the inbox.
  */
 class QueueProgress extends RecordOwner {
 
 	/**
-	 * Replaces a record's offset when a rewrite of its segment has made the offset
-	 * unknown.
+	 * Stored as a record's file offset when a rewrite of its segment has made the real
+	 * offset unknown.
 	 */
 	static final long MOVED = -1;
 
@@ -42,7 +42,10 @@ class QueueProgress extends RecordOwner {
 
 	final QueueKey key;
 
-	/** The records that no reader gets, since they are about to be removed. */
+	/**
+	 * The sequence numbers of the records that an operator is about to remove. No reader
+	 * gets these records.
+	 */
 	final Set<Long> barred = new HashSet<>(0);
 
 	/**
@@ -51,12 +54,16 @@ class QueueProgress extends RecordOwner {
 	 */
 	private final Map<Long, InboxEntry> handedOut = new LinkedHashMap<>();
 
-	/** Unfinished records before {@link #next} that no reader has. */
+	/**
+	 * The unfinished records before {@link #next} that count as unread, for example
+	 * because a reader has put them back.
+	 */
 	private final SequenceTable returned = new SequenceTable(0);
 
 	/**
-	 * The parked records, which stay here until they are finished. The three values are
-	 * the arrival time, the offset, and the length combined with the checksum.
+	 * The parked records, which stay here until they are finished. Each has three values:
+	 * its arrival time, its file offset, and its length and checksum packed into one
+	 * long.
 	 */
 	private final SequenceTable parked = new SequenceTable(3);
 
@@ -131,7 +138,10 @@ class QueueProgress extends RecordOwner {
 		return this.handedOut.values();
 	}
 
-	/** Makes a record unread again. No consumer may have seen its entry. */
+	/**
+	 * Makes a record unread again. Call this method only for an entry that the reader's
+	 * consumer has not polled.
+	 */
 	void putBack(InboxEntry entry) {
 		if (this.handedOut.remove(entry.sequence, entry)) {
 			this.returned.put(entry.sequence);
@@ -160,7 +170,9 @@ class QueueProgress extends RecordOwner {
 		return this.parked.contains(sequence);
 	}
 
-	/** A parked record, without its owners. */
+	/**
+	 * Returns the parked record with this sequence number. Its list of owners is empty.
+	 */
 	InboxRecord<?> parked(long sequence) {
 		long[] values = this.parked.get(sequence);
 		return new InboxRecord<>(sequence, values[0], List.of(), values[1], (int) (values[2] >>> 32), (int) values[2]);
@@ -181,7 +193,10 @@ class QueueProgress extends RecordOwner {
 		park(record.sequence(), record.receivedAt(), at, record.length(), record.checksum());
 	}
 
-	/** Moves past an unfinished record without handing it out. It stays unread. */
+	/**
+	 * Advances {@link #next} past an unfinished record without handing the record out.
+	 * The record still counts as unread.
+	 */
 	void pass(long sequence) {
 		this.returned.put(sequence);
 		this.next = Math.max(this.next, sequence + 1);
@@ -230,7 +245,9 @@ class QueueProgress extends RecordOwner {
 		this.handedOut.clear();
 	}
 
-	/** Writes the position and the unfinished records before it. */
+	/**
+	 * Writes {@link #next}, and the sequence numbers of the unfinished records before it.
+	 */
 	void writeProgress(FieldWriter fields) {
 		fields.writeLong(this.next);
 		int putBack = this.returned.size() + this.parked.size();

@@ -60,7 +60,10 @@ public final class QueueSweep {
 		return this.sources.stream().anyMatch(selection::includes);
 	}
 
-	/** Sorts the next segment, and returns whether there was one. */
+	/**
+	 * Applies the sorter to the next segment. Returns {@code false} if no segment was
+	 * left.
+	 */
 	public boolean advance() throws IOException {
 		this.targets.values().removeIf(this.queues::isSealed);
 		long limit = Math.max(this.position, this.end);
@@ -100,9 +103,9 @@ public final class QueueSweep {
 	}
 
 	/**
-	 * Whether this sweep decides about a record of a queue. A record in
-	 * {@link QueueProgress#barred} is not moved: an operator is removing it from the
-	 * backlog, and that removal must still find it in its queue.
+	 * Whether this sweep may reassign a record of a queue. A record in
+	 * {@link QueueProgress#barred} is not reassigned: an operator is removing it, and the
+	 * removal expects to find it in its present queue.
 	 */
 	private boolean isToBeSorted(InboxRecord<InboxQueue> record, InboxQueue queue) {
 		return this.sources.contains(queue) && record.sequence() < this.end && queue.isUnfinished(record.sequence())

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * In a checkpoint of format 2, this table writes the number for the next queue, the
  * marker -1, the {@link RouteHistory}, and the count of queues. Each queue then has its
- * number, its {@link QueueKey} and its {@link QueueProgress}. The checkpoint's trailer
- * has the operations on backlogs, if any: their format (1), their count, and each
- * {@link BacklogOrder}. Earlier releases ignore the trailer, so they keep the messages
- * that were not yet discarded or moved.
+ * number, its {@link QueueKey} and its {@link QueueProgress}. If there are
+ * {@link BacklogOrder orders}, the checkpoint ends with a trailer: the version of their
+ * format (1), their count, and each order. Earlier releases ignore the trailer, so they
+ * keep the messages that were not yet discarded or moved.
  */
 public final class QueueTable implements OwnerTable<InboxQueue> {
 
 	/**
-	 * In a checkpoint, says that the route history follows. Format 1 has the number of
-	 * queues in this position.
+	 * In a checkpoint, this marker says that the route history follows. At this position,
+	 * format 1 has the number of queues.
 	 */
 	private static final int HISTORY = -1;
 
@@ -58,8 +58,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	}
 
 	/**
-	 * How many records are stored under a route's id, but are not read by a running
-	 * route. For any thread.
+	 * How many records are stored under a route's id, but have no running route that
+	 * reads them. For any thread.
 	 */
 	long strandedOf(String route) {
 		long stranded = 0;
@@ -113,8 +113,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	}
 
 	/**
-	 * How many records of a key are ahead of a new record. Records that the route has set
-	 * aside (parked) do not count.
+	 * How many records the reader of a key has to get through before it reaches a new
+	 * record. Parked records, which wait on disk behind a failed message, do not count.
 	 */
 	long backlogOf(QueueKey key) {
 		InboxQueue queue = this.appending.get(key);
@@ -161,8 +161,8 @@ public final class QueueTable implements OwnerTable<InboxQueue> {
 	}
 
 	/**
-	 * Writes the route history and the queues. An empty queue that takes new records is
-	 * left out, since recovery can recreate it.
+	 * Writes the route history and the queues. An empty queue to which new records are
+	 * appended is left out, since recovery can recreate it from those records.
 	 */
 	@Override
 	public void write(FieldWriter checkpoint) {

@@ -21,10 +21,10 @@ import io.gobridge.mqtt.store.FrameFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records from disk for the readers that have fallen behind. All readers share one
- * budget of bytes and are served round-robin, so that more readers do not delay the
- * storing of new messages. Readers at the same position share one pass over the segment.
- * Only for the thread of the inbox.
+ * Reads records from disk for the readers that have fallen behind. The readers are served
+ * round-robin, and share one budget of bytes for each {@link #fill()}. The storing of new
+ * messages thus waits no longer if there are more readers. Readers at the same position
+ * share one pass over the segment. Only for the thread of the inbox.
  */
 final class ReadAhead {
 
@@ -48,8 +48,8 @@ final class ReadAhead {
 	private final String session;
 
 	/**
-	 * Records below this sequence number predate this start, so they are delivered as
-	 * possible duplicates.
+	 * Records below this sequence number were stored before the inbox was opened. An
+	 * earlier run may have handled them, so they are marked as duplicates.
 	 */
 	private final long firstSequence;
 
@@ -97,7 +97,7 @@ final class ReadAhead {
 		Map<Segment<InboxQueue>, List<InboxReader>> bySegment = new HashMap<>();
 		for (InboxReader reader : this.behind) {
 			Segment<InboxQueue> segment = reader.needsFill() ? position(reader) : null;
-			// A damaged segment is read again once it is repaired.
+			// Skip a damaged segment. Its readers continue once it is repaired.
 			if (segment != null && !segment.isDamaged()) {
 				due.put(reader, segment);
 				bySegment.computeIfAbsent(segment, (absent) -> new ArrayList<>()).add(reader);
@@ -121,7 +121,10 @@ final class ReadAhead {
 		return due.entrySet().stream().anyMatch((next) -> next.getKey().needsFill() && !next.getValue().isDamaged());
 	}
 
-	/** Moves a reader to the first segment that has unread records for it. */
+	/**
+	 * Moves a reader to the first segment that has unread records for it. Returns that
+	 * segment, or {@code null} if there is none.
+	 */
 	private @Nullable Segment<InboxQueue> position(InboxReader reader) {
 		Segment<InboxQueue> next = null;
 		for (QueueProgress queue : reader.queues) {
@@ -145,8 +148,9 @@ final class ReadAhead {
 	}
 
 	/**
-	 * Reads a segment for one reader, until that reader is full. Other readers get their
-	 * records too, once the pass reaches their position.
+	 * Reads a segment for one reader ({@code leader}), until that reader has no more
+	 * room. Other readers of the segment get their records too, once the pass reaches
+	 * their position.
 	 */
 	private final class Pass {
 
@@ -276,8 +280,8 @@ final class ReadAhead {
 		}
 
 		/**
-		 * Reads and decodes a message, or returns {@code null}. A read failure affects
-		 * only the readers that were to get this record.
+		 * Reads and decodes a message, or returns {@code null} if that fails. A read
+		 * failure affects only the readers that were to get this record.
 		 */
 		private @Nullable MqttDelivery load(InboxRecord<InboxQueue> record, Set<InboxReader> takers) {
 			ReadAhead.this.budget -= record.length();

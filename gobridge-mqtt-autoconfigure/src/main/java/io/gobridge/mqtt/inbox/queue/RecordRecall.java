@@ -43,8 +43,8 @@ final class RecordRecall implements InboxReader.Parking {
 	private final String session;
 
 	/**
-	 * Records below this sequence number predate this start, so they are delivered as
-	 * possible duplicates.
+	 * Records below this sequence number were stored before the inbox was opened. An
+	 * earlier run may have handled them, so they are marked as duplicates.
 	 */
 	private final long firstSequence;
 
@@ -117,8 +117,8 @@ final class RecordRecall implements InboxReader.Parking {
 	}
 
 	/**
-	 * Answers one recall. Returns {@code false} if it has to wait: for memory, a discard
-	 * or move, a repair, or the retry of a failed read.
+	 * Answers one recall. Returns {@code false} if the recall has to wait for memory, for
+	 * the end of a discard or move, for a repair, or for the retry of a failed read.
 	 */
 	private boolean answer(InboxReader reader, long sequence) {
 		if (reader.failed || reader.held || !reader.hasRoomForRecall()) {

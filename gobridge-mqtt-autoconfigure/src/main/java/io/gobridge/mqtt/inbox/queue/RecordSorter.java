@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what becomes of inbox records whose queue has no reader, after the routes or
- * the session's topic filters have changed. A {@link QueueSweep} applies it to the stored
- * records. Called on the thread of the inbox, possibly more than once for a record.
+ * the session's topic filters have changed. A {@link QueueSweep} applies the sorter to
+ * the stored records. Called on the thread of the inbox, possibly more than once for a
+ * record.
  */
 public interface RecordSorter {
 
@@ -39,7 +40,7 @@ public interface RecordSorter {
 	/** Called when a record is dropped. */
 	void dropped(MqttDelivery message);
 
-	/** Whether this sorter takes the route with this key into account. */
+	/** Whether the route with this key existed when this sorter was created. */
 	boolean knows(QueueKey route);
 
 	/** The result of an operator's move, once a sweep with this sorter has finished. */
@@ -54,7 +55,10 @@ public interface RecordSorter {
 		return false;
 	}
 
-	/** Whether the decision about a key waits for a route that may still appear. */
+	/**
+	 * Whether the decision about a key's records is postponed, because a missing route
+	 * may still be registered.
+	 */
 	default boolean awaitsRoute(QueueKey key) {
 		return false;
 	}

@@ -19,8 +19,8 @@ import io.gobridge.mqtt.store.FieldWriter;
 
 /**
  * Records which routes an inbox has had, and when. Before a route takes over the backlog
- * of a missing route, the history shows whether it may already have handled its own
- * copies of those messages.
+ * of a missing route, the history shows whether both routes ran at the same time. If so,
+ * the route may already have handled its own copies of those messages.
  * <p>
  * Time is counted in ticks of a logical clock, which advances with each registration.
  * Data of format 1 has the tick 0. The history is stored with the checkpoint. Safe for
@@ -48,8 +48,8 @@ public final class RouteHistory {
 	/**
 	 * The routes that ended last, if the checkpoint lists no running route. That happens
 	 * when a process opens the inbox and ends before it registers any route. With this
-	 * list, {@link #routesOfPreviousRun} still finds the routes of the process before
-	 * that one.
+	 * list, {@link #routesOfPreviousRun} still finds the routes of the last process that
+	 * had any.
 	 */
 	private List<RouteIdentity> endedLast = List.of();
 
@@ -62,8 +62,9 @@ public final class RouteHistory {
 
 	/**
 	 * Records a route that is being registered, and returns its key.
-	 * @param contested whether the records of an older key with the same id have to be
-	 * checked one by one, although the route has all filters of that key
+	 * @param contested tests an older key with the same route id. It returns {@code true}
+	 * if a sweep has to decide about each record of that key, even if the new route has
+	 * all filters of that key
 	 */
 	public synchronized QueueKey begin(String id, List<String> filters, boolean declared,
 			Predicate<QueueKey> contested) {
@@ -90,7 +91,10 @@ public final class RouteHistory {
 		}
 	}
 
-	/** Records that a route gets new messages through only some filters of its key. */
+	/**
+	 * Records that a route has dropped some of the filters of its key, and keeps only the
+	 * given filters.
+	 */
 	public synchronized void narrow(QueueKey route, List<String> filters) {
 		Registration before = this.running.get(route);
 		if (before != null && !before.route.filters.equals(filters)) {
@@ -117,9 +121,9 @@ public final class RouteHistory {
 	/**
 	 * Records that a route takes over a backlog, and returns the key under which it gets
 	 * the records. The key keeps the records' original {@link QueueKey#since() tick}, so
-	 * that a later takeover still finds the routes that may have handled them.
-	 * @param earlierIds the route's earlier ids, under which it is known not to have
-	 * handled the records
+	 * that a later takeover can still find out which routes may have handled the records.
+	 * @param earlierIds the former ids of the route. The caller has checked that the
+	 * route did not handle the records under these ids
 	 */
 	public synchronized QueueKey takeOver(QueueKey source, QueueKey route, List<String> earlierIds) {
 		QueueKey key = route.inheriting(source, earlierIds);
@@ -128,8 +132,8 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Records that a route may be an earlier route under a new id, or may have been split
-	 * off from it.
+	 * Records the suspicion that a route is the route {@code earlierId} under a new id,
+	 * or was split off from that route.
 	 */
 	public synchronized void suspect(QueueKey route, String earlierId) {
 		put(new Registration(RouteIdentity.of(route), route.registeredAt(), Set.of(earlierId), true),
@@ -169,8 +173,8 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Decodes a stored key. Also adds the route registrations that the key shows to have
-	 * existed, if the checkpoint lacks them.
+	 * Decodes a stored key. A key proves that certain routes were registered, so this
+	 * method also adds those registrations if the checkpoint lacks them.
 	 */
 	synchronized QueueKey restore(byte[] encoded) {
 		List<String> peers = new ArrayList<>();
@@ -195,8 +199,9 @@ public final class RouteHistory {
 	/**
 	 * Restores the key of a message that the database has lost in a failover. If the
 	 * history has already forgotten when its route ran, the route counts as having run
-	 * until now. Without that assumption, another route that has had its own copy could
-	 * take over the message, and handle it twice.
+	 * until now. Otherwise the history would not show which other routes ran at the same
+	 * time. Each of those routes has had its own copy of the message, and could take over
+	 * this copy too.
 	 */
 	synchronized QueueKey restoreLost(QueueKey lost) {
 		QueueKey key = restore(lost.encode());
@@ -247,8 +252,8 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * Ends all registrations of the previous run at the same tick, since the order of
-	 * their ends is unknown.
+	 * Marks the routes that were running in the previous run as ended. They all get the
+	 * same last tick, since the order in which they ended is unknown.
 	 */
 	private synchronized void endRecovery() {
 		if (this.recovering) {
@@ -293,17 +298,19 @@ public final class RouteHistory {
 	}
 
 	/**
-	 * The range of ticks in which a route was registered. A period with earlier owners
-	 * instead records that the route has taken over their backlog.
+	 * The range of ticks in which a route was registered. If {@code takenFrom} is not
+	 * empty, the period instead records that the route has taken over the backlog of
+	 * those routes.
 	 *
 	 * @param id the id of the route
 	 * @param filters its filters
-	 * @param declared whether it existed from the start
+	 * @param declared whether the route existed from the application's start, and was not
+	 * registered at run time
 	 * @param first the tick of its registration
 	 * @param last its last tick, or {@link #PRESENT}
 	 * @param takenFrom the earlier owners of the backlog; empty for a registration
-	 * @param suspected whether the route is merely suspected to be such an owner under a
-	 * new id
+	 * @param suspected whether no backlog was taken over, and the route is only suspected
+	 * to be a route of {@code takenFrom} under a new id
 	 */
 	public record Period(String id, List<String> filters, boolean declared, long first, long last,
 			Set<String> takenFrom, boolean suspected) {

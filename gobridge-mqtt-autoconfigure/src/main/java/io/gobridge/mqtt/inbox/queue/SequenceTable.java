@@ -56,8 +56,9 @@ public final class SequenceTable {
 		if (row < 0) {
 			row = -row - 1;
 			if (chunk.rows == CHUNK_ROWS) {
-				// An append starts a new chunk instead of halving the full one, so that
-				// ascending numbers waste no space.
+				// If the new row comes last, start an empty chunk instead of halving the
+				// full chunk. Adding numbers in ascending order then leaves all chunks
+				// full.
 				int kept = (row == CHUNK_ROWS) ? CHUNK_ROWS : CHUNK_ROWS / 2;
 				Chunk upper = chunk.splitAt(kept);
 				this.chunks.add(index + 1, upper);
@@ -103,7 +104,10 @@ public final class SequenceTable {
 		this.size = 0;
 	}
 
-	/** The lowest sequence number from the given one on, or {@link Long#MAX_VALUE}. */
+	/**
+	 * The lowest sequence number that is at least the given number, or
+	 * {@link Long#MAX_VALUE} if there is none.
+	 */
 	public long ceiling(long sequence) {
 		for (int index = chunkOf(sequence); index < this.chunks.size(); index++) {
 			Chunk chunk = this.chunks.get(index);
@@ -165,7 +169,10 @@ public final class SequenceTable {
 		}
 	}
 
-	/** The last chunk that begins at or before a sequence number, or else the first. */
+	/**
+	 * The index of the last chunk that begins at or before a sequence number, or 0 if
+	 * there is no such chunk.
+	 */
 	private int chunkOf(long sequence) {
 		int low = 0;
 		int high = this.chunks.size() - 1;

@@ -13,8 +13,8 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes single records out of the backlog of a route, wherever they are in it. Other
- * routes still get the message. Only for the thread of the inbox.
+ * Removes single records from the backlog of a route, at any position in that backlog.
+ * Other routes still get their copies of the message. Only for the thread of the inbox.
  */
 public final class SingleRecords {
 
@@ -47,7 +47,10 @@ public final class SingleRecords {
 		return sequence > 0 && sequence < this.log.nextSequence();
 	}
 
-	/** Returns {@code null} if the backlog of the route lacks the record. */
+	/**
+	 * Finds a record in the backlog of a route, or returns {@code null} if it is not
+	 * there.
+	 */
 	public @Nullable Found find(String route, long sequence) throws IOException {
 		this.applySettlements.run();
 		BacklogCursor cursor = cursor(route, sequence - 1, sequence);
@@ -72,7 +75,10 @@ public final class SingleRecords {
 		}
 	}
 
-	/** A record in the backlog of a route. Valid until the inbox does other work. */
+	/**
+	 * A record in the backlog of a route. Use this object only within the {@link Job}
+	 * that found it, since other work of the inbox may rewrite its segment.
+	 */
 	public final class Found {
 
 		private final String route;
@@ -115,16 +121,17 @@ public final class SingleRecords {
 		 */
 		public void remove() throws IOException {
 			finish();
-			// A queue cannot finish a record beyond its read position, so rewrite the
-			// segment without the record.
+			// If the record is still unfinished, it lies beyond its queue's read
+			// position, where finish() has no effect. Rewrite the segment without the
+			// record.
 			if (!this.record.unfinishedOwners().isEmpty()) {
 				try {
 					rewrite();
 				}
 				catch (IOException ex) {
-					// The rewrite has failed, as on a full disk. Advance the read
-					// position instead, which costs memory for each unread record before
-					// it.
+					// The rewrite has failed, for example on a full disk. Advance the
+					// read position past the record instead. The queue then has to keep
+					// the sequence numbers of all earlier unread records in memory.
 					passUnread();
 					finish();
 				}

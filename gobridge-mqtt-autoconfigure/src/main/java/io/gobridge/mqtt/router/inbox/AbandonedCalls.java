@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The handler calls of one session that still run although an operator has skipped their
- * messages, which made dead letters of them. The calls outlast a stop of the session.
- * Safe for any thread.
+ * Tracks the abandoned calls of one session. Such a handler call still runs, although an
+ * operator has skipped its message and so made it a dead letter. A call may continue
+ * after the session has stopped. Safe for any thread.
  */
 public final class AbandonedCalls {
 
@@ -64,7 +64,8 @@ public final class AbandonedCalls {
 
 	/**
 	 * Keeps a dead letter from being redriven until a call has ended.
-	 * @param lateEnd gets a note on how the call has ended, unless it was cut short
+	 * @param lateEnd receives a text that says how the call has ended, unless the ending
+	 * is {@link Ending#CUT_SHORT}
 	 */
 	void add(String route, String deadLetter, AbandonableCall call, Consumer<String> lateEnd) {
 		Call entry = new Call(route, deadLetter, call);

@@ -16,20 +16,20 @@ import io.gobridge.mqtt.topic.TopicFilter;
 import io.gobridge.mqtt.topic.TopicTrie;
 
 /**
- * Keeps storing messages in the inbox for awaited routes. These are routes that the
- * previous process had registered at run time, and that the route providers may still
- * supply. Without this class, such a route would miss every message that goes to a
- * running route before the providers answer. Guarded by the lock of the
- * {@code InboundMessageDispatcher}.
+ * Keeps storing messages in the inbox for awaited routes. A route is awaited if the
+ * previous process had registered it at run time, and the route providers may still
+ * supply it. Until the providers answer, a message may match both a running route and an
+ * awaited route. Without this class, only the running route would get that message.
+ * Guarded by the lock of the {@code InboundMessageDispatcher}.
  * <p>
- * Awaited routes are known from the inbox's {@link RouteHistory}. So a provided route's
- * SUBSCRIBE waits until a checkpoint has stored that history, unless the inbox fails or
- * hangs.
+ * The next process learns the awaited routes from the inbox's {@link RouteHistory}. A
+ * provided route's SUBSCRIBE therefore waits until a checkpoint has stored that history,
+ * unless the inbox fails or hangs.
  * <p>
- * The next leader may still know only the route's filter, and not the route, in two
- * cases: a crash or failover has lost that checkpoint, or a leader has opened the inbox
- * and ended before it activated its routes. Until the providers answer, the route then
- * misses the messages that go to a running route.
+ * In two cases, the next leader may still know a route's filter but not the route: a
+ * crash or failover has lost that checkpoint, or a leader has opened the inbox and ended
+ * before it activated its routes. Until the providers answer, the route then misses the
+ * messages that go to a running route.
  */
 public final class AwaitedBacklogs {
 
@@ -52,9 +52,9 @@ public final class AwaitedBacklogs {
 	}
 
 	/**
-	 * Stops storing messages for the routes that are no longer awaited. Must be called
-	 * before the routes are added, or the history would show a route and its replacement
-	 * as running at the same time.
+	 * Stops storing messages for the routes that are no longer awaited. Call this method
+	 * before the given routes are added to the inbox. Otherwise the history would show an
+	 * awaited route and its replacement as running at the same time.
 	 */
 	public void update(AwaitedRoutes awaited, Collection<RouteRegistration> routes) {
 		if (this.keys.isEmpty()) {
@@ -70,8 +70,8 @@ public final class AwaitedBacklogs {
 		for (QueueKey key : this.keys) {
 			List<String> missing = new ArrayList<>(
 					(awaited.includes(key.route()) && !renamed.contains(key.route())) ? key.filters() : List.of());
-			// Only the filters that the running route lacks stay awaited. This process
-			// may have an older version of the route, with other filters.
+			// A route with this id may already be running, but in an older version with
+			// other filters. Keep storing messages only for the filters that it lacks.
 			missing.removeAll(running.getOrDefault(key.route(), List.of()).stream().map(TopicFilter::value).toList());
 			if (this.begun && missing.equals(key.filters())) {
 				next.add(key);

@@ -107,8 +107,9 @@ public final class BacklogControl {
 	}
 
 	/**
-	 * For each selected stranded backlog, the sorted ids of the routes to which it could
-	 * be moved, because their filters overlap.
+	 * For each stranded backlog whose route id the predicate accepts, the sorted ids of
+	 * the routes to which it could be moved. These are the routes whose filters overlap
+	 * the backlog's filters.
 	 */
 	public Map<String, List<String>> candidates(Predicate<String> stranded) {
 		Map<String, Set<TopicFilter>> backlogs = new HashMap<>();
@@ -165,8 +166,8 @@ public final class BacklogControl {
 	}
 
 	/**
-	 * Orders that a stranded backlog becomes dead letters, or returns the unfinished
-	 * order that already does so.
+	 * Orders that a stranded backlog becomes dead letters. If such an order is already
+	 * running for the route, that order is returned.
 	 */
 	BacklogOrder deadLetter(String route) {
 		return this.operator.running(Action.DEAD_LETTER)
@@ -224,8 +225,8 @@ public final class BacklogControl {
 	private final class Feeds implements OperatedRoutes {
 
 		/**
-		 * The sequence numbers that each route's running discard has spared, because
-		 * handlers had those messages.
+		 * For each route with a running discard, the sequence numbers of the messages
+		 * that were not discarded because a handler had them.
 		 */
 		private final Map<String, Set<Long>> spared = new ConcurrentHashMap<>();
 

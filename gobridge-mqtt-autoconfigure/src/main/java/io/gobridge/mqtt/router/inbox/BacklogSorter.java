@@ -60,8 +60,8 @@ final class BacklogSorter implements RecordSorter {
 	private final RouteHistory history;
 
 	/**
-	 * The history of the routes, read once so that decisions do not change halfway
-	 * through the inbox.
+	 * A snapshot of the route history, so that all records of a sweep are judged by the
+	 * same history.
 	 */
 	private final PeriodIndex periods;
 
@@ -71,7 +71,10 @@ final class BacklogSorter implements RecordSorter {
 
 	private final Set<QueueKey> known = new HashSet<>();
 
-	/** The routes that are being removed. They inherit nothing more. */
+	/**
+	 * The keys of the routes that are being removed. These routes take over no further
+	 * backlog.
+	 */
 	private final List<QueueKey> leaving = new ArrayList<>();
 
 	private final Map<QueueKey, TakeoverPlan> plans = new HashMap<>();
@@ -153,10 +156,10 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * The routes being removed whose filters overlap a backlog. Such a route may have
-	 * taken over a part of the backlog, and may get the remaining records if it is
-	 * registered again. Its reader has to wait, or the route's newer records would
-	 * overtake the remaining records.
+	 * The keys of the routes that are being removed, and whose filters overlap the
+	 * filters of a backlog. Such a route may have taken over a part of the backlog, and
+	 * may get the rest if it is registered again. Until then, the route's reader has to
+	 * wait, or the route's newer records would overtake the rest.
 	 */
 	private Collection<QueueKey> leavingOnTopicsOf(QueueKey backlog) {
 		if (this.leaving.isEmpty() || this.known.contains(backlog)) {
@@ -179,8 +182,9 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	/**
-	 * Whether an operator is moving the backlog. During the move, no heir is inferred
-	 * from matching filters. The records that remain may get such an heir afterwards.
+	 * Whether an operator is moving the backlog. During the move, no other route takes
+	 * over records merely because its filters match. Such a route may take over the
+	 * records that remain after the move.
 	 */
 	@Override
 	public boolean defers(QueueKey key) {
@@ -261,9 +265,9 @@ final class BacklogSorter implements RecordSorter {
 
 	/**
 	 * The keys of the routes that want a message, including routes that are being
-	 * removed. If two routes have the same id, only the key of the route that is being
-	 * removed is returned. That route reads first, and its successor gets the messages
-	 * that remain.
+	 * removed. A route that is being removed and its successor may have the same id. Only
+	 * the key of the old route is returned then, since the old route reads first. The
+	 * successor gets the messages that the old route leaves unread.
 	 */
 	private List<QueueKey> wanting(MqttDelivery message, int[] identifiers) {
 		Map<String, QueueKey> byId = new LinkedHashMap<>();
@@ -284,11 +288,13 @@ final class BacklogSorter implements RecordSorter {
 	/**
 	 * What is known about the routes that are missing.
 	 *
-	 * @param awaited whether a route that is registered at run time may still appear
+	 * @param awaited whether the route with a given id may still be registered at run
+	 * time
 	 * @param provided the routes that the application's route providers may still
 	 * register
-	 * @param givenUp the ids whose stranded records are becoming dead letters
-	 * @param moves the stranded backlogs that an operator gives to a route
+	 * @param givenUp the ids of the routes whose stranded records are becoming dead
+	 * letters
+	 * @param moves the running orders to move a stranded backlog to another route
 	 */
 	record Expectations(Predicate<String> awaited, AwaitedRoutes provided, Set<String> givenUp,
 			List<BacklogOrder> moves) {
@@ -351,8 +357,8 @@ final class BacklogSorter implements RecordSorter {
 				this.awaitsRoute = false;
 				return;
 			}
-			// The route to which an operator moves this backlog is treated as the owner
-			// under a new id, but only for this backlog.
+			// If an operator moves this backlog, treat the target route as if it named
+			// the owner in "formerly". This applies only to this backlog.
 			String target = expectations.targetOf(key.route());
 			Routes routes = (target != null) ? BacklogSorter.this.routes.withFormerId(target, key.route())
 					: BacklogSorter.this.routes;

@@ -20,19 +20,22 @@ import io.gobridge.mqtt.topic.TopicFilter;
  * owner, and so got its own copies of the messages.
  * <p>
  * A record goes only to a route that subscribes to its topic, and that was no peer under
- * its present or a former id. Among those routes, it goes to the first of:
+ * its present or a former id. Among those routes, the first of these rules that applies
+ * chooses the heirs:
  * <ol>
  * <li>the route with the owner's id,
  * <li>the routes that name the owner in {@code formerly}, or to which an operator moves
  * the backlog,
- * <li>the only new route with the owner's filter or, if the owner's filters were
- * narrowed, with any matching filter. This applies only if every peer still subscribes to
- * the topic, since the new route could otherwise be a peer under a new id. A route from a
- * route provider never inherits in this way, since it may belong to another user.
+ * <li>a new route that has the owner's filter, if there is exactly one such route. If the
+ * owner still exists with narrower filters, any matching filter is enough. This rule
+ * applies only if every peer still subscribes to the topic, since the new route could
+ * otherwise be a peer under a new id. A route from a route provider never inherits in
+ * this way, since it may belong to another user.
  * </ol>
- * Any other record stays in the inbox, stranded. For example, a message that two routes
- * both got is stranded if they exchange their filters. It is also stranded if they are
- * merged, and the broker had sent each route its own copy through a different filter.
+ * Any other record stays in the inbox, stranded. For example, suppose that two routes
+ * both got a message. The message is stranded if the two routes exchange their filters.
+ * It is also stranded if the routes are merged into one, and the broker had sent each
+ * route its own copy through a different filter.
  */
 final class BacklogSuccession {
 
@@ -48,8 +51,9 @@ final class BacklogSuccession {
 
 	/**
 	 * The routes that may inherit, because they subscribe to some of the backlog's
-	 * topics. Provided routes and unchanged peers are left out, unless they claim the
-	 * backlog by their id or {@code formerly}.
+	 * topics. Routes from a provider are left out, and so are peers whose filters have
+	 * not changed. Neither is left out if it has the owner's id, or names the owner in
+	 * {@code formerly}.
 	 */
 	private final List<Route> candidates;
 
@@ -85,10 +89,10 @@ final class BacklogSuccession {
 	}
 
 	/**
-	 * The routes that get a record; none if it stays stranded.
+	 * The routes that inherit a record, or an empty list if the record stays stranded.
 	 * @param waiting the keys for which the same record is being sorted
-	 * @param mayInfer whether the record may go to a route that does not claim the
-	 * backlog by its id or {@code formerly}
+	 * @param mayInfer whether the record may go to a route that neither has the owner's
+	 * id nor names the owner in {@code formerly}
 	 */
 	List<Route> heirs(String topic, List<QueueKey> waiting, boolean mayInfer) {
 		List<Route> subscribers = this.candidates.stream().filter((route) -> route.subscribes(topic)).toList();
@@ -101,8 +105,8 @@ final class BacklogSuccession {
 		if (claimants.isEmpty()) {
 			return mayInfer ? inferHeir(topic, subscribers, peers) : List.of();
 		}
-		// A route that is only suspected to be a peer still inherits, since its id or
-		// "formerly" is an explicit claim.
+		// These routes claim the backlog explicitly, by their id or by "formerly". The
+		// mere suspicion that such a route is a peer does not keep it from inheriting.
 		Set<String> mayHaveHandled = ids(peers.stream().filter((peer) -> !peer.suspected()).toList());
 		for (QueueKey unhandled : waiting) {
 			mayHaveHandled.remove(unhandled.route());
@@ -134,7 +138,10 @@ final class BacklogSuccession {
 				: namesake;
 	}
 
-	/** Whether the owner and a peer have each other's filters now. */
+	/**
+	 * Whether the owner and a peer have exchanged their filters since the backlog was
+	 * stored.
+	 */
 	private boolean hasSwappedIds(Route claimant, List<Period> peers) {
 		if (!claimant.id().equals(this.backlog.route()) || claimant.hasFilters(this.backlog.filters())) {
 			return false;
@@ -150,8 +157,9 @@ final class BacklogSuccession {
 		List<Route> newcomers = subscribers.stream().filter((route) -> !route.isAnyOf(peerIds)).toList();
 		List<String> vanished = peerIds.stream().filter((id) -> !this.routes.subscribes(id, topic)).toList();
 		if (!vanished.isEmpty()) {
-			// A new route may be a vanished peer under a new id. Record that in the
-			// history, so that the new route does not inherit even if the peer returns.
+			// A peer no longer subscribes to the topic, so any new route may be that peer
+			// under a new id. Record this suspicion in the history, so that the new route
+			// does not inherit even if the peer returns.
 			newcomers.forEach((route) -> vanished.forEach((id) -> this.history.suspect(route.key, id)));
 			return List.of();
 		}
@@ -161,18 +169,18 @@ final class BacklogSuccession {
 		if (sameFilter.size() == 1) {
 			return sameFilter;
 		}
-		// Version 1 of the inbox format (since() is 0) recorded only the peers with the
-		// same filter. So for such a backlog, a route with another filter may be an
-		// unknown peer.
+		// If since() is 0, the backlog is from version 1 of the inbox format, which
+		// recorded only the peers with the same filter. A route with another filter may
+		// then be an unrecorded peer, and must not inherit.
 		boolean peersAreKnown = this.backlog.since() > 0;
 		boolean single = newcomers.size() == 1 && newcomers.get(0).matching(topic).anyMatch(this::mayInherit);
 		return (peersAreKnown && single) ? newcomers : List.of();
 	}
 
 	/**
-	 * Whether a filter qualifies its route to inherit. If no route has the owner's id,
-	 * now or formerly, the filter must equal one of the backlog's. Otherwise an overlap
-	 * is enough.
+	 * Whether a route with this filter may inherit. If some route has the owner's id as
+	 * its present or former id, the filter need only overlap a filter of the backlog.
+	 * Otherwise it must equal a filter of the backlog.
 	 */
 	private boolean mayInherit(TopicFilter filter) {
 		if (this.routes.knownAs(this.backlog.route()).isEmpty()) {
@@ -259,9 +267,10 @@ final class BacklogSuccession {
 		}
 
 		/**
-		 * The routes that overlap the filters, except routes that were already running at
-		 * {@code tick} and never had other filters. The result is cached. Otherwise, if
-		 * many routes share a filter, every backlog would be compared with each of them.
+		 * The routes whose filters overlap the given filters. A route is left out if it
+		 * was already running at {@code tick}, and has never had other filters. The
+		 * result is cached, so that many routes with one filter are not checked again for
+		 * every backlog.
 		 */
 		private List<Route> changedSince(long tick, List<TopicFilter> filters, PeriodIndex periods) {
 			return this.changed.computeIfAbsent(List.of(tick, filters),

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class BacklogWatch {
 
-	/** Half of the time over which the speed of a route is averaged. */
+	/**
+	 * The time between two samples of a backlog's size. A route's speed is averaged over
+	 * up to two such intervals.
+	 */
 	private static final long SAMPLING = Duration.ofMillis(2500).toNanos();
 
 	private final RouterContext context;
@@ -34,8 +37,8 @@ final class BacklogWatch {
 	private final Map<String, Trend> trends = new ConcurrentHashMap<>();
 
 	/**
-	 * How many of the messages that wait for a route were already added to the
-	 * {@code COVERED_RETAINED} statistic. Guarded by this.
+	 * How many of the covered messages that have no route yet were already counted in the
+	 * {@code COVERED_RETAINED} statistic. Guarded by this object's monitor.
 	 */
 	private long retained;
 

@@ -8,9 +8,9 @@ import io.gobridge.mqtt.inbox.queue.IntakeCallback;
 import io.gobridge.mqtt.router.settlement.Receipt;
 
 /**
- * The inbox's callback for a QoS 1 or 2 message. Once the message is stored, it settles
- * the {@link Receipt} for each route that reads the message from the inbox, so that the
- * message can be acknowledged.
+ * The inbox's callback for a QoS 1 or 2 message. Once the message is stored, this
+ * callback settles the {@link Receipt} on behalf of each route that reads the message
+ * from the inbox. The message can then be acknowledged to the broker.
  */
 final class BrokerIntake implements IntakeCallback {
 

@@ -28,10 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a backlog from the inbox to the dead-letter store. The session's general feed
- * moves the dead letters that were buffered in the inbox, and the messages that no route
- * could get. A further feed moves the backlog of a missing route when an operator asks
- * for it. Only the session's thread changes the state.
+ * Moves a backlog from the inbox to the dead-letter store. Each session has one general
+ * feed. It moves the dead letters that were buffered in the inbox, and the messages that
+ * no route could get. An additional feed is created when an operator turns the backlog of
+ * a missing route into dead letters. Only the session's thread changes the state of a
+ * feed.
  */
 final class DeadLetterFeed {
 
@@ -106,8 +107,8 @@ final class DeadLetterFeed {
 
 	/**
 	 * Whether another write may begin. During a stop, only the session's general feed
-	 * writes, and only a limited number: enough for the dead letters of the last handler
-	 * calls, but not for a long backlog.
+	 * writes, and at most one route window of dead letters. That is enough for the dead
+	 * letters of the last handler calls, and keeps a long backlog from delaying the stop.
 	 */
 	private boolean mayWrite() {
 		boolean flushing = this.route.isEmpty() && this.writtenWhileStopping < this.context.settings().routeWindow();
@@ -115,8 +116,8 @@ final class DeadLetterFeed {
 	}
 
 	/**
-	 * Reports a store that does not answer. No route waits for these writes, so nothing
-	 * else would notice.
+	 * Reports a dead-letter store that does not answer. No route waits for these writes,
+	 * so the hang would otherwise go unnoticed.
 	 */
 	private void watch() {
 		if (this.watching || this.writing == 0) {
@@ -205,7 +206,7 @@ final class DeadLetterFeed {
 		if (key.kind() == QueueKey.Kind.DEAD_LETTER) {
 			DeadLetter letter = DeadLetterCodec.decode(entry.delivery().topic(), entry.delivery().payload());
 			// Sets the current session name. The session may have been renamed, and a
-			// dead letter with the old name could never be handed to its route again.
+			// dead letter with the old name could never be redriven.
 			return letter.reassign(this.context.settings().session(), letter.metadata().route());
 		}
 		Instant now = this.context.clock().now();
@@ -239,8 +240,8 @@ final class DeadLetterFeed {
 	}
 
 	/**
-	 * Whether this feed is ending. Every feed ends with the session, and the feed of a
-	 * missing route also once it is done.
+	 * Whether this feed is ending. Every feed ends when the session stops. The feed of a
+	 * missing route also ends once {@link #done} has completed.
 	 */
 	private boolean isStopping() {
 		return this.routing.isStopping() || (!this.route.isEmpty() && this.done.isDone());

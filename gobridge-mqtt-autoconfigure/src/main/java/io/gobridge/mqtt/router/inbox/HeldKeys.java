@@ -27,15 +27,15 @@ import io.gobridge.mqtt.runtime.SessionLoop;
  * behind a failed message. Those messages are parked, which drops them from memory. Later
  * they are recalled from the inbox in order, round-robin among the keys.
  * <p>
- * When a key is resumed, its failed message is recalled first and alone, for another
+ * When a key is resumed, only its failed message is recalled at first, for another
  * attempt. The code calls that message the key's {@code trial}. After that attempt,
- * {@link #flow} recalls the messages behind it, several at a time.
+ * {@link #flow} recalls the key's later messages, several at a time.
  * <p>
  * One rule keeps the order: a message reaches its handler only if no older message of its
  * key is parked, being recalled or being tried again. Otherwise it is parked too.
  * <p>
  * A message that the route has left for redelivery is also parked, until the feed's next
- * round of redeliveries. Its key is not listed as held.
+ * round of redeliveries. The key of such a message is not reported as held.
  * <p>
  * Guarded by the lock of the {@link RouteFeed}. The caller must have that lock, except
  * for {@link #offered()}, {@link #awaitsRoute()} and the methods of a {@link Hold}.
@@ -53,8 +53,8 @@ final class HeldKeys {
 	private final SessionLoop loop;
 
 	/**
-	 * The limit of {@link #flowing}. These recalled messages come on top of the route
-	 * window.
+	 * The upper limit of {@link #flowing}. The route may have this many recalled messages
+	 * in addition to its route window.
 	 */
 	private final int share;
 
@@ -78,15 +78,15 @@ final class HeldKeys {
 	private final Set<Long> withdrawnRecalls = new HashSet<>();
 
 	/**
-	 * How many messages {@link #flow} has recalled that have neither {@link #passed} nor
-	 * been parked again. A failed message that is recalled for another attempt does not
-	 * count.
+	 * How many of the messages that {@link #flow} has recalled are still unfinished. A
+	 * message stops counting when {@link #passed} is called for it, or when it is parked
+	 * again. A failed message that is recalled for another attempt never counts.
 	 */
 	private int flowing;
 
 	/**
-	 * How many recalled messages the route has, not counting messages whose handler has
-	 * returned.
+	 * How many recalled messages have been handed to the route and are unfinished. A
+	 * message stops counting once its handler has returned.
 	 */
 	private volatile int offered;
 
@@ -117,16 +117,15 @@ final class HeldKeys {
 	}
 
 	/**
-	 * How many recalled messages the route has, not counting messages whose handler has
-	 * returned. Safe for any thread.
+	 * Returns {@link #offered}. Safe for any thread.
 	 */
 	int offered() {
 		return this.offered;
 	}
 
 	/**
-	 * Parks a message until its key is resumed. Returns {@code null} after
-	 * {@link #end()}.
+	 * Parks a failed message, and holds its key until the returned hold is resumed.
+	 * Returns {@code null} after {@link #end()}.
 	 */
 	@Nullable ParkedMessages hold(InboxReceipt receipt, Object state) {
 		if (this.ended) {
@@ -252,7 +251,10 @@ final class HeldKeys {
 		return key;
 	}
 
-	/** Parks a message that was just read, if its key has older messages waiting. */
+	/**
+	 * Parks a message that was just read from the inbox, if its key has older messages
+	 * waiting. Returns whether the message was parked.
+	 */
 	boolean parks(InboxEntry entry) {
 		KeyBacklog key = keyBlocking(entry);
 		if (key != null) {
@@ -264,7 +266,7 @@ final class HeldKeys {
 
 	/**
 	 * Parks a message that is about to reach its handler, if its key has older messages
-	 * waiting.
+	 * waiting. Returns whether the message was parked.
 	 */
 	boolean parks(InboxReceipt receipt) {
 		KeyBacklog key = keyBlocking(receipt.entry);
@@ -366,8 +368,9 @@ final class HeldKeys {
 	 * @param room how many more unsettled messages the route may have
 	 */
 	void flow(int room) {
-		// Recall nothing until at most half of the allowed recalls are unfinished. Each
-		// request wakes the thread of the inbox, so recalling in bulk is cheaper.
+		// Recall nothing while more than half of the allowed recalls are unfinished. Each
+		// request wakes the thread of the inbox, so recalling many messages at once is
+		// cheaper.
 		if (this.due.isEmpty() || 2 * this.flowing > this.share) {
 			return;
 		}
@@ -411,8 +414,8 @@ final class HeldKeys {
 			}
 			release(recall, true);
 		}
-		// Cleared only after the last recalled message was handed to the route, or
-		// awaitsRoute() would be true too early.
+		// Clear the flag only here, after the last recalled message was handed to the
+		// route. Otherwise awaitsRoute() would be true too early.
 		this.reading = !this.recalls.isEmpty() && !this.ended;
 		return null;
 	}
@@ -445,8 +448,8 @@ final class HeldKeys {
 	 * @param key the backlog of its order key
 	 * @param sequence its sequence number in the inbox
 	 * @param progress its state and attempts so far
-	 * @param isTrial whether failure handling has held this message itself; {@code false}
-	 * if it only waited behind another message
+	 * @param isTrial whether failure handling has made this message wait for another
+	 * attempt; {@code false} if the message only waited behind another message of its key
 	 */
 	record Recall(KeyBacklog key, long sequence, DeliveryProgress progress, boolean isTrial) {
 

@@ -17,20 +17,21 @@ import io.gobridge.mqtt.session.ProblemKind;
 final class HoldAccount {
 
 	/**
-	 * The heap for one held message: an entry in its key's list, and an entry in the
-	 * inbox's table of unfinished messages.
+	 * The heap bytes needed to track one held message: an entry in its key's list, and an
+	 * entry in the inbox's table of unfinished messages.
 	 */
 	static final int MESSAGE_BYTES = 48;
 
 	/**
-	 * The heap for one held key or one failed message, including the state that failure
-	 * handling keeps for it.
+	 * The heap bytes needed to track one held key or one failed message, including the
+	 * state that failure handling keeps for it.
 	 */
 	static final int OBJECT_BYTES = 640;
 
 	/**
-	 * Caps the session's budget, however large the heap. The inbox lists held messages in
-	 * its checkpoint file, which should stay at about a megabyte for a route.
+	 * Caps the session's budget, however large the heap. The inbox lists all held
+	 * messages in its checkpoint file, and the cap keeps that list at about a megabyte
+	 * for a route.
 	 */
 	private static final long MAX_POOL = 128L << 20;
 
@@ -51,7 +52,10 @@ final class HoldAccount {
 	/** How many keys wait to be resumed. */
 	private int waits;
 
-	/** Whether a key has waited since the last check. */
+	/**
+	 * Whether any key has been waiting to be resumed at some time since the last
+	 * {@link #check}.
+	 */
 	private boolean waited;
 
 	private boolean checking;
@@ -60,8 +64,8 @@ final class HoldAccount {
 
 	/**
 	 * Opens an empty account.
-	 * @param pump resumes reading the inbox. It runs periodically while the route is at
-	 * its hold limit, since another route may make room
+	 * @param pump resumes reading the inbox. It is called periodically while the route is
+	 * at its hold limit, since another route may free a part of the shared budget
 	 */
 	HoldAccount(RouterContext context, String route, MemoryBudget.Share pool, Mutex lock, Runnable pump) {
 		this.context = context;
@@ -71,12 +75,12 @@ final class HoldAccount {
 		this.pump = pump;
 	}
 
-	/** The bytes that the routes of the session may still take. */
+	/** The bytes that are still free in the session's budget. */
 	private long free() {
 		return Math.min(MAX_POOL, this.pool.limit()) - this.pool.held();
 	}
 
-	/** Counts bytes, or with a negative number gives them back. */
+	/** Adds bytes to this route's usage. A negative number frees bytes. */
 	void charge(long bytes) {
 		if (this.closed) {
 			return;
@@ -109,9 +113,9 @@ final class HoldAccount {
 
 	private void check() {
 		this.lock.run(() -> {
-			// Keep checking until there is a margin of 25%. Each finished message makes
-			// room for one more, so without a margin the report would keep ending and
-			// beginning.
+			// Keep checking until the free bytes exceed the used bytes by 25%. Each
+			// finished message makes room for one more message, so without this margin
+			// the report would keep ending and beginning.
 			this.checking = this.used > 0 && this.used + this.used / 4 >= free();
 			// Report the limit only if a key has been waiting to be resumed. Otherwise
 			// the route is only working through a backlog.

@@ -49,8 +49,9 @@ final class InboxReceipt implements Settlement {
 	boolean runsAlone;
 
 	/**
-	 * Set if the message had to wait on disk because of a failure, and {@link HeldKeys}
-	 * has read it back. Cleared when it is settled or its handler returns.
+	 * The recall by which {@link HeldKeys} has read the message back, after it had to
+	 * wait on disk because of a failure. It is {@code null} if the message was not
+	 * recalled, and again once the message is settled or its handler has returned.
 	 */
 	HeldKeys.@Nullable Recall recall;
 
@@ -71,8 +72,8 @@ final class InboxReceipt implements Settlement {
 	}
 
 	/**
-	 * Prevents all deliveries of the message from settling it.
-	 * @return {@code false} if a delivery is already settling it
+	 * Makes sure that no attempt to handle the message can settle it any more.
+	 * @return {@code false} if an attempt is already settling the message
 	 */
 	boolean revoke() {
 		return this.progress.revoke() || this.state == State.LEFT;
@@ -170,12 +171,15 @@ final class InboxReceipt implements Settlement {
 
 		WAITING, CLAIMED, SETTLED,
 
-		/** Left to the inbox, which delivers the message again after a delay. */
+		/**
+		 * The route has not handled the message. The feed delivers it again after a
+		 * delay.
+		 */
 		LEFT,
 
 		/**
-		 * The message was delivered again or now waits on disk, and continues with
-		 * another receipt.
+		 * This receipt is obsolete, because the message was delivered again or waits on
+		 * disk. Another receipt tracks its next delivery.
 		 */
 		REPLACED,
 

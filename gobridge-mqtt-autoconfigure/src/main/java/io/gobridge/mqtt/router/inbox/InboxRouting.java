@@ -64,9 +64,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connects the routes of a session to its inbox, from a start to the next stop. Each
  * route reads its backlog through a {@link RouteFeed}. {@link #sort} reassigns the stored
- * messages that no route reads, by the {@link RouteHistory} of which routes ran when.
- * Missing routes first get the grace window to appear, for example from the application's
- * route providers.
+ * messages that no route reads. It uses the {@link RouteHistory}, which records when each
+ * route ran. The backlog of a missing route is first kept for the grace window, since the
+ * route may still be registered, for example by a route provider.
  * <p>
  * Changes are made under the lock of the {@code InboundMessageDispatcher}. This object's
  * monitor, taken inside that lock, guards the inputs of a sort and the changes of the
@@ -87,8 +87,8 @@ public final class InboxRouting {
 	private final @Nullable DeadLetterWriter deadLetters;
 
 	/**
-	 * Limits the bytes of dead letters on their way to the inbox, which gets a copy of
-	 * each.
+	 * Limits the bytes of the dead letters that are being written to the inbox, since
+	 * each write needs a copy of its dead letter on the heap.
 	 */
 	private final StoreWriteQueue letterWrites;
 
@@ -122,7 +122,10 @@ public final class InboxRouting {
 
 	private final AwaitedBacklogs awaited;
 
-	/** The routes that may still have QoS 0 messages from before the start. */
+	/**
+	 * The feeds whose backlog may still contain QoS 0 messages that an earlier run has
+	 * stored.
+	 */
 	private final Set<RouteFeed> behindOnQos0 = ConcurrentHashMap.newKeySet();
 
 	/**
@@ -137,17 +140,23 @@ public final class InboxRouting {
 	 */
 	private final Map<String, Set<String>> earlierRoutes = new HashMap<>();
 
-	/** The routes that are being removed, by their filters, until the next sort. */
+	/**
+	 * Caches the result of {@link #leaving()} until the next sort. It is {@code null}
+	 * while not computed.
+	 */
 	private @Nullable Map<List<String>, List<QueueKey>> leaving;
 
-	/** Whether routes that are registered at run time have had their time to appear. */
+	/**
+	 * Whether the grace window after the opening of the inbox has passed. Until then, any
+	 * missing route may still be registered at run time.
+	 */
 	private boolean complete;
 
 	private @Nullable Supplier<RecordSorter> sorter;
 
 	/**
-	 * Whether the history of routes has routes from a provider that still need to be
-	 * written to disk.
+	 * Whether the route history contains provided routes that no checkpoint has stored
+	 * yet.
 	 */
 	private boolean routesUnstored;
 
@@ -247,7 +256,7 @@ public final class InboxRouting {
 		return this.enabled;
 	}
 
-	/** Whether messages of a QoS wait in the inbox if they have no route. */
+	/** Whether a message with this QoS is stored in the inbox if it has no route yet. */
 	public boolean holds(int qos) {
 		return this.enabled && qos >= this.context.settings().inbox().minQos();
 	}
@@ -263,9 +272,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Whether a route gets its QoS 0 messages through the inbox. If the session no longer
-	 * stores QoS 0, the route uses the inbox until it has caught up, which keeps the
-	 * messages in order.
+	 * Whether a route gets its QoS 0 messages through the inbox. If the session has
+	 * stopped storing QoS 0 since an earlier run, a route still uses the inbox until its
+	 * backlog is empty. New messages thus cannot overtake stored messages.
 	 */
 	public boolean storesQos0(RouteDispatch route) {
 		Integer own = route.route().registration().inboxMinQos();
@@ -294,8 +303,9 @@ public final class InboxRouting {
 		List<String> filters = registration.definition().filters().stream().map(TopicFilter::value).toList();
 		// The new route replaces the routes with the same filters that are being removed.
 		// End those routes in the history first, since a route does not inherit the
-		// backlog of a route that ran at the same time. If a message is stored for both
-		// the old and the new route meanwhile, it is still read only once.
+		// backlog of a route that ran at the same time. Until the change is complete, a
+		// message may be stored for both the old and the new route. Such a message is
+		// still read only once.
 		leaving().getOrDefault(filters, List.of()).forEach(this.inbox.history()::end);
 		List<String> formerly = registration.formerly();
 		QueueKey key = this.inbox.history()
@@ -318,9 +328,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * The routes that are being removed, by their filters. Computing this once for each
-	 * change of routes is enough, since a route is marked for removal before its
-	 * successor is added.
+	 * The keys of the routes that are being removed, by their filters. The result is
+	 * computed once for each change of the routes. It cannot miss a route, since a route
+	 * is marked for removal before its successor is added.
 	 */
 	private Map<List<String>, List<QueueKey>> leaving() {
 		Map<List<String>, List<QueueKey>> known = this.leaving;
@@ -352,8 +362,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Flushes the journal of handled messages when a route is paused, since normally the
-	 * next handler call does that.
+	 * Called when a route is paused, to flush the journal of settled messages. Normally
+	 * the next handler call flushes the journal, but a paused route makes no further
+	 * call.
 	 */
 	public void pause(RouteDispatch route) {
 		this.inbox.flushJournalSoon();
@@ -365,8 +376,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Begins to end the feed of a removed or edited route. The caller must not resume a
-	 * paused route first, or it would get more of its backlog.
+	 * Begins to end the feed of a removed or edited route. If the route is paused, the
+	 * caller must not resume it first, or the route would get more of its backlog.
 	 */
 	public void finish(RouteDispatch route) {
 		if (route.route().isReplaced()) {
@@ -419,9 +430,10 @@ public final class InboxRouting {
 			Consumer<MqttDelivery> orphans) {
 		this.graceOver = graceOver;
 		this.leaving = null;
-		// The checkpoint at the opening of the inbox has recorded all earlier routes as
-		// ended. If a provider may still supply some of those routes, the first sort
-		// writes the history again. Otherwise the next process would not know them.
+		// The checkpoint that was written when the inbox opened lists all earlier routes
+		// as ended. If a provider may still supply some of those routes, the first sort
+		// stores the history again, with those routes as running. Otherwise the next
+		// process would not keep messages for them.
 		this.routesUnstored |= this.sorter == null && table.awaited().any();
 		Map<RouteDispatch, RouteFeed> feeds = new HashMap<>(this.feeds);
 		feeds.values().forEach(this::recordDroppedFilters);
@@ -430,8 +442,8 @@ public final class InboxRouting {
 		sortAgain();
 		if (this.routesUnstored) {
 			this.routesUnstored = false;
-			// A failure is ignored here, since the inbox's timer retries the write and
-			// reports it.
+			// A failure is ignored here. The inbox's timer retries the write, and reports
+			// a failure of its own.
 			this.routesStored = this.inbox.withRecordsDurably((records) -> true).handle((done, failure) -> null);
 			endIfStalled(this.routesStored);
 		}
@@ -439,8 +451,8 @@ public final class InboxRouting {
 
 	/**
 	 * Completes the future early if the disk hangs. The session waits for this future
-	 * before it subscribes. It should subscribe even then, since the broker can keep the
-	 * messages.
+	 * before it subscribes. A hanging disk should not delay the subscriptions, since the
+	 * broker can keep the messages meanwhile.
 	 */
 	private void endIfStalled(CompletableFuture<Void> wait) {
 		if (wait.isDone() || isStalled()) {
@@ -491,8 +503,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Stores a message for its routes. Once it is synced to disk, those routes no longer
-	 * hold up its acknowledgement. Routes that bypass the inbox get the message directly.
+	 * Stores a message for its routes. Once the message is synced to disk, its
+	 * acknowledgement no longer waits for those routes. Routes that bypass the inbox get
+	 * the message directly.
 	 * @param receipt {@code null} at QoS 0
 	 * @return how many of the routes did not accept the message, because they have ended
 	 */
@@ -538,8 +551,8 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Stores a message for routes that a provider may still bring. Once it is synced to
-	 * disk, those routes no longer hold up its acknowledgement.
+	 * Stores a message for routes that a provider may still supply. Once the message is
+	 * synced to disk, its acknowledgement no longer waits for those routes.
 	 */
 	public void storeForAwaited(List<QueueKey> keys, MqttDelivery delivery, @Nullable Receipt receipt,
 			int[] identifiers) {
@@ -558,7 +571,7 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Stores a message that no route takes yet.
+	 * Stores a message that has no route yet.
 	 * @param coveredBy the known filters that match it, or {@code null} if there are none
 	 */
 	public void hold(MqttDelivery delivery, @Nullable Receipt receipt, int[] identifiers,
@@ -566,9 +579,9 @@ public final class InboxRouting {
 		if (receipt != null) {
 			receipt.expect(1);
 		}
-		// If the caller has dropped the Subscription Identifiers, remove them from the
-		// delivery too. Until the message is on disk, a sort reads the identifiers from
-		// the delivery.
+		// If the caller passes fewer Subscription Identifiers than the delivery has,
+		// remove the identifiers from the delivery too. Until the message is on disk, a
+		// sort reads the identifiers from the delivery, and not from the argument.
 		boolean unnamed = identifiers.length < delivery.subscriptionIdentifiers().size();
 		append(unnamed ? StoredDelivery.of(delivery).withoutIdentifiers() : delivery, receipt, identifiers,
 				(coveredBy != null) ? this.waiting.of(QueueKey.Kind.COVERED, coveredBy)
@@ -591,7 +604,7 @@ public final class InboxRouting {
 		});
 	}
 
-	/** How many messages wait for a route. */
+	/** How many stored messages have no route yet. */
 	public long waitingCount() {
 		return BacklogWatch.count(this.inbox.backlogs(), QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED);
 	}
@@ -699,14 +712,15 @@ public final class InboxRouting {
 		}
 	}
 
-	/** The deliveries that a handler has begun with and not settled. */
+	/** The deliveries whose handler call has begun, and that are not settled yet. */
 	public List<Settlement.Participant> claimed() {
 		return this.feeds.values().stream().flatMap((feed) -> feed.claimed().stream()).toList();
 	}
 
 	/**
-	 * Lets no further handler begin. A call that has caused the stop, as with
-	 * {@code System.exit}, is recorded like a crash.
+	 * Lets no further handler call begin. If a handler has caused the stop, as with
+	 * {@code System.exit}, the journal records its call as if the process had crashed in
+	 * it.
 	 */
 	public void quiesce() {
 		for (Settlement.Participant participant : claimed()) {
@@ -736,8 +750,9 @@ public final class InboxRouting {
 	}
 
 	/**
-	 * Whether the inbox's disk hangs. No handler call can begin then, since each is first
-	 * recorded on that disk.
+	 * Whether the inbox's disk hangs, or the lease of an inbox in a database has lapsed.
+	 * No handler call can begin then, since each call is first recorded in the inbox's
+	 * journal.
 	 */
 	public boolean isStalled() {
 		return this.inbox.isStalled();

@@ -18,8 +18,8 @@ final class JournalRecorder implements CallRecorder {
 
 	/**
 	 * A suspect is given up after this many crashes are counted against it. One crash is
-	 * not enough, since the process may have been killed, or crashed by a message that is
-	 * not a suspect.
+	 * not enough: somebody may have killed the process, or a message that is not a
+	 * suspect may have caused the crash.
 	 */
 	private static final int MAX_CRASHES = 2;
 
@@ -35,15 +35,19 @@ final class JournalRecorder implements CallRecorder {
 		this.stopped = stopped;
 	}
 
-	/** Returns {@code null} for a message that has bypassed the inbox. */
+	/**
+	 * The inbox entry of a delivery, or {@code null} if the message has bypassed the
+	 * inbox.
+	 */
 	private static @Nullable InboxEntry entry(RoutedDelivery delivery) {
 		return (delivery.settlement() instanceof InboxReceipt receipt) ? receipt.entry : null;
 	}
 
 	@Override
 	public boolean isSuspect(RoutedDelivery delivery) {
-		// A message that has failed or had to wait also stays out of batches. Unlike a
-		// real suspect, it may run at the same time as other suspects.
+		// Suspects are kept out of batches. A message that failure handling has made wait
+		// counts as a suspect here, so that it stays out of batches too. Unlike a real
+		// suspect, it may run at the same time as other suspects.
 		return delivery.settlement() instanceof InboxReceipt receipt
 				&& (receipt.progress.heldWith() != null || this.journal.isSuspect(receipt.entry));
 	}
@@ -66,8 +70,9 @@ final class JournalRecorder implements CallRecorder {
 		for (RoutedDelivery delivery : deliveries) {
 			if (delivery.settlement() instanceof InboxReceipt receipt) {
 				stored = true;
-				// A probe during an outage is not recorded: it may hang until somebody
-				// kills the process, which is not the message's fault.
+				// Do not record a probe. During an outage, a probe may hang until
+				// somebody kills the process, and the message must not become a suspect
+				// for that reason.
 				if (delivery.runningProbe() == 0) {
 					called(receipt);
 				}
@@ -81,8 +86,8 @@ final class JournalRecorder implements CallRecorder {
 	private void called(InboxReceipt receipt) {
 		boolean suspect = this.journal.isSuspect(receipt.entry);
 		if (suspect) {
-			// Records the end of the previous handler call first, since the wait for
-			// other suspects may be long.
+			// Flush first, so that the journal shows the end of the previous handler
+			// call. The wait for other suspects may be long.
 			this.journal.flush();
 			this.turns.take(receipt, () -> lostTurn(receipt.entry),
 					() -> this.stopped.getAsBoolean() || receipt.state == InboxReceipt.State.WITHDRAWN);

@@ -16,11 +16,12 @@ import io.gobridge.mqtt.router.settlement.DeliveryProgress;
 /**
  * The messages of one order key (normally a topic) that wait behind a failed message.
  * They are parked on disk, and {@link HeldKeys} recalls them in order. This object exists
- * until the route has had them all again. Guarded by the lock of the {@link RouteFeed}.
+ * until all of them have been recalled and have finished. Guarded by the lock of the
+ * {@link RouteFeed}.
  * <p>
- * The failed message is recalled first and alone, for another attempt; {@link #trial} is
- * its sequence number meanwhile. The messages behind it are then recalled several at a
- * time, up to {@link #credit}.
+ * At first, only the failed message is recalled, for another attempt. During that
+ * attempt, {@link #trial} is its sequence number. The later messages are then recalled
+ * several at a time, up to {@link #credit}.
  */
 final class KeyBacklog {
 
@@ -32,12 +33,16 @@ final class KeyBacklog {
 	/** The messages that have been recalled, and have not reached their handler yet. */
 	final NavigableSet<Long> returning = new TreeSet<>();
 
-	/** The hold that currently blocks the key, if any. */
+	/**
+	 * The hold on which the key waits, or {@code null} if the key is not waiting to be
+	 * resumed. A hold is the handle with which failure handling resumes the key.
+	 */
 	@Nullable Hold waiting;
 
 	/**
-	 * The hold on which {@link Hold#resume()} was called, while its failed message has
-	 * yet to be recalled for the next attempt.
+	 * The hold on which {@link Hold#resume()} was called. It stays in this field until
+	 * the failed message is recalled for its next attempt, and then moves to
+	 * {@link #onTrial}.
 	 */
 	@Nullable Hold resumed;
 
@@ -56,8 +61,8 @@ final class KeyBacklog {
 	int underWay;
 
 	/**
-	 * The limit of {@link #underWay}. It starts at 1, so that few disk reads are wasted
-	 * if the key fails again, and grows with each message that finishes.
+	 * The upper limit of {@link #underWay}. The limit starts at 1, so that few disk reads
+	 * are wasted if the key fails again. It grows with each message that finishes.
 	 */
 	int credit = 1;
 
@@ -77,7 +82,7 @@ final class KeyBacklog {
 		this.account = account;
 	}
 
-	/** The heap that this key takes, not counting its messages. */
+	/** The heap bytes needed to track this key, not counting its messages. */
 	long bytes() {
 		return HoldAccount.OBJECT_BYTES + 2L * this.name.length();
 	}
@@ -86,7 +91,10 @@ final class KeyBacklog {
 		return this.parked.size() + this.underWay;
 	}
 
-	/** Whether a message would overtake another if it began now. */
+	/**
+	 * Whether the message with this sequence number would overtake an older message of
+	 * the key if its handler call began now.
+	 */
 	boolean blocks(long sequence) {
 		return this.parked.first() < sequence || this.trial < sequence || this.returning.lower(sequence) != null;
 	}
@@ -141,9 +149,9 @@ final class KeyBacklog {
 	}
 
 	boolean mayFlow() {
-		// The last condition keeps the order. If a message was parked again, later
-		// messages may already have been recalled. No more are recalled until those later
-		// messages are parked again too.
+		// The last condition keeps the order. When a message is parked again, later
+		// messages of its key may already have been recalled. Nothing more is recalled
+		// until those later messages are parked again too.
 		return mayRecall() && !this.awaitsRound && !isOldestHeld() && this.underWay < this.credit
 				&& this.returning.higher(this.parked.first()) == null;
 	}

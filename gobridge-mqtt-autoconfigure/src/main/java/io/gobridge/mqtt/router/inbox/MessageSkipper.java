@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * Skips single messages of an inbox backlog for an operator, by turning them into dead
  * letters. An instance outlasts the stops of its session.
  * <p>
- * The message is first taken from its route, then the dead letter becomes durable, and
- * only then is the inbox record removed. So a crash in between repeats the message, and
- * never loses it.
+ * A skip first takes the message from its route, then makes the dead letter durable, and
+ * only then removes the inbox record. After a crash between these steps, the message is
+ * therefore delivered again, and is never lost.
  * <p>
  * A running handler call is abandoned: it is interrupted, and the route continues without
  * it.
@@ -57,8 +57,8 @@ public final class MessageSkipper {
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
 	/**
-	 * After a redrive is abandoned, a handler call that still runs is reported once the
-	 * store has recorded the abandonment, or at the latest after this delay.
+	 * After a redrive is abandoned, its handler call may still run. That call is reported
+	 * once the store has recorded the abandonment, or at the latest after this delay.
 	 */
 	private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
 
@@ -90,8 +90,8 @@ public final class MessageSkipper {
 	}
 
 	/**
-	 * Whether a message of this route has been skipped, which may have emptied its
-	 * backlog.
+	 * Whether a message of this route has been skipped. Callers use this to recognize a
+	 * missing route whose backlog is gone, because its last message was skipped.
 	 */
 	public boolean hasSkippedFor(String route) {
 		return this.routes.contains(route);
@@ -100,7 +100,7 @@ public final class MessageSkipper {
 	/**
 	 * Skips a message. Never blocks.
 	 * @param routing the session's inbox, or {@code null} if it has none
-	 * @return fails if the inbox cannot be read, or closes first
+	 * @return the result; the future fails if the inbox cannot be read, or closes first
 	 * @throws IllegalStateException if the session cannot skip; the message says why
 	 */
 	public CompletableFuture<SkipResult> skip(@Nullable InboxRouting routing, String route, long sequence) {
@@ -191,7 +191,8 @@ public final class MessageSkipper {
 				return CompletableFuture.completedFuture(SkipResult.Refusal.UNKNOWN_ID);
 			}
 			SingleRecords.Found found = records.find(this.route, this.sequence);
-			// Read first: a message that cannot be read must stay with its route.
+			// Read the message before withdrawing it. If it cannot be read, no dead
+			// letter can be made, and the message must stay with its route.
 			MqttDelivery message = (found != null) ? found.read() : null;
 			if (found == null || message == null || this.routing.isGivingUp(this.route) || !withdraw()
 					|| !found.bar()) {
@@ -245,8 +246,8 @@ public final class MessageSkipper {
 			})
 				.<SkipResult>thenApply((removed) -> new SkipResult.Skipped(letter.id(), stored))
 				.whenComplete((result, failure) -> {
-					// A call that still runs is reported only now, since most calls end
-					// as soon as they are interrupted.
+					// Report a call that still runs only here, at the end of the skip.
+					// Most calls end as soon as they are interrupted, and need no report.
 					MessageSkipper.this.calls.report(this.route);
 					if (failure != null) {
 						stored.complete(null);

@@ -19,15 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes QoS 0 messages into the inbox, and reports those that it drops. No Receive
- * Maximum bounds them, so they are charged to the heap budget for QoS 0 until they are on
- * the disk. It never waits, since a broker drops QoS 0 messages for a slow reader.
+ * Stores QoS 0 messages in the inbox, and reports the messages that have to be dropped.
+ * The Receive Maximum does not limit QoS 0 messages, so they count against the heap
+ * budget for QoS 0 until they are on disk. This class never blocks the connection's
+ * reader, since a broker drops QoS 0 messages for a client that reads slowly.
  */
 final class Qos0Intake {
 
 	private static final Logger logger = LoggerFactory.getLogger(Qos0Intake.class);
 
-	/** A report ends after this long without a drop, if its cause is gone. */
+	/**
+	 * The report of dropped messages ends when no message was dropped for this long, and
+	 * the cause of the drops is gone.
+	 */
 	private static final Duration QUIET = Duration.ofSeconds(5);
 
 	private final RouterContext context;
@@ -126,7 +130,7 @@ final class Qos0Intake {
 
 	}
 
-	/** Degrades the session while messages are dropped for one cause. */
+	/** Reports the session as degraded while messages are dropped for one cause. */
 	private final class DropReport {
 
 		private final Shed cause;

@@ -16,10 +16,11 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
  * lags or the lease has lapsed.
  * <p>
  * With asynchronous writes alone, a message that kills its process would leave no trace,
- * and would kill one replica after the other. So after a crash, the first calls for the
- * old backlog wait until they are recorded in the database. If the fatal message is not
- * among those calls, the next leader starts that much closer to it, so that some leader
- * records it in the end.
+ * and would kill one replica after the other. So after a crash, the first
+ * {@link #RECORDED_AFTER_CRASH} calls for the old backlog each wait until the database
+ * has recorded them. If the fatal message comes later, the process crashes again. But
+ * each new leader starts closer to that message, so some leader eventually records its
+ * call.
  */
 final class ReplicaRecorder implements CallRecorder {
 
@@ -91,8 +92,8 @@ final class ReplicaRecorder implements CallRecorder {
 	}
 
 	/**
-	 * Delays failure handling while the lease has lapsed. A new leader may have caused
-	 * the failure, by handling the same message.
+	 * Delays failure handling while the lease has lapsed. A new leader may be handling
+	 * the same message by now, and that conflict may have caused the failure.
 	 */
 	@Override
 	public void threw() {

@@ -69,7 +69,10 @@ final class RouteFeed {
 
 	final QueueKey key;
 
-	/** A list of only {@link #key}, so that appending a message allocates no list. */
+	/**
+	 * A list that contains only {@link #key}. It is reused for each appended message,
+	 * which saves an allocation.
+	 */
 	final List<QueueKey> keys;
 
 	private final RouterContext context;
@@ -97,13 +100,14 @@ final class RouteFeed {
 
 	/**
 	 * The unsettled deliveries by sequence number, in the order in which they were
-	 * offered. Guarded by the lock, like the fields below.
+	 * offered. This field and the fields below are guarded by the lock.
 	 */
 	private final Map<Long, InboxReceipt> unsettled = new LinkedHashMap<>();
 
 	/**
-	 * The order keys of the messages that were left for the next round of redeliveries,
-	 * and that stay in memory instead of being parked.
+	 * The order keys that are blocked until the next round of redeliveries, because the
+	 * route has left one of their messages. Their messages stay in memory. Keys whose
+	 * messages are parked are tracked by {@link HeldKeys} instead.
 	 */
 	private final Set<Object> heldBack = new HashSet<>();
 
@@ -113,9 +117,10 @@ final class RouteFeed {
 	private long allowance = Long.MAX_VALUE;
 
 	/**
-	 * The deadline until which an edit of the route waits for manual acknowledgements.
-	 * Without a limit, a handler that collects messages before it acknowledges them would
-	 * never get more.
+	 * The {@code nanoTime} until which an edited route waits for outstanding manual
+	 * acknowledgements, or {@code null} if the route was not edited. The wait needs a
+	 * limit, because the old version gets no more messages. A handler that collects
+	 * messages before it acknowledges them would otherwise wait forever.
 	 */
 	private @Nullable Long acknowledgementsDue;
 
@@ -160,7 +165,7 @@ final class RouteFeed {
 		dispatch.route().hasBacklogWhen(() -> !this.bypassed && !isEmpty());
 	}
 
-	/** Whether the route gets no further message until it settles one. */
+	/** Whether the route can get no further message until it settles a message. */
 	private boolean isFull() {
 		return this.full || this.reader.isStarved();
 	}
@@ -335,8 +340,9 @@ final class RouteFeed {
 				this.held.passed(receipt, unhandled || receipt != settled);
 			}
 			pump();
-			// The settlement has to reach the inbox's journal on disk. On a busy route,
-			// the next handler call flushes the journal anyway.
+			// The settlement has to be written to the inbox's journal. Request a flush
+			// only if no handler call is likely to follow, since each call flushes the
+			// journal anyway.
 			if (this.dispatch.route().isIdle() || isPaused() || this.stopping) {
 				this.inbox.flushJournalSoon();
 			}
@@ -360,9 +366,10 @@ final class RouteFeed {
 	}
 
 	/**
-	 * Settles the message or leaves it for redelivery, as the handler of an earlier
-	 * attempt decided while the message was parked. If the message's dead letter is still
-	 * being written, the message waits for that write.
+	 * Applies the outcome of an earlier attempt, whose handler reported it late, while
+	 * the message was parked. The message is settled or left for redelivery, without a
+	 * new call. If the message's dead letter is still being written, the message waits
+	 * for that write.
 	 */
 	private void followEarlierDecision(InboxReceipt receipt) {
 		receipt.state = State.CLAIMED;
@@ -419,8 +426,9 @@ final class RouteFeed {
 
 	/**
 	 * Marks the later messages of a key, so that they cannot overtake a message that was
-	 * left for redelivery. {@link #heldBack} is not enough, since the rest of a batch may
-	 * be checked only after the next round has cleared it.
+	 * left for redelivery. Adding the key to {@link #heldBack} is not enough: the next
+	 * round of redeliveries may clear that set before the remaining messages of a batch
+	 * are checked.
 	 */
 	private void holdBackClaimed(InboxReceipt left, Object orderKey) {
 		boolean behind = false;
@@ -474,9 +482,9 @@ final class RouteFeed {
 	}
 
 	/**
-	 * Begins to end the feed of a removed route. Unless the route is paused or at its
-	 * limit of held messages, it still gets up to one window of messages. A route that
-	 * was keeping up then leaves no backlog.
+	 * Begins to end the feed of a removed route. The route still gets up to one route
+	 * window of messages, so that it leaves no backlog if it was keeping up. A route that
+	 * is paused or at its hold limit gets no more messages.
 	 */
 	void finish() {
 		this.lock.run(() -> {
@@ -494,22 +502,23 @@ final class RouteFeed {
 				+ this.context.settings().unmatchedGrace().toNanos());
 		stop();
 		if (this.context.settings().inbox().enabled() || this.dispatch.route().hasBacklog()) {
-			// Ends the old version's waits for an outage to pass. The waiting messages
-			// stay in the inbox for the next version.
+			// Mark the old version as removed, so that its messages stop waiting for the
+			// end of an outage. They stay in the inbox for the next version.
 			this.dispatch.route().remove();
 		}
 	}
 
 	/**
-	 * Whether a removed route gets no more messages, and has none that are still being
-	 * settled, as by the write of a dead letter.
+	 * Whether a removed route gets no more messages, and none of its messages is still
+	 * being settled, for example by writing its dead letter.
 	 */
 	boolean isFinished(boolean blocked) {
 		return this.lock.get(() -> getsNothingMore(blocked) && !isSettling());
 	}
 
 	private boolean getsNothingMore(boolean blocked) {
-		// A full window stays full if no call is running that could settle a message.
+		// The last condition covers a full window with no running call. Nothing could
+		// settle a message then, so the window would stay full.
 		return this.stopping || this.allowance == 0 || this.reader.isHeld()
 				|| ((blocked || !this.reader.isExpecting()) && this.reader.isExhausted())
 				|| (isFull() && this.dispatch.isIdle());
@@ -616,8 +625,8 @@ final class RouteFeed {
 		this.dispatch.traffic()
 			.withdrawn((sequence, topic, receivedAt) -> chosen.test(sequence) && !result.kept().contains(sequence),
 					evenRunning ? ArrivalOutcome.DEAD_LETTERED : ArrivalOutcome.DISCARDED);
-		// Called outside the lock, since the lock of failure handling must be taken
-		// before the feed's.
+		// Call this outside the feed's lock. It takes the lock of failure handling, which
+		// comes before the feed's lock in the lock order.
 		begun.forEach(this.dispatch.failures()::released);
 		this.dispatch.purge();
 		pump();
@@ -644,7 +653,10 @@ final class RouteFeed {
 		return running;
 	}
 
-	/** Ends a removed route's feed. A settlement that comes later still counts. */
+	/**
+	 * Ends a removed route's feed. A message that is settled after this call is still
+	 * finished in the inbox.
+	 */
 	void close() {
 		this.lock.run(() -> {
 			stop();
@@ -653,7 +665,7 @@ final class RouteFeed {
 		this.reader.close();
 	}
 
-	/** The deliveries that a handler has begun with and not settled. */
+	/** The deliveries whose handler call has begun, and that are not settled yet. */
 	List<Participant> claimed() {
 		return this.lock.get(() -> this.unsettled.values()
 			.stream()

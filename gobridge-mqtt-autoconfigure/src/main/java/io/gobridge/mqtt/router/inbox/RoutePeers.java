@@ -19,14 +19,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the peers of an inbox backlog: the other routes that have their own copies of its
  * messages, and may have handled them. The backlog's owner is the route for which it was
- * stored. A peer ran at the same time as the owner or an earlier owner, on the same
- * topics, or has taken over the backlog of such a route.
+ * stored. A route is a peer if it ran on the same topics and at the same time as the
+ * owner or an earlier owner. A route that has taken over the backlog of a peer is a peer
+ * too.
  * <p>
  * Time is counted in ticks, the logical clock of the {@link RouteHistory}.
  */
 final class RoutePeers {
 
-	/** The periods in which the owner was registered, since the backlog began. */
+	/**
+	 * The periods in which the owner was registered, from the time at which the backlog
+	 * began.
+	 */
 	private final List<Subscriber> owner = new ArrayList<>();
 
 	/**
@@ -66,7 +70,9 @@ final class RoutePeers {
 				this.owner.stream().filter((own) -> own.period.filters().containsAll(backlog.filters())));
 	}
 
-	/** The peers that may have had a message on a topic. */
+	/**
+	 * The periods of the peers that may have received a copy of a message on this topic.
+	 */
 	List<Period> on(String topic) {
 		long last = lastTick(this.owner.stream().filter((own) -> own.matches(topic)));
 		List<Period> peers = new ArrayList<>();
@@ -99,8 +105,9 @@ final class RoutePeers {
 	}
 
 	/**
-	 * Whether a route is a peer whose filters have not changed since it last ran together
-	 * with the owner. Only the time up to {@link #lastWithAllFilters()} counts.
+	 * Whether a route is a peer, and still has the filters that it had when it last ran
+	 * together with the owner. Periods that began after {@link #lastWithAllFilters()} are
+	 * ignored.
 	 */
 	boolean isUnchangedPeer(QueueKey route) {
 		List<Period> periods = this.history.of(route.route());
@@ -147,8 +154,8 @@ final class RoutePeers {
 		if (other.isTakeover() || other.first() > last) {
 			return false;
 		}
-		// The backlog's key itself records two ticks at which an owner ran, even if the
-		// history has lost those periods.
+		// An owner was running at the two ticks that the backlog's key records. Check
+		// those ticks too, since the history may have lost the owner's periods.
 		return other.overlaps(this.backlog.since(), this.backlog.since())
 				|| other.overlaps(this.backlog.registeredAt(), this.backlog.registeredAt())
 				|| this.owners.stream().anyMatch((own) -> other.overlaps(own.first(), own.last()));

@@ -13,12 +13,17 @@ import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Lets the suspects, the messages that were in a handler at a crash, run one at a time,
- * so that the next crash can be attributed to one message. If a call lasts too long, its
- * turn ends and the next suspect begins, although the call still runs.
+ * so that the next crash can be attributed to one message. A suspect's turn is the time
+ * in which no other suspect may begin. The turn normally ends with the handler call. If
+ * the call lasts too long, the turn times out and the next suspect begins, although the
+ * call still runs.
  */
 final class SuspectTurns {
 
-	/** Shared by all sessions, since a crash ends them all. */
+	/**
+	 * The instance that all sessions share, since a suspect of any session can crash the
+	 * whole process.
+	 */
 	static final SuspectTurns OF_PROCESS = new SuspectTurns(Duration.ofSeconds(5), SessionClock.SYSTEM);
 
 	/**
@@ -45,7 +50,8 @@ final class SuspectTurns {
 	/**
 	 * Waits until no other suspect is running, or until the running suspect's turn has
 	 * timed out.
-	 * @param lost runs if this call's turn times out, on the thread of the next suspect
+	 * @param lost runs if this call's turn times out. It runs on the thread of the next
+	 * suspect
 	 * @throws CancellationException if the session stops or the message is withdrawn
 	 * first
 	 */
@@ -79,9 +85,10 @@ final class SuspectTurns {
 	}
 
 	/**
-	 * Lets the next suspect run, unless this call's turn has already timed out.
-	 * @param ended runs in any case, under the lock, so that neither the next turn nor
-	 * the {@code lost} callback can overlap it
+	 * Ends a call's turn, so that the next suspect can run. If the turn has already timed
+	 * out, only {@code ended} runs.
+	 * @param ended runs under the lock, so that neither the next turn nor the
+	 * {@code lost} callback can overlap it
 	 */
 	void giveBack(Object call, Runnable ended) {
 		this.lock.run(() -> {
