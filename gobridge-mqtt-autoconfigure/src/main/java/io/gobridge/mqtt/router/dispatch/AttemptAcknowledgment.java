@@ -11,10 +11,10 @@ import io.gobridge.mqtt.transaction.UnreadableFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The acknowledgment that a handler gets for one attempt at a message. The acknowledgment
- * of any attempt can acknowledge the message, reject it or have it redelivered. A
- * reported failure applies only to its own attempt, so that a late report cannot fail the
- * next attempt.
+ * The acknowledgment that a handler gets for one attempt at a message. The handler can
+ * use it to acknowledge the message, reject it or have it redelivered, even after the
+ * attempt has ended. In contrast, {@link #fail} affects only this attempt, so that a late
+ * report cannot fail the next attempt.
  * <p>
  * The monitor guards the fields, and no other lock is taken under it.
  */
@@ -29,8 +29,8 @@ final class AttemptAcknowledgment implements SourcedAcknowledgment {
 	private @Nullable Throwable failure;
 
 	/**
-	 * Whether the handler has called {@link #fail}, after which it cannot settle the
-	 * message.
+	 * Whether the handler has called {@link #fail}. The handler can then no longer settle
+	 * the message through this acknowledgment.
 	 */
 	private boolean reported;
 

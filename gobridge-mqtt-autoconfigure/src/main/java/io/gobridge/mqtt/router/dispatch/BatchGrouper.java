@@ -9,8 +9,8 @@ import java.util.TreeSet;
 
 /**
  * Reorders messages by their group, a label such as the tenant that the application's
- * interceptors give each message. A batch has only one group, so interleaved groups would
- * otherwise make small batches.
+ * interceptors give each message. All messages of a batch must have the same group.
+ * Without the reordering, interleaved groups would make the batches small.
  */
 final class BatchGrouper {
 

@@ -3,9 +3,10 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.List;
 
 /**
- * Records which messages of a route are in its handler, so that the next process knows
- * them after a crash. Those messages are suspects, since one of them may have caused the
- * crash. Called on the threads of handlers.
+ * Records which messages of a route are in its handler, so that the next process can
+ * identify them after a crash. The next process treats them as suspects, since one of
+ * them may have caused the crash. These records are called the crash journal. Called on
+ * the threads of handlers.
  */
 public interface CallRecorder {
 
@@ -46,8 +47,8 @@ public interface CallRecorder {
 	}
 
 	/**
-	 * Blocks until handlers may run. In a replicated session, they wait while this
-	 * instance cannot renew its lease as the leader.
+	 * Blocks until handlers may run. In a replicated session, handlers must wait while
+	 * this instance cannot renew its lease as the leader.
 	 * @throws java.util.concurrent.CancellationException if the session stops first
 	 */
 	default void admit() {
@@ -66,8 +67,8 @@ public interface CallRecorder {
 	}
 
 	/**
-	 * Writes out the ends of calls that {@link #returned} has noted. Needed when no
-	 * further handler call follows at once.
+	 * Writes the notes of {@link #returned} to the journal. A caller needs this method
+	 * only if no further handler call follows at once.
 	 */
 	default void flush() {
 	}

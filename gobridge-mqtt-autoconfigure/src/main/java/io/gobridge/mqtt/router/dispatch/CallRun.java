@@ -15,9 +15,9 @@ import io.gobridge.mqtt.transaction.UnreadableFailure;
  * One call that a {@link CallRunner} makes, from its entry in the crash journal to its
  * outcome.
  * <p>
- * A lane normally blocks its thread to wait for the handler's future. A lane that is
- * limited by {@code LaneTurns} releases its thread and its turn instead, and another
- * thread reports the outcome.
+ * A lane normally blocks its thread to wait for the handler's future. If
+ * {@code LaneTurns} limits how many lanes run at once, the lane instead releases its
+ * thread and its turn (its permit to run). Another thread then reports the outcome.
  */
 final class CallRun {
 
@@ -35,14 +35,14 @@ final class CallRun {
 	private Worker worker = Worker.current();
 
 	/**
-	 * Set if this call has joined the queue of suspects. Completed when the call begins,
-	 * so that the next suspect can move up.
+	 * Completes when this call begins, so that the next suspect in the queue of suspects
+	 * can proceed. {@code null} unless this call has joined that queue.
 	 */
 	private @Nullable CompletableFuture<Void> begun;
 
 	/**
-	 * A future that is part of the call and was still incomplete in {@link #await}. The
-	 * lane waits for it without blocking a thread.
+	 * The future that {@link #await} could not block on, or {@code null} if there is
+	 * none. The lane waits for this future without blocking a thread.
 	 */
 	private @Nullable CompletableFuture<?> unfinished;
 
@@ -56,8 +56,8 @@ final class CallRun {
 	}
 
 	/**
-	 * Like {@link #call}, but counts as the lane's handler call of this turn. Lanes that
-	 * wait for a turn then run before this lane's next message.
+	 * Like {@link #call}, but also notes that the lane has used its turn for a handler
+	 * call. Other lanes that wait for a turn then run before this lane's next message.
 	 */
 	void callHandler(boolean awaits, CallRunner.Work work) {
 		this.worker.markServed();
@@ -72,8 +72,8 @@ final class CallRun {
 		if (this.runner.route().takesTurns() && this.deliveries.size() == 1
 				&& this.journal.waitsForSuspects(this.deliveries.get(0))) {
 			// The suspects of a crash run one at a time. Only the first suspect in the
-			// queue blocks a thread while it waits. If all did, they would use up the
-			// turns that other lanes need.
+			// queue blocks a thread while it waits. If every suspect blocked a thread,
+			// the suspects would use up the turns that other lanes need.
 			this.begun = new CompletableFuture<>();
 			CompletableFuture<Void> first = this.runner.life().queueSuspect(this.begun);
 			if (!first.isDone()) {
@@ -126,7 +126,8 @@ final class CallRun {
 			endAfter(stage.toCompletableFuture(), null);
 		}
 		else if (stage != null && this.unfinished != null) {
-			// The stage fails at once if an operator abandons the call.
+			// Waits for the stage too, because the stage fails at once if an operator
+			// abandons the call, and that must end the wait.
 			endAfter(CompletableFuture.anyOf(this.unfinished, stage.toCompletableFuture()), stage);
 		}
 		else {
@@ -158,14 +159,16 @@ final class CallRun {
 		CompletionStage<?> abandonable = running.returned(stage);
 		if (abandonable != null && stage == this.unfinished) {
 			// The abandonable stage completes just after the original stage. The lane
-			// waits for the later of the two, so that its next message cannot overtake.
+			// waits for the later of the two, so that the lane's next message cannot
+			// overtake this message.
 			this.unfinished = abandonable.toCompletableFuture();
 		}
 		return abandonable;
 	}
 
 	private void returned() {
-		// Unfinished work can still crash the process, so its call stays in the journal.
+		// If the handler's future is unfinished, its work can still crash the process.
+		// The journal then keeps listing the call as running.
 		if (this.worker.isRelieved() || this.unfinished == null) {
 			this.journal.returned(this.deliveries);
 		}
@@ -173,9 +176,9 @@ final class CallRun {
 
 	/**
 	 * Makes the lane wait for a future, as a part of the call.
-	 * @return {@code true} if the future has succeeded. {@code false} if the lane cannot
-	 * block, and will wait after {@link CallRunner.Work#run} has returned. That method
-	 * must then return a stage
+	 * @return {@code true} if the future has succeeded. {@code false} if the lane must
+	 * not block its thread. The lane then waits after {@link CallRunner.Work#run} has
+	 * returned, and {@code run} must return a stage
 	 */
 	boolean await(CompletableFuture<?> future) throws Exception {
 		boolean done = awaitOnThread(future);

@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A method that takes an {@link Outcome} must be the last thing that a step of a
  * {@link Worker} does. The outcome is reported exactly once: on the same thread, or on
- * the thread that replaces it after a wait or an abandoned call. Nothing that the
- * application throws leaves this class, not even an {@link Error}.
+ * the thread that takes over after a wait or an abandoned call. This class catches
+ * everything that the application throws, even an {@link Error}.
  */
 public final class CallRunner {
 
@@ -121,7 +121,8 @@ public final class CallRunner {
 
 	/**
 	 * Makes one attempt with one message. The attempt includes the asynchronous work that
-	 * the handler returns, sending the replies, and storing ignored durable publishes.
+	 * the handler returns, and the sending of its replies. It also includes storing the
+	 * durable publishes whose results the handler has ignored.
 	 * @param awaits whether the outcome waits for a stage that the handler returns
 	 */
 	void callSingle(RoutedDelivery delivery, CallScope scope, boolean awaits, Outcome outcome) {
@@ -140,7 +141,8 @@ public final class CallRunner {
 			CompletionStage<?> stage = intercepted(List.of(delivery), () -> invoke(delivery, acknowledgment));
 			if (stage == null) {
 				// Checks for a rolled-back acknowledgement only after the interceptors
-				// have run, since the transaction may be theirs.
+				// have run, since an interceptor may be the one that ends the
+				// transaction.
 				throwIfFailed(delivery);
 			}
 			else {
@@ -174,8 +176,8 @@ public final class CallRunner {
 	}
 
 	/**
-	 * Reports a failure that has come after the handler returned. The call's observation
-	 * has ended by then, so the failure gets a new observation.
+	 * Records a failure that the handler has reported after it returned. The call's
+	 * observation has ended by then, so the failure gets a new observation.
 	 */
 	void failedLate(RoutedDelivery delivery, Throwable failure) {
 		try {
@@ -194,8 +196,8 @@ public final class CallRunner {
 
 	/**
 	 * Prepares one attempt with a batch.
-	 * @param values converts the messages. It runs inside the interceptors, whose context
-	 * the converters need as much as the handler does
+	 * @param values converts the messages. It runs inside the interceptors, since
+	 * converters need the context that interceptors set up, such as a tenant
 	 */
 	HandlerCall batch(List<RoutedDelivery> deliveries, Callable<List<Object>> values, RollbackWatch watch) {
 		return new HandlerCall(deliveries, deliveries.get(0).attempts(), (call) -> {
@@ -220,8 +222,8 @@ public final class CallRunner {
 	private @Nullable CompletionStage<?> invoke(HandlerCall call, List<Object> values, RollbackWatch watch)
 			throws Exception {
 		if (this.transactional != null) {
-			// No watch for a rollback is needed: we begin this transaction, and know its
-			// outcome.
+			// The RollbackWatch is not needed here, since the engine begins this
+			// transaction itself and knows whether it commits.
 			TransactionalHandler.Committed committed = this.transactional
 				.handle(values.stream().map(TransactedMessage.class::cast).toList(), false);
 			call.committed(committed.verdicts());
@@ -289,7 +291,7 @@ public final class CallRunner {
 
 	/**
 	 * Sends the reply of a message whose shared transaction has committed. No application
-	 * code runs, so the crash journal is not told.
+	 * code runs, so the crash journal does not record this call.
 	 */
 	void reply(RoutedDelivery delivery, CompletionStage<?> returned, Outcome outcome) {
 		List<RoutedDelivery> deliveries = List.of(delivery);
@@ -350,9 +352,9 @@ public final class CallRunner {
 
 	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work) throws Exception {
-		// After a socket timeout, pools().call() waits for the SQL statements that still
-		// run in the database. It encloses the interceptors too, since their transactions
-		// may also time out.
+		// If the work fails with a socket timeout, pools().call() waits for the SQL
+		// statements that are still running in the database. The interceptors run inside
+		// pools().call() too, since their transactions may also time out.
 		return this.context.ports().pools().call(this.route.id(), () -> betweenInterceptors(deliveries, work));
 	}
 
@@ -398,8 +400,8 @@ public final class CallRunner {
 	}
 
 	/**
-	 * Whether a call may have handled a message although it threw, so that the message is
-	 * not retried. That is so for a partly handled batch, and after a manual
+	 * Whether a call may have handled a message although the call threw. Such a message
+	 * is not retried. This happens in a partly handled batch, and after a manual
 	 * acknowledgement.
 	 */
 	private boolean maySettleDespite(Exception failure, HandlerCall call) {
@@ -445,7 +447,8 @@ public final class CallRunner {
 
 		/**
 		 * Called once when the call has ended.
-		 * @param stage the handler's unfinished work, if it has not failed
+		 * @param stage the handler's unfinished work, or {@code null} if there is none or
+		 * the call has failed
 		 * @param failure the exception of the call, or {@code null}
 		 */
 		void ended(@Nullable CompletionStage<?> stage, @Nullable Throwable failure);

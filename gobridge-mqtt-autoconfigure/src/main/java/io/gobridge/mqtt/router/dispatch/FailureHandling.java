@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 public interface FailureHandling extends Recovery {
 
 	/**
-	 * Whether the settings treat a failure as temporary, so that it is retried or waited
-	 * out as an outage.
+	 * Whether the route's settings treat a failure as temporary, which means that the
+	 * route retries the message or waits for an outage to end.
 	 */
 	boolean mayPass(Throwable failure);
 
@@ -25,16 +25,16 @@ public interface FailureHandling extends Recovery {
 	boolean exceedsHourlyLimit(MqttDelivery message, DeadLetterCode code, @Nullable Throwable failure);
 
 	/**
-	 * Ends a failed delivery because the session stops before its next attempt. The
-	 * broker or the inbox keeps the message. A QoS 0 message that exists nowhere else is
-	 * given up.
+	 * Stops trying a failed message, because the session stops before the next attempt.
+	 * The broker or the inbox keeps the message. A QoS 0 message that exists nowhere else
+	 * is given up.
 	 */
 	void leave(RoutedDelivery delivery, Throwable failure);
 
 	/**
-	 * Ends a delivery as {@link #leave} does, without calling the handler, if the route
-	 * is being stopped or removed during an outage. Otherwise each queued message would
-	 * delay the stop with an attempt that fails.
+	 * If the route is being stopped or removed during an outage, treats the delivery as
+	 * {@link #leave} does, without calling the handler. Otherwise each queued message
+	 * would delay the stop with an attempt that fails.
 	 * @return whether the caller must skip the handler
 	 */
 	boolean turnsAway(RoutedDelivery delivery);
@@ -49,7 +49,7 @@ public interface FailureHandling extends Recovery {
 	/**
 	 * Decides what becomes of a message that was stored for a later retry and has failed
 	 * again. The decision is made on a thread that may block.
-	 * @param message the message before this attempt
+	 * @param message the stored record, as it was before this attempt
 	 * @param then gets the verdict
 	 */
 	void decideLater(DeadLetter message, Throwable failure, Consumer<FailureVerdict> then);

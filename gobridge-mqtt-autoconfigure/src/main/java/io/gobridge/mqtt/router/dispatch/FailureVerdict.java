@@ -9,10 +9,9 @@ public sealed interface FailureVerdict {
 
 	/**
 	 * The handler is called again after a delay.
-	 *
 	 * @param delay the delay by the route's settings
-	 * @param remaining the delay for a message that waits on disk. The time that the
-	 * message has already waited behind other failed messages is deducted
+	 * @param remaining the delay to use if the message waits on disk: {@code delay},
+	 * minus the time that the message has already waited behind other failed messages
 	 */
 	record Retry(Duration delay, Duration remaining) implements FailureVerdict {
 	}
@@ -22,8 +21,7 @@ public sealed interface FailureVerdict {
 	}
 
 	/**
-	 * The attempts end.
-	 *
+	 * The message is given up.
 	 * @param end what becomes of the message, such as a dead letter. Never
 	 * {@code DEFAULT} or {@code RETRY}
 	 */
@@ -31,8 +29,9 @@ public sealed interface FailureVerdict {
 	}
 
 	/**
-	 * The session stops, so the message stays with the broker or in its store. Neither
-	 * has a copy of a QoS 0 message that bypassed the inbox.
+	 * The session stops, so the message stays with the broker or in its store, to be
+	 * delivered again. That is not possible for a QoS 0 message that has bypassed the
+	 * inbox, since no other copy exists.
 	 */
 	record Leave() implements FailureVerdict {
 	}

@@ -61,8 +61,8 @@ public final class HandlerCall implements HandlerAttempt {
 
 	/**
 	 * The messages of this attempt that came from the broker, and not from the store of
-	 * dead letters and retries. Messages that de-duplication has filtered out are
-	 * omitted.
+	 * dead letters and retries. The list omits the messages that de-duplication has
+	 * filtered out.
 	 */
 	public List<RoutedDelivery> received() {
 		return isRedriven() ? List.of() : deliveries(MessageKeys.Verdict.NEW);

@@ -51,8 +51,9 @@ final class Interception {
 	}
 
 	/**
-	 * Asks the interceptors about a message. Their exception is kept for {@link #around},
-	 * so that it is counted and observed like any failed attempt.
+	 * Asks the interceptors about a message. If an interceptor throws, the exception is
+	 * kept and {@link #around} throws it later, so that it is counted and observed like
+	 * any failed attempt.
 	 */
 	static Interception of(RouteRegistration route, MqttDelivery delivery) {
 		try {
@@ -120,9 +121,9 @@ final class Interception {
 	}
 
 	/**
-	 * Like {@link #around}, for work that ends its own transaction. If an interceptor
-	 * fails after the transaction, that is only logged, since another attempt would
-	 * repeat committed work.
+	 * Like {@link #around}, for work that commits or rolls back its own transaction. An
+	 * interceptor's failure after the transaction is only logged, since another attempt
+	 * would repeat committed work.
 	 */
 	@Nullable CompletionStage<?> aroundTransaction(String route, List<MqttDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work) throws Exception {
@@ -165,8 +166,8 @@ final class Interception {
 
 	/**
 	 * Calls {@code afterAttempt} in reverse order, and returns the failure of the
-	 * attempt. An interceptor may still have to commit the handler's work, so if it
-	 * throws, no message of a batch counts as handled.
+	 * attempt. If an interceptor throws, no message of a batch counts as handled, because
+	 * that interceptor may have failed to commit the handler's work.
 	 */
 	private @Nullable Throwable after(List<MqttAttempt> entered, @Nullable Throwable thrown) {
 		Throwable outcome = thrown;
@@ -194,8 +195,9 @@ final class Interception {
 	}
 
 	/**
-	 * Wraps an interceptor's {@link MqttBatchException}, whose index would acknowledge
-	 * messages that the handler may never have seen.
+	 * Wraps an {@link MqttBatchException} that an interceptor has thrown. Otherwise the
+	 * messages before the exception's index would be acknowledged, although the handler
+	 * may never have seen them.
 	 */
 	private static Throwable withoutIndex(Throwable failure) {
 		return (failure instanceof MqttBatchException) ? new IllegalStateException(

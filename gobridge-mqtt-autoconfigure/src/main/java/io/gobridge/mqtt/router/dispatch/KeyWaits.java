@@ -10,8 +10,9 @@ import io.gobridge.mqtt.router.support.InferredOutage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells dispatch and operators which order keys and lanes of one route wait because of
- * failures. The messages of a held key wait in the inbox while other keys continue.
+ * Tells the dispatch code and operators which order keys and lanes of one route wait
+ * because of failures. The messages of a held key wait in the inbox while other keys
+ * continue.
  */
 public interface KeyWaits {
 
@@ -26,7 +27,8 @@ public interface KeyWaits {
 	boolean runsAlone(RoutedDelivery delivery);
 
 	/**
-	 * Runs the rest of a batch later if a message of its lane waits out an outage.
+	 * Postpones the rest of a batch if a message of the batch's lane waits for an outage
+	 * to end.
 	 * @return {@code false} if no message waits, so that the caller has to run the rest
 	 * itself
 	 */
@@ -43,8 +45,8 @@ public interface KeyWaits {
 	List<BlamedCause> blamedCauses();
 
 	/**
-	 * Ends the inferred outage at an operator's request. Messages that have arrived so
-	 * far are given up if they fail with this cause again.
+	 * Ends the inferred outage at an operator's request. A message that has arrived
+	 * before the request is given up if it fails with this cause again.
 	 * @return {@code false}, without any effect, if no inferred outage has this cause
 	 */
 	boolean giveUp(FailureCause cause);

@@ -39,8 +39,8 @@ abstract class LaneCollector implements LaneTask {
 	abstract void reached();
 
 	/**
-	 * Queues this collector in the lane, unless it is queued, so that {@link #reached}
-	 * runs after the waiting tasks.
+	 * Queues this collector in the lane, unless it is queued already. The lane calls
+	 * {@link #reached} after the tasks that are ahead in its queue.
 	 */
 	final void ask() {
 		// A stopped lane refuses the task, so run() would never reset the flag.
@@ -51,8 +51,8 @@ abstract class LaneCollector implements LaneTask {
 
 	@Override
 	public final void run() {
-		// The flag is reset first, so that reached() sees the changes of any thread that
-		// found it set in ask().
+		// The flag is reset before reached() runs. If another thread finds the flag still
+		// set in ask(), and so queues no task, reached() sees that thread's changes.
 		this.asked.set(false);
 		reached();
 	}
@@ -62,8 +62,9 @@ abstract class LaneCollector implements LaneTask {
 	}
 
 	/**
-	 * The number to add to the lane's size to get its waiting messages: the collected
-	 * messages, minus this collector if it is queued as a task.
+	 * The number to add to the lane's size in order to count the lane's waiting messages.
+	 * It is the number of collected messages, minus one if the lane's size includes this
+	 * collector as a task.
 	 */
 	final int queued() {
 		return size() - (this.asked.get() ? 1 : 0);

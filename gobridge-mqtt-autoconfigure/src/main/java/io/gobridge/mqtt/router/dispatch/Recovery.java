@@ -11,16 +11,17 @@ import io.gobridge.mqtt.message.SettlementResult;
 public interface Recovery {
 
 	/**
-	 * Called when a handler has thrown. The retries run next on the calling thread, so
-	 * that the lane keeps its order. In an outage the whole lane waits for the message.
-	 * With {@code route.isolate-failures}, only the message's order key waits.
+	 * Called when a handler has thrown. The calling thread runs the retries before the
+	 * lane's next message, so that the lane keeps its order. In an outage the whole lane
+	 * waits for the message. With {@code route.isolate-failures}, only the message's
+	 * order key waits.
 	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	void failed(RoutedDelivery delivery, Throwable failure);
 
 	/**
-	 * Called when the stage that a handler returned has failed. The lane has moved on, so
-	 * the retries run on another thread.
+	 * Called when the stage that a handler returned has failed. The lane has continued
+	 * with later messages, so the retries run on another thread.
 	 * @param place the stage's sequence number, from {@link #nextPlace()}
 	 * @param ended runs after the last retry
 	 */

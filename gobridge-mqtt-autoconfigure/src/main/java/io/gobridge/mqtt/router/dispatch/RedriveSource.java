@@ -24,9 +24,10 @@ import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a dead letter or a stored retry through a route again. It replaces the broker as
- * the source of the message, so settling the message only completes a future. The message
- * gets one attempt, and its store decides what follows a failure.
+ * Sends a dead letter or a stored retry through a route again. This object replaces the
+ * broker as the source of the message. Settling the message sends no acknowledgement, and
+ * only completes a future. The message gets one attempt, and its store decides what
+ * follows a failure.
  */
 public final class RedriveSource implements Settlement, Recovery {
 
@@ -84,8 +85,9 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	/**
-	 * Chooses the failure to report for a redrive to several routes. A call that an
-	 * operator has abandoned takes precedence over the failure of another route.
+	 * Chooses the failure to report for a redrive to several routes. If an operator has
+	 * abandoned the call on one route, that is reported instead of the failure of another
+	 * route.
 	 */
 	private static Throwable abandonmentOr(Throwable failure, List<RedriveSource> all) {
 		Throwable reported = failure;
@@ -139,8 +141,9 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	/**
-	 * Unregisters this redelivery, but not before its handler call ends: a handler that
-	 * has acknowledged manually may still hang.
+	 * Removes this redelivery from {@link OpenRedeliveries} once its handler call has
+	 * ended or been abandoned. The call can outlast the settlement, since a handler may
+	 * acknowledge manually and then hang.
 	 */
 	private void close() {
 		AbandonableCall call = this.routed.call();
@@ -172,7 +175,8 @@ public final class RedriveSource implements Settlement, Recovery {
 	/**
 	 * Takes the message away from its route, which continues with the next message. Never
 	 * blocks.
-	 * @param watcher gets the call, if it has begun, before anybody learns of the failure
+	 * @param watcher gets the handler call, if one has begun, before the redelivery's
+	 * future fails
 	 * @return the exception with which the redelivery fails, or {@code null} if the
 	 * message was already settled
 	 */
@@ -211,9 +215,10 @@ public final class RedriveSource implements Settlement, Recovery {
 	}
 
 	/**
-	 * Fails the redelivery. A {@link RedriveException} that the handler has thrown gets
-	 * the reason {@code REJECTED}. With any other reason, its text would be trusted as
-	 * this library's own, and shown even to users who may not see application data.
+	 * Fails the redelivery. If the handler itself has thrown a {@link RedriveException},
+	 * the exception's reason is replaced with {@code REJECTED}. With any other reason,
+	 * the exception's text would be taken for this library's own text, and shown even to
+	 * users who may not see application data.
 	 */
 	@Override
 	public void failed(RoutedDelivery delivery, Throwable failure) {

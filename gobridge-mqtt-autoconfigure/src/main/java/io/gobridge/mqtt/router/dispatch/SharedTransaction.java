@@ -25,10 +25,10 @@ import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 
 /**
- * One database transaction in which the handler is called for several messages. They come
- * from one lane, and the application's interceptors have put them in the same group, such
- * as a tenant. Like a batch, the transaction is a single call for the interceptors, for
- * the crash journal, and for an operator who skips a message.
+ * One database transaction in which the handler is called for several messages. The
+ * messages come from one lane, and the application's interceptors have put them in the
+ * same group, such as a tenant. Like a batch, the transaction is a single call for the
+ * interceptors, for the crash journal, and for an operator who skips a message.
  * <p>
  * A failed shared transaction uses up no retry of any message. The messages that the
  * handler got are repeated, each in its own transaction, and only those attempts count.
@@ -44,9 +44,9 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	private final TransactionalHandler handler;
 
 	/**
-	 * The messages offered to this transaction. The first has already passed
-	 * {@link RoutedDelivery#begins}, and {@link #admits} calls that for each later
-	 * message.
+	 * The messages offered to this transaction. {@link RoutedDelivery#begins} has already
+	 * returned {@code true} for the first message. {@link #admits} calls that method for
+	 * each later message.
 	 */
 	private final List<RoutedDelivery> deliveries;
 
@@ -57,8 +57,8 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	private final Consumer<List<RoutedDelivery>> putBack;
 
 	/**
-	 * The converted messages, up to the first that is unreadable or cannot share the
-	 * transaction.
+	 * The converted messages. The list ends before the first message that is unreadable
+	 * or cannot share the transaction.
 	 */
 	private final List<TransactedMessage> messages = new ArrayList<>();
 
@@ -80,14 +80,15 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	private volatile List<Verdict> verdicts = List.of();
 
 	/**
-	 * The index of a message that was not allowed to begin, and so must not be put back
-	 * into the lane; otherwise -1.
+	 * The index of the message that {@link #admits} has refused for good, for example
+	 * because an operator has skipped it, or -1. That message must not be put back into
+	 * the lane.
 	 */
 	private volatile int refused = -1;
 
 	/**
-	 * Rolls the transaction back. {@link #stuck} clears this reference, so it runs at
-	 * most once.
+	 * The action that rolls the transaction back. {@link #stuck} clears this reference,
+	 * so that the action runs at most once.
 	 */
 	private final AtomicReference<@Nullable Runnable> rollBack = new AtomicReference<>();
 
@@ -146,8 +147,9 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * Converts the messages. Stops at an unreadable message, so that it causes no
-	 * rollback, and once the decompressed payloads reach the route's size limit.
+	 * Converts the messages. The conversion stops at an unreadable message, which would
+	 * otherwise roll back the whole transaction. It also stops once the decompressed
+	 * payloads reach the route's size limit.
 	 */
 	private void read() {
 		RouteContent content = this.runner.route().registration().content();
@@ -291,11 +293,11 @@ final class SharedTransaction implements TransactionalHandler.Caller {
 	}
 
 	/**
-	 * The acknowledgment within a shared transaction, whose methods have no effect. A
-	 * handler that rejects its message or asks for redelivery only causes a rollback, and
-	 * decides again when the message is repeated alone. Acting at once would be wrong:
-	 * another message of the transaction may have caused the handler's decision, and a
-	 * redelivery would include the earlier messages of the topic.
+	 * The acknowledgment that handlers get within a shared transaction. Its methods have
+	 * no effect. A handler that rejects its message or asks for redelivery only causes a
+	 * rollback, and decides again when the message is repeated alone. Acting at once
+	 * would be wrong: another message of the transaction may have caused the handler's
+	 * decision, and a redelivery would include the earlier messages of the topic.
 	 */
 	private enum Postponed implements Acknowledgment {
 

@@ -16,8 +16,8 @@ import io.gobridge.mqtt.router.lane.Worker;
  * <p>
  * Each task of the lane runs at most one transaction, and the remaining messages wait
  * here for the next task. So a pause, an outage or a stop takes effect between two
- * transactions. A message that gets a transaction of its own is treated as on any other
- * route.
+ * transactions. A message that gets a transaction of its own is treated as on a route
+ * without shared transactions.
  */
 final class TransactionCollector extends LaneCollector {
 
@@ -76,9 +76,10 @@ final class TransactionCollector extends LaneCollector {
 	}
 
 	/**
-	 * Takes the messages of the next transaction. Only the first has been claimed with
-	 * {@link RoutedDelivery#begins}. The transaction claims each later message when it
-	 * reaches it.
+	 * Removes and returns the messages of the next transaction.
+	 * {@link RoutedDelivery#begins} has been called only for the first message. The
+	 * transaction calls that method for each later message, just before the handler gets
+	 * the message.
 	 */
 	private List<RoutedDelivery> takeNext() {
 		while (size() > 0) {

@@ -17,14 +17,15 @@ final class TransactionLimit {
 	private final int maximum;
 
 	/**
-	 * A limit that each rollback halves, since a rollback repeats all messages before the
-	 * failed message.
+	 * A limit that is halved after each rollback. The larger a transaction is, the more
+	 * messages a rollback forces to be handled again.
 	 */
 	private int byFailures;
 
 	/**
-	 * How many messages are expected to fit into {@link #DURATION}. Further messages
-	 * would be converted, and their de-duplication keys claimed, to no effect.
+	 * How many messages are expected to fit into {@link #DURATION}. With a higher limit,
+	 * the transaction would convert further messages and claim their de-duplication keys,
+	 * but have no time to handle them.
 	 */
 	private int byTime;
 
@@ -55,8 +56,8 @@ final class TransactionLimit {
 	}
 
 	/**
-	 * Keeps a limit between 2 and the maximum. At 1, no shared transaction would follow
-	 * to raise it again.
+	 * Keeps a limit between 2 and the maximum. A limit of 1 could never rise again, since
+	 * only the commit of a shared transaction raises it.
 	 */
 	private int bounded(long size) {
 		return (int) Math.min(this.maximum, Math.max(2, size));

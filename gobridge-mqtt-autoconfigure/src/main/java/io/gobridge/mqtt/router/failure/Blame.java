@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether an inferred outage is really caused by bad messages. Not thread-safe.
  * <p>
- * As a <i>test</i>, the route gives up a few messages of one order key. If the key's next
+ * To test this, the route gives up a few messages of one order key. If the key's next
  * message then succeeds at once, the cause of their failures is blamed: messages that
- * fail with that cause no longer wait for an outage to end. An operator can also give up
- * the messages of a cause.
+ * fail with that cause no longer wait for an outage to end. An operator can also ask the
+ * route to give up the messages that fail with a cause.
  */
 final class Blame {
 
@@ -42,15 +42,18 @@ final class Blame {
 
 	private final Map<FailureCause, Entry> blamed = new HashMap<>();
 
-	/** When an operator last gave up the messages of each cause. */
+	/**
+	 * For each cause, when an operator last asked to give up the messages that fail with
+	 * it.
+	 */
 	private final Map<FailureCause, Instant> requests = new HashMap<>();
 
 	/** The messages of the key under test, or {@code null} if no test is running. */
 	private @Nullable ParkedMessages tested;
 
 	/**
-	 * How many messages the tested key has left, of those that waited when the test
-	 * began.
+	 * How many of the tested key's messages remain. Only the messages that were waiting
+	 * when the test began are counted.
 	 */
 	private long left;
 
@@ -58,8 +61,8 @@ final class Blame {
 	private int budget;
 
 	/**
-	 * Whether the latest test chooses the most tested key. Tests alternate between the
-	 * most and the least tested key.
+	 * Whether the latest test prefers the key that has been tested most. Tests alternate
+	 * between that key and the key that has been tested least.
 	 */
 	private boolean continues = true;
 
@@ -78,10 +81,11 @@ final class Blame {
 	 */
 	Exemption exempt(String key, FailureHistory message, Instant arrival) {
 		boolean shortRun = this.runs.of(key).length() < this.runLimit;
-		// If only a few messages of the key were given up in a row, the time that this
-		// message was queued is deducted from its retry delays. Many failures in a row
-		// may be an outage of this one topic, so the full delays then apply, to limit how
-		// fast its messages are given up.
+		// Normally the time that this message was queued behind given-up messages of its
+		// key is deducted from its retry delays. Nothing is deducted if many messages of
+		// the key were given up in a row, unless the message itself is at fault. The key
+		// may then have an outage of its own, and the full delays limit how fast its
+		// messages are given up.
 		this.runs.failed(key, message, arrival, this.clock.now(), message.ownFault || shortRun);
 		FailureCause cause = message.cause;
 		if (cause == null) {
@@ -97,8 +101,8 @@ final class Blame {
 			.anyMatch((one) -> one.matches(cause) && !arrived.isAfter(this.requests.get(one)))) {
 			return Exemption.GIVEN_UP;
 		}
-		// A test never gives up the last message of a key, since no success could follow
-		// it.
+		// A test never gives up the last message of a key, since the test needs a later
+		// message that can succeed.
 		if (tests(key) && this.budget > 0 && this.left > 1) {
 			return Exemption.TESTED;
 		}
@@ -111,9 +115,10 @@ final class Blame {
 
 	/**
 	 * Chooses a key to test, when a message begins to wait for an inferred outage. A test
-	 * normally waits until the failures have lasted for the interval. It comes earlier if
-	 * this message's key has recovered before by giving up a message with the same cause.
-	 * That suggests a backlog in which all keys have reached a bad message together.
+	 * normally waits until the failures have lasted for the interval. The test comes
+	 * earlier if this message's key has recovered once before, after a message with the
+	 * same cause was given up. Such a recovery suggests that there is no outage, and that
+	 * all keys have reached a bad message in their backlogs at the same time.
 	 * @param failing for how many nanoseconds the oldest waiting message has failed
 	 * @return the gate of the key to test, if a test is due
 	 */
@@ -148,8 +153,8 @@ final class Blame {
 	}
 
 	/**
-	 * Ends the test of a key, if it has one, because the key waits again or has
-	 * recovered.
+	 * Ends the running test if it is a test of this key. Called when the key waits again
+	 * or has recovered.
 	 */
 	void endTest(String key) {
 		this.tested = tests(key) ? null : this.tested;
@@ -168,19 +173,19 @@ final class Blame {
 		}
 		for (FailureCause cause : cured) {
 			this.blamed.put(cause, new Entry(cause, this.clock.now()));
-			// Allows the next test at once, since messages of another cause may have
-			// waited just as long.
+			// Allows the next test at once. Messages that fail with another cause may
+			// have waited for the whole interval too.
 			this.lastTest = this.clock.nanoTime() - this.interval;
 		}
 		return cured;
 	}
 
 	/**
-	 * Keeps a cause blamed for longer. This needs new proof: a message with the cause was
-	 * given up instead of waiting for an outage, and the key's next message has
-	 * succeeded. If every failure counted, occasional bad messages would keep the cause
-	 * blamed forever. A real outage at the same line of code would then give up messages
-	 * of every key.
+	 * Extends the time for which a cause is blamed. Called only on new proof: a message
+	 * with the cause was given up instead of waiting for an outage, and the key's next
+	 * message has succeeded. If every failure extended the time, occasional bad messages
+	 * would keep the cause blamed forever. A real outage at the same line of code would
+	 * then make the route give up messages of every key.
 	 */
 	private void renew(@Nullable FailureCause spared) {
 		if (spared != null) {

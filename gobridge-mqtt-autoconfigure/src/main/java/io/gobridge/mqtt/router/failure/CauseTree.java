@@ -15,11 +15,11 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.Route;
 
 /**
- * Groups the waiters of a {@link ProbeScheduler} by how alike their failures are. The
- * engine cannot know which routes share a dependency, so it guesses: the longer the
- * common prefix of two {@link #pathOf paths}, the likelier they have the same dependency.
- * The tree decides only the order of probes. Not thread-safe.
- *
+ * Groups the lanes and routes that wait for a probe in a {@link ProbeScheduler} (its
+ * waiters) by how alike their failures are. The engine cannot know which routes share a
+ * dependency, so it guesses: the longer the common prefix of two {@link #pathOf paths},
+ * the likelier it is that the two failures come from the same dependency. The tree
+ * decides only the order of probes. Not thread-safe.
  * @param <T> the type of the waiters
  */
 final class CauseTree<T> {
@@ -62,7 +62,10 @@ final class CauseTree<T> {
 		return new int[] { Boolean.hashCode(route.takesTurns()) };
 	}
 
-	/** Whether a path belongs to a route that {@link Route#takesTurns() takes turns}. */
+	/**
+	 * Whether a path belongs to a route whose lanes are
+	 * {@link Route#takesTurns() limited} by {@code LaneTurns}.
+	 */
 	static boolean isLimited(int[] path) {
 		return path[0] != UNLIMITED;
 	}
@@ -82,7 +85,7 @@ final class CauseTree<T> {
 	/**
 	 * Removes a waiter. Each branch on its path moves behind its siblings, so that other
 	 * causes get the next probes.
-	 * @return whether the tree had it
+	 * @return whether the tree contained the waiter
 	 */
 	boolean remove(int[] path, T waiter) {
 		return remove(path, 0, waiter);
@@ -119,7 +122,8 @@ final class CauseTree<T> {
 
 	/**
 	 * Finds the suitable waiter whose path has the longest common prefix with this path.
-	 * Ties, as with an empty path, are broken round-robin among the branches.
+	 * Ties are broken round-robin among the branches. With an empty path, all waiters
+	 * tie.
 	 */
 	@Nullable T nearest(int[] path, Predicate<T> suitable) {
 		return nearest(path, 0, suitable);

@@ -31,15 +31,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the dead letters of a session. If the store refuses a record, the record is
  * shortened and written again. If that does not help, the whole record goes to the
- * reserve store, which is the embedded store. If there is none, or it refuses too, the
- * message is left to the broker.
+ * reserve store, which is the embedded store. If there is no reserve store, or it refuses
+ * the record too, the message is left to the broker.
  * <p>
  * If the session has an inbox, a record is first made durable in the inbox, which later
  * writes it to the store. So a store that is full or down delays neither a route nor the
  * acknowledgements. A record that the inbox cannot accept for now goes to the inbox or
  * the store, whichever has room first.
  * <p>
- * Its monitor guards its fields, and no store or callback is called under it.
+ * The writer's monitor guards its fields. No store or callback is called while the
+ * monitor is held.
  */
 public final class DeadLetterWriter extends RetryingWriter {
 
@@ -54,8 +55,8 @@ public final class DeadLetterWriter extends RetryingWriter {
 	private static final Duration AVOIDED = Duration.ofMinutes(1);
 
 	/**
-	 * How long a record waits for the inbox before its first attempt at the store. The
-	 * later waits are longer.
+	 * How long a record waits for the inbox to accept it, before the writer first tries
+	 * the store instead. Later waits are longer.
 	 */
 	private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
 
@@ -111,16 +112,16 @@ public final class DeadLetterWriter extends RetryingWriter {
 	}
 
 	/**
-	 * Tracks the unsent replies that a stop would lose, because their handler will not be
-	 * called again. Each start creates a new tracker.
+	 * Returns the tracker of the unsent replies that a stop would lose, because their
+	 * handler will not be called again. Each start creates a new tracker.
 	 */
 	synchronized OnlyCopyTracker onlyCopies() {
 		return this.onlyCopies;
 	}
 
 	/**
-	 * Whether a stop now would lose a dead letter. That includes unsent replies whose
-	 * handler will not be called again, since they may yet become dead letters.
+	 * Whether a stop now would lose a dead letter. An unsent reply whose handler will not
+	 * be called again counts too, since the reply may yet become a dead letter.
 	 */
 	@Override
 	public boolean holdsOnlyCopies() {
@@ -326,7 +327,10 @@ public final class DeadLetterWriter extends RetryingWriter {
 		}
 	}
 
-	/** Keeps records durably until they are written to the store. This is the inbox. */
+	/**
+	 * Keeps records durably until they are written to the store. The inbox implements
+	 * this interface.
+	 */
 	public interface Buffer {
 
 		/**

@@ -63,8 +63,8 @@ public final class DeliveryRecoverer {
 	}
 
 	/**
-	 * Creates a route's hourly limit on dead letters. Without a store there is no limit,
-	 * since all failed messages are dropped anyway.
+	 * Creates a route's hourly limit on dead letters. Without a dead-letter store there
+	 * is no limit, since all failed messages are dropped anyway.
 	 */
 	HourlyLimit newHourlyLimit() {
 		return new HourlyLimit((this.deadLetters != null) ? this.context.settings().hourlyLimit() : null,
@@ -112,8 +112,8 @@ public final class DeliveryRecoverer {
 	}
 
 	/**
-	 * Stores a message for a later retry. If the retry store does not take it, it becomes
-	 * a dead letter.
+	 * Stores a message for a later retry. If the store of retries is full or the write
+	 * fails, the message becomes a dead letter.
 	 */
 	private CompletableFuture<SettlementResult> retryLater(RoutedDelivery delivery, HandlingFailure failure) {
 		if (this.retries == null || !this.retries.hasRoom()) {
@@ -134,8 +134,9 @@ public final class DeliveryRecoverer {
 
 	/**
 	 * Has the message delivered again, or drops it if that is impossible. A broker
-	 * redelivers only on a new connection (MQTT 5, section 4.4), and neither at QoS 0 nor
-	 * to an ephemeral session. A message that returns too often is given up.
+	 * redelivers only on a new connection (MQTT 5, section 4.4), and never at QoS 0 or to
+	 * an ephemeral session. A message that has been redelivered too often becomes a dead
+	 * letter.
 	 */
 	private CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery, HandlingFailure failure) {
 		Settlement settlement = delivery.settlement();

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The input of {@link FailureRules}: the facts about one failed handler call. This record
  * does not refer to the exception, since an exception's methods are the application's
  * code, which must not run under a lock.
- *
  * @param number the number of the attempt, from 1
  * @param probes how many of the message's attempts were probes, made while it waited in
  * memory
  * @param requested the answer of the route's failure handler, or {@code DEFAULT}
- * @param key {@code null} unless the failure holds up only the message's order key
+ * @param key the message's order key if the failure makes only that key wait;
+ * {@code null} if it makes the whole lane wait
  */
 record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecision requested, @Nullable Key key) {
 
@@ -39,8 +39,8 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 	}
 
 	/**
-	 * What is needed to compare an attempt with those of other order keys.
-	 *
+	 * The data that is needed to compare an attempt with the attempts of other order
+	 * keys.
 	 * @param name the order key, which is normally the topic
 	 * @param lane the index of the key's lane
 	 * @param arrival when the message arrived
@@ -58,13 +58,18 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 		/** The session is stopping, but still lets its handlers finish. */
 		STOPPING,
 
-		/** The exception means an outage, and the message may still wait for its end. */
+		/**
+		 * The exception means an outage, and the message is still allowed to wait for the
+		 * outage to end.
+		 */
 		OUTAGE,
 
 		/** The route waits out outages, but this exception is not known to mean one. */
 		MAY_INFER_OUTAGE,
 
-		/** The message has been failing for longer than the timeout of an outage. */
+		/**
+		 * The message has been failing for longer than it may wait for an outage to end.
+		 */
 		TIMED_OUT,
 
 		/** The route's settings let this exception be retried. */
@@ -73,7 +78,7 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 		/** The de-duplication key is missing, or was used for another payload. */
 		BAD_DEDUPLICATION_KEY,
 
-		/** No dependency can have caused the failure. */
+		/** The message itself is at fault: no dependency can have caused the failure. */
 		OWN_FAULT,
 
 		/** Another transaction may have caused the failure. */
@@ -91,7 +96,9 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 		/** The call took longer than {@link SlowBranchTracker#BUDGET}. */
 		LONG_CALL,
 
-		/** Other messages of the lane had to wait for the call, which was no probe. */
+		/**
+		 * The call was not a probe, and other messages of the lane had to wait for it.
+		 */
 		DELAYED_OTHERS;
 
 		void addTo(Set<Fact> facts, boolean holds) {

@@ -25,20 +25,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Drives one delivery after its first failure: it gets a verdict, waits, and calls the
- * handler again. The delivery waits in one of three places:
+ * Takes over a delivery after its first failure. This object gets a verdict on the
+ * failure, makes the delivery wait, and calls the handler again. The delivery waits in
+ * one of three places:
  * <ul>
  * <li>At a {@link KeyGate}, with {@code route.isolate-failures}. This object is then
  * discarded, and only its {@link FailureHistory} reaches the next delivery of the
  * message.
- * <li>Otherwise in its lane, for a retry.
+ * <li>In its lane, for a retry, if failures are not isolated.
  * <li>At a {@link LaneGate} during an outage, until the message may probe. The gate
  * resumes the delivery on another thread.
  * </ul>
  * A stop ends each of these waits, and the message is left to the broker or the inbox.
  * <p>
- * An asynchronous failure is that of a future which the handler has returned. The lane
- * has moved on by then, so several messages of one lane can fail together.
+ * A failure is called asynchronous if the handler has returned a future, and that future
+ * fails. The lane has continued with later messages by then, so several messages of one
+ * lane can fail together.
  */
 final class FailedDelivery {
 
@@ -63,8 +65,8 @@ final class FailedDelivery {
 	private boolean held;
 
 	/**
-	 * Whether the failed call held up the messages queued behind it. A future that fails
-	 * after the handler has returned does not.
+	 * Whether the messages queued behind the failed call had to wait for it. They do not
+	 * wait for a future that fails after the handler has returned.
 	 */
 	private boolean blockedLane;
 
@@ -80,8 +82,8 @@ final class FailedDelivery {
 
 	/**
 	 * The outage timeout and the probe delays. After an asynchronous failure they start
-	 * only when the gate first resumes the message, or all messages at the gate would
-	 * time out at once.
+	 * only when the gate first resumes the message. Otherwise all messages at the gate
+	 * would time out at once.
 	 */
 	private Outages.@Nullable Wait wait;
 
@@ -93,8 +95,9 @@ final class FailedDelivery {
 		this.failure = failure;
 		this.ended = ended;
 		this.history = FailureHistory.of(delivery);
-		// Keeps the history with the message, since each failure that a manually
-		// acknowledging handler reports after returning creates a new FailedDelivery.
+		// Stores the history in the message's progress, so that it outlives this object.
+		// A handler that acknowledges manually can report failures after it has returned,
+		// and each such report creates a new FailedDelivery.
 		delivery.progress().heldWith(this.history);
 		this.attempt = this.history.attempts + 1;
 	}
@@ -116,8 +119,9 @@ final class FailedDelivery {
 	}
 
 	/**
-	 * Resumes the attempts on the calling worker, with a probe if that is allowed, until
-	 * the message ends or has to wait again.
+	 * Resumes the attempts on the calling worker, with a probe if one is allowed. The
+	 * attempts continue until the message is handled, given up or left for redelivery, or
+	 * has to wait again.
 	 */
 	void resume(Consumer<Outcome> then) {
 		proceed(true, then);
@@ -125,8 +129,8 @@ final class FailedDelivery {
 
 	private void proceed(boolean hasTurn, Consumer<Outcome> then) {
 		this.outcome = Outcome.ENDED;
-		// Steps run last in, first out, so this step runs after all retries, however they
-		// end.
+		// A worker runs its steps last in, first out. This step therefore runs after the
+		// steps of all retries, whatever their outcome.
 		Worker.then(() -> {
 			try {
 				conclude(this.outcome);
@@ -154,15 +158,16 @@ final class FailedDelivery {
 		}
 		else {
 			// When the gate first resumes a message after an asynchronous failure, the
-			// message is treated as waiting for an outage. So it gets a probe, since the
-			// outage may have ended while it was queued.
+			// message is treated as waiting for an outage. The message thus gets a probe.
+			// The outage may have ended while the message was queued at the gate.
 			decide(this.policy.stoppedInProbe, hasTurn);
 		}
 	}
 
 	/**
 	 * Gets the verdict on the last attempt, and carries it out.
-	 * @param stoppedInProbe whether a stop began during a probe, which it may interrupt
+	 * @param stoppedInProbe whether a stop began during a probe, and so may have
+	 * interrupted the probe
 	 */
 	private void decide(boolean stoppedInProbe, boolean hasTurn) {
 		boolean inOutage = !stoppedInProbe && (hasTurn || outage().excuses(this.failure));
@@ -219,8 +224,7 @@ final class FailedDelivery {
 	}
 
 	/**
-	 * Calls the handler as a probe, unless the message has to keep waiting or its
-	 * delivery ends.
+	 * Calls the handler as a probe, unless {@link #insteadOfProbe} decides otherwise.
 	 */
 	private void awaitOutage(boolean hasTurn) {
 		this.delivery.waits();
@@ -264,7 +268,8 @@ final class FailedDelivery {
 				this.scheduler.endWait(this.wait);
 			}
 			// Records in the inbox's journal that the message is done. Normally the
-			// lane's next handler call does that, but none may follow on this thread.
+			// lane's next handler call writes that record, but this thread might make no
+			// further call.
 			this.delivery.flushProgress();
 		}
 		finally {
@@ -313,7 +318,10 @@ final class FailedDelivery {
 		}
 	}
 
-	/** Whether the route was edited, and its next version reads the message again. */
+	/**
+	 * Whether the route was edited, and its new version will read this message again from
+	 * the inbox.
+	 */
 	private boolean isForNextVersion() {
 		return this.delivery.route().isReplaced() && !this.delivery.isLive();
 	}
@@ -329,8 +337,9 @@ final class FailedDelivery {
 	}
 
 	/**
-	 * Whether the message's connection has ended and the broker will redeliver it. In an
-	 * ephemeral session it will not, so the message keeps waiting here.
+	 * Whether the message's connection has ended and the broker will redeliver it. The
+	 * broker redelivers nothing to an ephemeral session, so there the message keeps
+	 * waiting here.
 	 */
 	private boolean comesAgain() {
 		Settlement settlement = this.delivery.settlement();
@@ -338,8 +347,8 @@ final class FailedDelivery {
 	}
 
 	/**
-	 * Decides whether the message may probe now. If not, ends its delivery or makes it
-	 * wait for the outage to end.
+	 * Decides whether the message may probe now. If not, the message either waits for the
+	 * outage to end, or this delivery stops trying it, as at a stop of the session.
 	 * @return {@code null} if the handler is to be called now
 	 */
 	private @Nullable Outcome insteadOfProbe(boolean due) {
@@ -371,8 +380,9 @@ final class FailedDelivery {
 	}
 
 	boolean mayProbe() {
-		// If there is no wait yet, this is an asynchronous failure that has not been
-		// judged or reported. It is always resumed, so that both happen.
+		// A null wait means an asynchronous failure that has been neither judged nor
+		// reported yet. The gate may always resume such a message, since resuming it
+		// judges and reports the failure.
 		return this.wait == null
 				|| !(this.delivery.route().isPaused() || this.wait.postponement(this.failure).getAsBoolean());
 	}
@@ -383,7 +393,7 @@ final class FailedDelivery {
 		return (this.wait != null) ? this.wait.nextDelay() : Outages.FIRST_DELAY;
 	}
 
-	/** See {@link CauseTree#pathOf}. */
+	/** Returns the path of the last failure; see {@link CauseTree#pathOf}. */
 	int[] cause() {
 		return CauseTree.pathOf(this.delivery, this.failure);
 	}

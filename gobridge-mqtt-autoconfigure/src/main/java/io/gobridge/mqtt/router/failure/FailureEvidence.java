@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Infers an outage if most order keys of a route fail. A key that uses up its retries
- * while other keys succeed is broken, and its further failures do not count. A key that
- * succeeds while other keys fail is called <i>served</i>.
+ * while other keys succeed is broken, and its further failures do not count.
+ * {@link #isServed} tells whether a key has succeeded while other keys failed.
  * <p>
- * Outcomes are ordered by sequence numbers, since a clock may give several the same time.
- * Not thread-safe.
+ * Outcomes are ordered by sequence numbers, since a clock may give several outcomes the
+ * same time. Not thread-safe.
  */
 final class FailureEvidence {
 
@@ -32,9 +32,9 @@ final class FailureEvidence {
 	private final KeyLog waiting = new KeyLog();
 
 	/**
-	 * The keys that do not wait, and have not succeeded since they failed. The later
-	 * failures of a broken key do not update its entry. Otherwise a few known bad devices
-	 * would look like an outage.
+	 * The keys that have failed and not succeeded since, but do not wait for an outage to
+	 * end. The later failures of a broken key do not update its entry. Otherwise a few
+	 * known bad devices would look like an outage.
 	 */
 	private final KeyLog failures = new KeyLog();
 
@@ -100,8 +100,9 @@ final class FailureEvidence {
 			this.failures.put(key, this.sequence);
 		}
 		if (first && isServed(key)) {
-			// A served key fails now, so the outage has spread or is new. Earlier
-			// successes no longer mark a key as served.
+			// This key had succeeded while other keys failed, and now it fails too. The
+			// outage has therefore spread or is new, and earlier successes no longer show
+			// that a key is unaffected.
 			this.servedSince = this.sequence;
 		}
 		// Only a message's first failure counts. The retries of bad messages fall due
@@ -112,9 +113,10 @@ final class FailureEvidence {
 	}
 
 	/**
-	 * Whether failing keys are the majority in any period that begins before the
-	 * message's first failure and ends now. The period may be of any length, since keys
-	 * that send rarely meet an outage one by one, over a long time.
+	 * Whether there is a period in which the failing keys were the majority. The period
+	 * must begin before the message's first failure, and end now. It may be of any
+	 * length: if devices publish rarely, their keys run into an outage one by one, over a
+	 * long time.
 	 */
 	boolean isOutage(FailureHistory message) {
 		int failing = this.waiting.size();
@@ -141,8 +143,9 @@ final class FailureEvidence {
 	}
 
 	/**
-	 * Counts a key as waiting for an outage to end. This includes outages that are
-	 * recognized by their exception, since the exception may change.
+	 * Counts a key as waiting for an outage to end. A key counts even if its outage was
+	 * recognized by the exception. The same outage may later cause an unknown exception,
+	 * and must then be inferred.
 	 */
 	void beginWait(String key, FailureHistory message) {
 		if (message.inferred
@@ -152,7 +155,7 @@ final class FailureEvidence {
 		if (!isBroken(key)) {
 			this.failures.remove(key);
 			// Forgets the key's last success. Otherwise the occasional successes during a
-			// long outage would add up to a majority.
+			// long outage would add up, until most keys seemed to succeed.
 			this.successes.remove(key);
 			this.waiting.put(key, this.sequence);
 		}
@@ -167,7 +170,7 @@ final class FailureEvidence {
 
 	/**
 	 * Ends the inferred outage if the failing keys are no longer the majority. The keys
-	 * that waited then get an attempt at once, and count as failing until then.
+	 * that waited then get an attempt at once, and count as failing until that attempt.
 	 * @param anyway whether to end the outage even if most keys still fail
 	 * @return whether it has ended just now
 	 */
@@ -189,14 +192,14 @@ final class FailureEvidence {
 		return (this.oldest != null) ? this.nanoTime.getAsLong() - this.oldest.firstFailureTime : 0;
 	}
 
-	/** Whether a key has failed, perhaps in an outage, and none has succeeded since. */
+	/** Whether a key has failed, perhaps in an outage, and no key has succeeded since. */
 	boolean isFailing() {
 		return !this.failedInARow.isEmpty() || hasOutage();
 	}
 
 	/**
 	 * Whether so many keys have failed in a row that further keys have to wait for their
-	 * first attempt. Served keys are exempt.
+	 * first attempt. A key for which {@link #isServed} is true does not wait.
 	 */
 	boolean delays() {
 		return this.failedInARow.size() >= UNDELAYED_KEYS;

@@ -20,7 +20,7 @@ import io.gobridge.mqtt.transaction.UnreadableFailure;
 
 /**
  * Finds out what a handler's exception means on one route, and asks the route's failure
- * handler. Both run the application's code, so no lock may be held.
+ * handler. Both tasks run the application's code, so the caller must not hold a lock.
  */
 public final class FailureExaminer {
 
@@ -52,7 +52,7 @@ public final class FailureExaminer {
 		return this.retry;
 	}
 
-	/** Returns what follows the route's last retry. */
+	/** Returns what becomes of a message after its last retry on this route. */
 	public MqttFailureDecision end() {
 		return this.end;
 	}
@@ -92,7 +92,10 @@ public final class FailureExaminer {
 				|| failure instanceof MqttDeduplicationException;
 	}
 
-	/** Returns {@code DEFAULT} if there is no failure handler, or it gives no answer. */
+	/**
+	 * Asks the route's failure handler. Returns {@code DEFAULT} if the route has none, or
+	 * if the failure handler throws or returns {@code null}.
+	 */
 	@RunsOn(RunsOn.Kind.HANDLER)
 	MqttFailureDecision askFailureHandler(MqttDelivery delivery, Throwable failure, int attempt) {
 		try {

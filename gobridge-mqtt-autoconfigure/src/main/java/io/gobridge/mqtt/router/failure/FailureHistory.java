@@ -27,7 +27,8 @@ final class FailureHistory {
 	int uncounted;
 
 	/**
-	 * When the timeout of an outage began, or {@code null} if the next failure starts it.
+	 * When the message's outage timeout began to run, or {@code null} if the next failure
+	 * starts the timeout.
 	 */
 	private @Nullable Long timeoutStart;
 
@@ -50,7 +51,7 @@ final class FailureHistory {
 
 	/**
 	 * The earlier messages of the same key that were given up while this message waited
-	 * behind them.
+	 * behind them, or {@code null} if there were none.
 	 */
 	FailureRuns.@Nullable Run ahead;
 
@@ -78,8 +79,8 @@ final class FailureHistory {
 	Blame.Exemption exemption = Blame.Exemption.NONE;
 
 	/**
-	 * Whether the message would have waited for an inferred outage, had its cause not
-	 * been blamed.
+	 * Whether the message has skipped the wait for an inferred outage only because its
+	 * cause is blamed.
 	 */
 	boolean spared;
 
@@ -96,14 +97,17 @@ final class FailureHistory {
 		this.uncounted++;
 	}
 
-	/** Starts the timeout of an outage unless it runs, and returns when it began. */
+	/**
+	 * Starts the message's outage timeout unless it is running, and returns when it
+	 * began.
+	 */
 	long startTimeout(long now) {
 		long start = (this.timeoutStart != null) ? this.timeoutStart : now;
 		this.timeoutStart = start;
 		return start;
 	}
 
-	/** Lets the next failure start the timeout again. */
+	/** Resets the outage timeout, so that the next failure starts it again. */
 	void restartTimeout() {
 		this.timeoutStart = null;
 	}
@@ -117,8 +121,8 @@ final class FailureHistory {
 	}
 
 	/**
-	 * Returns a retry delay shortened by {@link #overlap}, which shrinks by the same
-	 * amount.
+	 * Deducts {@link #overlap} from a retry delay, and returns the remaining delay. The
+	 * overlap shrinks by the deducted amount.
 	 */
 	Duration shorten(Duration pause) {
 		Duration used = (this.overlap.compareTo(pause) < 0) ? this.overlap : pause;

@@ -20,14 +20,14 @@ import io.gobridge.mqtt.runtime.SessionClock;
  * facts, and carries out the verdict.
  * <p>
  * If failures are isolated, the rules also compare the message's order key with the
- * route's other keys. They then read and change the {@link KeyOutcomes}, so the caller
- * must hold the lock that guards those.
+ * route's other keys. The rules then read and change the {@link KeyOutcomes}, so the
+ * caller must hold the lock of the {@link RouteScheduler}.
  */
 final class FailureRules {
 
 	private final RouterSettings.Retry retry;
 
-	/** What follows the last retry. */
+	/** The verdict after a message's last retry. */
 	private final GiveUp end;
 
 	private final KeyOutcomes keys;
@@ -44,7 +44,8 @@ final class FailureRules {
 	/** Judges an attempt, and adds it to its message's history. */
 	FailureVerdict judge(FailedAttempt attempt, FailureHistory history) {
 		if (attempt.has(Fact.INTERRUPTED)) {
-			// Our own interrupt must not count against the message.
+			// The stop's interrupt may have caused the failure, so the attempt does not
+			// count against the message.
 			return new Leave();
 		}
 		history.attempts = attempt.number();
@@ -62,8 +63,8 @@ final class FailureRules {
 			return verdict;
 		}
 		history.outageFailures = 0;
-		// While most keys fail, the delay is not shortened, since it takes time to see
-		// whether other keys succeed.
+		// While most keys fail, the retry delay is not shortened. The route needs that
+		// time to see whether other keys succeed.
 		return (attempt.key() != null && !history.suspectsOutage)
 				? new Retry(next.delay(), history.shorten(next.delay())) : next;
 	}
@@ -92,13 +93,13 @@ final class FailureRules {
 					: this.end;
 		}
 		// No retry if the hourly limit would drop the message afterwards anyway. A flood
-		// of such messages would fill the inbox while they wait.
+		// of such messages would fill the inbox while they waited for their retries.
 		return (hasRetryLeft(attempt, history) && !attempt.has(Fact.FLOOD)) ? retry(attempt, history) : this.end;
 	}
 
 	/**
-	 * A lock conflict is retried beyond the last retry, since heavy contention can use up
-	 * any number of retries although the message is fine.
+	 * Whether the failure is a lock conflict that is retried even if no retry is left.
+	 * Heavy contention can use up any number of retries, although the message is fine.
 	 */
 	private boolean outlastsRetries(FailedAttempt attempt) {
 		return attempt.has(Fact.LOCK_CONFLICT) && attempt.has(Fact.RETRYABLE) && this.retry.maxRetries() > 0
@@ -114,8 +115,8 @@ final class FailureRules {
 		boolean slow = record(attempt, key, history);
 		inferOutage(history, proposed, slow);
 		if (history.inferred) {
-			// The message gets back the retries that it used before the outage was
-			// inferred.
+			// The attempts that the message made before the outage was inferred no longer
+			// count against its retries.
 			history.uncounted += history.counted(attempt.probes()) - 1;
 			history.restartTimeout();
 		}
@@ -187,7 +188,8 @@ final class FailureRules {
 
 	private FailureVerdict withoutOutage(FailedAttempt attempt, String key, FailureHistory history,
 			FailureVerdict proposed) {
-		// A stop may have caused the failure, so the message then keeps its retries.
+		// During a stop, the message keeps its retries, since the stop may have caused
+		// the failure.
 		FailureVerdict withoutRetry = attempt.has(Fact.STOPPING) ? proposed : this.end;
 		boolean conflict = attempt.has(Fact.MAY_BE_CONFLICT);
 		if (history.exemption == Exemption.GIVEN_UP) {
@@ -197,8 +199,8 @@ final class FailureRules {
 			return retry(attempt, history);
 		}
 		if (this.keys.evidence.isBroken(key)) {
-			// A broken key keeps its retries while other keys fail too, since it may have
-			// been marked broken just as an outage began.
+			// A broken key normally gets no retries. It keeps them while other keys fail
+			// too, since the start of an outage may have made the key look broken.
 			boolean keepsRetries = conflict || history.suspectsOutage
 					|| (history.cause != null && this.keys.evidence.isFailing());
 			return (proposed instanceof Retry && !keepsRetries) ? withoutRetry : proposed;

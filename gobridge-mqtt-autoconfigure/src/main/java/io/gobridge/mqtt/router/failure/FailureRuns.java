@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks each order key's {@link Run}: its messages that were given up in a row. The time
- * that a message waited behind a run is deducted from its own retry delays. Otherwise a
- * topic that many devices share would fall ever further behind because of one bad device.
+ * that a message waited behind a run is deducted from its own retry delays. Otherwise the
+ * delays of one bad device's messages would add up, and a topic that many devices share
+ * would fall ever further behind.
  * <p>
  * Times are wall-clock times, like a message's arrival. Not thread-safe.
  */
@@ -26,9 +27,9 @@ final class FailureRuns {
 	}
 
 	/**
-	 * Notes how long a failed message has waited behind its key's run. This is checked at
-	 * each failure, since with an asynchronous handler the first failure may come before
-	 * the earlier messages are given up.
+	 * Notes how long a failed message has waited behind its key's run. Called at each
+	 * failure, and not only at the first: with an asynchronous handler, a message may
+	 * first fail before the earlier messages are given up.
 	 * @param overlaps whether that time shortens its retry delays
 	 */
 	void failed(String key, FailureHistory message, Instant arrival, Instant now, boolean overlaps) {
@@ -63,8 +64,8 @@ final class FailureRuns {
 	 * Ends the run of a key, since one of its messages has succeeded. If that message
 	 * waited behind the run and succeeded at its first attempt, no dependency was down,
 	 * and the run consisted of bad messages.
-	 * @return the causes of the messages that {@link Blame} gave up as a test, if they
-	 * have just proved to be bad. The runs of all keys then start again
+	 * @return the causes of the messages that {@link Blame} gave up as a test, if this
+	 * success proves that those messages were bad. The runs of all keys are then reset
 	 */
 	List<FailureCause> succeeded(String key, FailureHistory message, Instant arrival) {
 		Run run = this.runs.isEmpty() ? Run.NONE : of(key);
@@ -82,9 +83,8 @@ final class FailureRuns {
 	/**
 	 * The messages of a key that were given up since its last success. A failure that no
 	 * dependency can have caused moves {@code end}, but does not add to {@code length}.
-	 *
-	 * @param spared the cause of a message that did not wait for an outage to end,
-	 * because that cause is known to lie in bad messages
+	 * @param spared the blamed cause for which a message of the run was given up instead
+	 * of waiting for an outage to end, or {@code null}
 	 */
 	record Run(Instant start, Instant end, int length, @Nullable FailureCause cause, List<FailureCause> tested,
 			@Nullable FailureCause spared) {

@@ -16,17 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the topic that has filled the dead-letter store, and adds it to the report of the
- * failed write. The store itself is queried, since its records may be from earlier
- * processes. Thread-safe.
+ * Finds the topic that has filled the dead-letter store, and names that topic in the
+ * report of the failed write. The records are counted by querying the store, since
+ * earlier processes may have written some of them. Thread-safe.
  */
 final class FullStoreDiagnosis {
 
 	private static final Logger logger = LoggerFactory.getLogger(FullStoreDiagnosis.class);
 
 	/**
-	 * How long a count is reused. Counting reads every record, and each waiting write
-	 * fails again and again.
+	 * How long a count of the records is reused. Counting reads every record, and so is
+	 * too expensive to repeat each time that a waiting write fails again.
 	 */
 	private static final Duration COUNT_INTERVAL = Duration.ofMinutes(1);
 
@@ -49,8 +49,9 @@ final class FullStoreDiagnosis {
 	}
 
 	/**
-	 * If the failure means that the store is full, adds the topic with the most dead
-	 * letters to it. Other failures are returned at once. The future never fails.
+	 * If the failure means that the store is full, returns a copy whose text names the
+	 * topic with the most dead letters. Other failures are returned at once. The future
+	 * never fails.
 	 */
 	CompletableFuture<WriteFailure> explain(WriteFailure failure) {
 		if (!failure.isFull() && !DatabaseFailures.isFull(failure.cause())) {

@@ -27,15 +27,14 @@ import org.jspecify.annotations.Nullable;
  * at first. So a message is dropped only if two conditions show that the route still
  * works:
  * <ul>
- * <li>The route has handled a message since the last time that a further topic began to
- * fail.
+ * <li>The route has handled a message after the last of the failing topics began to fail.
  * <li>Among the topics of the last hour, the failing topics are not a
- * {@link FailureEvidence majority}. A topic beyond its limit counts as failing, whatever
- * its last outcome.
+ * {@link FailureEvidence majority}. A topic that has exceeded its limit counts as
+ * failing, even if its last message has succeeded.
  * </ul>
  * <p>
- * A message is dropped only if the failures with its own cause exceed the limit. So a
- * good message within a flood is not lost to a temporary failure with another cause.
+ * The limit applies to each cause of failure separately. During a flood, a good message
+ * that fails temporarily with another cause is therefore not dropped.
  * <p>
  * The counts begin again at a restart, takeover or failover. Failed publishes and replies
  * are not counted.
@@ -70,8 +69,8 @@ final class HourlyLimit {
 
 	/**
 	 * Creates the limit of one route.
-	 * @param limit the dead letters for each topic and hour, or {@code null} to drop
-	 * nothing
+	 * @param limit how many dead letters each topic may have in an hour, or {@code null}
+	 * to drop nothing
 	 */
 	HourlyLimit(@Nullable Integer limit, LongSupplier nanoTime) {
 		this.limit = limit;
@@ -125,8 +124,8 @@ final class HourlyLimit {
 
 	/**
 	 * Identifies a cause without the exception's text, which may differ for each message.
-	 * The whole chain of exceptions counts, since the same exception at the same line can
-	 * wrap both bad data and a timeout.
+	 * The result includes the whole chain of causes, since the same exception at the same
+	 * line can be caused by bad data or by a timeout.
 	 */
 	private static String causeOf(DeadLetterCode code, @Nullable Throwable failure) {
 		return (code == DeadLetterCode.HANDLER_FAILED && failure != null)
@@ -184,8 +183,8 @@ final class HourlyLimit {
 
 		/**
 		 * How many messages were due to become dead letters, by the start of their hour
-		 * and by cause. The hour is that of their arrival, so that a backlog is judged
-		 * like live traffic.
+		 * and by cause. A message counts in the hour of its arrival, so that a backlog is
+		 * judged like live traffic.
 		 */
 		private final NavigableMap<Instant, Map<String, Long>> counts = new TreeMap<>();
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the messages of one order key (normally a topic) wait on disk in the inbox, while
  * the route continues with other keys. Opening the gate gives the oldest message an
- * attempt. The gate stays until that attempt has an outcome, and a new gate replaces it
- * after a failure. The lock of the {@link RouteScheduler} guards it.
+ * attempt. The gate exists until that attempt has an outcome. If the attempt fails, a new
+ * gate replaces this gate. The lock of the {@link RouteScheduler} guards the fields.
  */
 final class KeyGate {
 
@@ -22,9 +22,9 @@ final class KeyGate {
 	final Cause cause;
 
 	/**
-	 * Hashes of the key's topic prefixes and of the group, such as a tenant, that
-	 * interceptors have given it. {@link KeyProbeOrder} uses them to share attempts
-	 * fairly during an outage.
+	 * Hashes of the key's topic prefixes, and of the group (such as a tenant) that
+	 * interceptors have given the key. {@link KeyProbeOrder} uses the hashes to spread
+	 * probes fairly during an outage.
 	 */
 	final int[] branches;
 
@@ -56,7 +56,10 @@ final class KeyGate {
 	 */
 	BooleanSupplier postponed = () -> false;
 
-	/** When the key began to wait, including the gates that this gate has replaced. */
+	/**
+	 * When the key began to wait. A gate that replaces an earlier gate of the key
+	 * inherits this time.
+	 */
 	Instant since = Instant.EPOCH;
 
 	/** When this gate was closed, in the nanoseconds of the session's clock. */

@@ -15,7 +15,10 @@ import java.util.function.LongSupplier;
  */
 final class KeyLog {
 
-	/** Beyond this many keys, a route forgets the key that it has seen least recently. */
+	/**
+	 * How many keys a route remembers. Beyond this number, it forgets the key that it has
+	 * seen least recently.
+	 */
 	static final int MAX_KEYS = 10_000;
 
 	private static final int MAX_KEY_LENGTH = 128;
@@ -25,7 +28,7 @@ final class KeyLog {
 	private final NavigableMap<Long, String> keys = new TreeMap<>();
 
 	/**
-	 * Returns the key, or a hash in place of a long key, since a topic may have 64 KB.
+	 * Returns the key, or a hash in place of a long key, since a topic may be 64 KB long.
 	 */
 	static String id(String key) {
 		return (key.length() <= MAX_KEY_LENGTH) ? key

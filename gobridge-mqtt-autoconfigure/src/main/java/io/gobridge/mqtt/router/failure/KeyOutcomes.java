@@ -8,8 +8,8 @@ import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * The recent successes and failures of the order keys of a route with isolated failures.
- * {@link FailureRules} judges each failure by these records, and adds it to them. Not
- * thread-safe: the lock of the {@link RouteScheduler} guards it.
+ * {@link FailureRules} judges each failure by these records, and then records that
+ * failure here. Not thread-safe: the lock of the {@link RouteScheduler} guards it.
  */
 final class KeyOutcomes {
 
@@ -39,8 +39,8 @@ final class KeyOutcomes {
 	}
 
 	/**
-	 * Notes a success, and returns whether keys with the same topic prefix were being
-	 * delayed for slow failures.
+	 * Notes a success, and returns whether keys with the same topic prefix had to wait
+	 * because calls under that prefix failed slowly.
 	 * @param lane computes the index of the key's lane. It is lazy, since the index is
 	 * rarely needed
 	 * @param inOutage whether any key waits for an outage to end

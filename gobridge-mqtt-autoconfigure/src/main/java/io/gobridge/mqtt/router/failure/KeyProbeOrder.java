@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The application's interceptors may put keys into groups, such as tenants. Probes rotate
  * among the groups, and within each group among the branches of the topic tree, which are
- * topic prefixes. So a small tenant's recovery is found even during a large tenant's
- * outage.
+ * topic prefixes. The route thus notices that a small tenant has recovered, even while a
+ * large tenant's outage continues.
  * <p>
  * Group and branch are only guesses at which keys share a dependency. They decide only
  * the order, so a wrong guess delays a key but never excludes it.
@@ -36,8 +36,8 @@ final class KeyProbeOrder {
 	static final int SPREAD = 4;
 
 	/**
-	 * How long a success counts as a sign that some keys still work. Also the longest
-	 * time for which a running probe blocks the next probe.
+	 * How long a success counts as a sign that some keys still work. This is also the
+	 * longest time for which a running probe blocks the next probe.
 	 */
 	private static final Duration MEMORY = Duration.ofMinutes(1);
 
@@ -48,18 +48,19 @@ final class KeyProbeOrder {
 	private static final int PAUSE_FACTOR = 10;
 
 	/**
-	 * If {@link #turns} has more branches than this, it is cleared to bound the memory.
+	 * If {@link #turns} has more branches than this, the map is cleared to bound the
+	 * memory.
 	 */
 	private static final int MAX_BRANCHES = 16_384;
 
 	private final LongSupplier nanoTime;
 
-	/** The keys that have not been resumed, longest wait first. */
+	/** The gates of the keys that still wait, longest wait first. */
 	private final Set<KeyGate> waiting = new LinkedHashSet<>();
 
 	/**
-	 * The keys to try next when other keys recover. The set is kept until the next probe,
-	 * so that the keys need not be sorted for each recovery.
+	 * The keys to try next when other keys recover. The set is sorted once and kept until
+	 * the next probe, to avoid sorting for each recovery.
 	 */
 	private final Set<KeyGate> spread = new LinkedHashSet<>();
 
@@ -91,13 +92,13 @@ final class KeyProbeOrder {
 
 	private boolean longestFirst = true;
 
-	/** Whether the last probe was that of an untried key. */
+	/** Whether the last probe went to an untried key. */
 	private boolean untriedProbes;
 
 	/**
-	 * Whether the last probe skipped its back-off because another route had recovered.
-	 * The next probe then may not, or an unrelated route that recovers often would cancel
-	 * the back-off.
+	 * Whether the last probe skipped its back-off because another route had recovered. If
+	 * so, the next probe must wait for its back-off. Otherwise an unrelated route that
+	 * recovers often would disable the back-off.
 	 */
 	private boolean probedEarly;
 
@@ -126,8 +127,8 @@ final class KeyProbeOrder {
 
 	void add(KeyGate gate) {
 		if (this.probe == null && gate.callLength > this.probeLength) {
-			// A failed first attempt blocks the lane as long as a probe does, so the same
-			// pause follows it.
+			// A failed call blocks the lane just as a probe does, so the route pauses
+			// after it as it would after a probe.
 			this.probeLength = gate.callLength;
 			this.probeEnded = gate.begun;
 		}
@@ -156,7 +157,7 @@ final class KeyProbeOrder {
 		return gate != null && this.probe == gate;
 	}
 
-	/** The probe has reached its handler. */
+	/** Notes that the probe has reached its handler. */
 	void probeBegins() {
 		this.probeBegun = this.nanoTime.getAsLong();
 	}
@@ -208,8 +209,8 @@ final class KeyProbeOrder {
 
 	/**
 	 * Removes keys from the waiting set, and returns them sorted by
-	 * {@link #compareTurns}. The order matters, since failures of the first keys may make
-	 * the remaining keys wait again.
+	 * {@link #compareTurns}. The order matters: if the first keys fail, the remaining
+	 * keys may have to wait again without an attempt.
 	 */
 	private List<KeyGate> take(Stream<KeyGate> gates) {
 		List<KeyGate> taken = gates.sorted(this::compareTurns).toList();
@@ -279,8 +280,8 @@ final class KeyProbeOrder {
 
 	/**
 	 * The keys that may probe now.
-	 * @param afterRecovery whether another route has recovered, so that keys whose
-	 * exception means an outage need not wait for their back-off
+	 * @param afterRecovery whether another route has recovered, in which case a key need
+	 * not wait for its back-off if its exception means an outage
 	 */
 	Stream<KeyGate> due(boolean afterRecovery) {
 		boolean early = afterRecovery && !this.probedEarly;
@@ -296,9 +297,9 @@ final class KeyProbeOrder {
 	}
 
 	/**
-	 * The pause between probes while other keys succeed. It grows with the probe's
-	 * duration, since a probe blocks a lane that those keys use too, perhaps for a long
-	 * timeout.
+	 * The pause between probes while other keys succeed. The longer the last probe took,
+	 * the longer the pause is. A probe may run into a long timeout, and meanwhile blocks
+	 * a lane that the working keys need too.
 	 */
 	private long pauseWhileServing() {
 		long pause = Math.min(PAUSE_FACTOR * this.probeLength, Outages.LONGEST_DELAY.toNanos());

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Messages wait here if they cannot wait on disk: {@code route.isolate-failures} is off,
  * or the inbox does not have them.
  * <p>
- * Many returned futures can fail at once. So only the oldest message probes, when the
- * {@link ProbeScheduler} allows it. The other messages follow one at a time. Replies do
- * not use the scheduler, since the publisher sends them again.
+ * Several messages can wait at one gate, since many futures that a handler has returned
+ * can fail at once. Only the oldest message probes, when the {@link ProbeScheduler}
+ * allows it. The other messages follow one at a time. Replies do not use the scheduler,
+ * since they are simply published again.
  */
 final class LaneGate implements ProbeScheduler.Waiter {
 
@@ -42,21 +43,21 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	private @Nullable Runnable rest;
 
 	/**
-	 * True from the first failed message until all {@link #entries} and the {@link #rest}
-	 * have ended.
+	 * True from the first failure until all {@link #entries} have left the gate, and the
+	 * {@link #rest} has run.
 	 */
 	private boolean busy;
 
 	/**
-	 * The scheduler's permit for the running probe. It is ended when the probe has an
-	 * outcome.
+	 * The scheduler's permit for the running probe, or {@code null}. The gate gives the
+	 * permit back when the probe has an outcome.
 	 */
 	private ProbeScheduler.@Nullable Turn turn;
 
 	/**
-	 * Whether the last probe skipped its back-off because another waiter had recovered.
-	 * The next probe then may not, or an unrelated route that recovers often would cancel
-	 * the back-off.
+	 * Whether the last probe skipped its back-off because another lane or route had
+	 * recovered. If so, the next probe must wait for its back-off. Otherwise an unrelated
+	 * route that recovers often would disable the back-off.
 	 */
 	private volatile boolean probedEarly;
 
@@ -118,8 +119,8 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	}
 
 	/**
-	 * Probes on the calling thread. A lane that is limited by {@code LaneTurns} probes on
-	 * another thread, once it may run.
+	 * Probes on the calling thread. If {@code LaneTurns} limits the lane, the probe runs
+	 * on another thread instead, once the lane is allowed to run.
 	 */
 	@Override
 	public void resume(ProbeScheduler.Turn turn) {
@@ -150,7 +151,10 @@ final class LaneGate implements ProbeScheduler.Waiter {
 		});
 	}
 
-	/** Continues with the next entry, then the rest of the lane's task, then the lane. */
+	/**
+	 * Resumes the next failed message. If there is none, runs the rest of the lane's
+	 * task, and after that lets the lane continue.
+	 */
 	private void followOn() {
 		this.lock.<Runnable>get(() -> {
 			FailedDelivery next = this.entries.peek();

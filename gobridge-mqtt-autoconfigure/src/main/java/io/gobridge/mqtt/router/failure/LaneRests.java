@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 /**
  * Times the calls of each lane, so that order keys that fail slowly get at most half of
  * the lane's time while other keys wait. After slow failures, the lane's slow keys rest,
- * which means that they get no call. Each slow failure makes the rest longer by its own
- * duration. Not thread-safe.
+ * which means that they get no call. Each slow failure adds the duration of the failed
+ * call to the rest. Not thread-safe.
  */
 final class LaneRests {
 
@@ -73,9 +73,9 @@ final class LaneRests {
 	}
 
 	/**
-	 * Whether the lane's slow keys have to rest. They rest only while more than a second
-	 * of rest remains, since the messages of resting keys have to be read from disk
-	 * again.
+	 * Whether the lane's slow keys have to rest. A rest of a second or less is ignored.
+	 * It is not worth its cost, since the messages of a resting key have to be read from
+	 * disk again.
 	 */
 	boolean isResting(int lane) {
 		return this.restEnds[lane] - this.nanoTime.getAsLong() > SlowBranchTracker.BUDGET.toNanos();

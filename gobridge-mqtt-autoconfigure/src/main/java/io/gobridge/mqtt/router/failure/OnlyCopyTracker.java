@@ -28,8 +28,8 @@ final class OnlyCopyTracker {
 	}
 
 	/**
-	 * Runs a task after a delay, or at {@link #close} if that comes first, since the
-	 * loop's timers end soon after the close.
+	 * Runs a task after a delay, or at {@link #close} if that comes first. The loop
+	 * cancels its timers soon after the close, so the task might otherwise never run.
 	 */
 	void scheduleUntilClosed(SessionLoop loop, Runnable task, Duration delay) {
 		CompletableFuture<Void> due = new CompletableFuture<>();

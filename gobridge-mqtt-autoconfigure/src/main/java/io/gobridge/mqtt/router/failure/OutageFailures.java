@@ -30,8 +30,9 @@ final class OutageFailures {
 	}
 
 	boolean contains(Throwable failure) {
-		// Configured classes are not matched against a converter's exception, since a
-		// class such as IOException would also match a bad payload.
+		// The classes that the user has configured are not matched against a converter's
+		// exception. A converter may throw a class such as IOException for a bad payload
+		// too.
 		return isInTable(reasonOf(failure))
 				|| (this.http && DatabaseFailures.causes(reasonOf(failure)).stream().anyMatch(HttpRefusals::contains))
 				|| DatabaseFailures.causes(failure)
@@ -40,9 +41,9 @@ final class OutageFailures {
 	}
 
 	/**
-	 * For a failed conversion, returns the converter's own exception, which is not in the
-	 * chain of causes. It can mean an outage, since a converter may use a database too.
-	 * Any other failure is returned unchanged.
+	 * For a failed conversion, returns the converter's own exception, which the failure's
+	 * chain of causes omits. The converter's exception can mean an outage, since a
+	 * converter may use a database too. Any other failure is returned unchanged.
 	 */
 	private static Throwable reasonOf(Throwable failure) {
 		Throwable reason = (Futures.unwrap(failure) instanceof MqttConversionException conversion) ? conversion.reason()
@@ -58,8 +59,8 @@ final class OutageFailures {
 	}
 
 	private boolean isConfigured(Throwable failure) {
-		// A configured UnknownHostException also matches the exception that the JDK's
-		// HTTP client throws for an unknown host.
+		// If the user has configured UnknownHostException, it also matches the different
+		// exception that the JDK's HTTP client throws for an unknown host.
 		boolean unknownHost = OutageTable.signOf(failure) == Sign.UNKNOWN_HOST;
 		return this.configured.stream()
 			.anyMatch((type) -> type.isInstance(failure) || (unknownHost && type == UnknownHostException.class));

@@ -16,8 +16,9 @@ import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProblemKind;
 
 /**
- * Reports the routes of a session that wait out an outage. The first routes get a problem
- * each. The others share one problem, and one log line a minute. Safe for any thread.
+ * Reports the routes of a session that wait out an outage. Each route is reported as a
+ * separate problem, up to {@link #NAMED_ROUTES} routes. Further routes that were added at
+ * run time share a summary: one problem, and one log line a minute. Safe for any thread.
  */
 public final class OutageReports {
 
@@ -26,8 +27,8 @@ public final class OutageReports {
 	private static final String SUMMARY = "";
 
 	/**
-	 * The delay before the first log line of the summary, so that its count includes the
-	 * routes that fail a little later.
+	 * The delay before the first log line of the summary, so that the line's count of
+	 * routes includes the routes that fail a little later.
 	 */
 	private static final Duration FIRST_LINE = Duration.ofSeconds(5);
 
@@ -132,9 +133,8 @@ public final class OutageReports {
 
 	/**
 	 * The report of one route.
-	 *
-	 * @param exception the classes of the failure
-	 * @param causeText the messages of the failure, which may quote values
+	 * @param exception the class names of the exception and its causes
+	 * @param causeText the exceptions' messages, which may quote application data
 	 */
 	record Report(String problem, String exception, String remedy, @Nullable String causeText) {
 

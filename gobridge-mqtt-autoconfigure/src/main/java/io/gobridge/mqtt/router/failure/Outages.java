@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * {@link RouteScheduler} does the waiting. These rules apply:
  * <ul>
  * <li>After a batch has failed, its first message probes alone.
- * <li>Messages whose futures have failed probe one at a time, oldest first. The timeout
- * of each begins only when it is first in line.
+ * <li>Messages whose futures have failed probe one at a time, oldest first. A message's
+ * timeout begins only when the message is first in line.
  * <li>After a failed publish, the next probe waits until the publishing session is
  * connected.
  * <li>When one route recovers, the waiting routes with the most similar failures probe at
@@ -74,8 +74,9 @@ public final class Outages {
 	private final FailureLog log;
 
 	/**
-	 * When unsettled messages first failed, by fingerprint. Without an inbox, each new
-	 * connection redelivers them, which must not restart their timeout.
+	 * When each unsettled message first failed, by the message's fingerprint. Without an
+	 * inbox, the broker redelivers these messages on each new connection, and a
+	 * redelivery must not restart the outage timeout.
 	 */
 	private final Map<ByteBuffer, Long> firstFailures = new ConcurrentHashMap<>();
 
@@ -122,19 +123,21 @@ public final class Outages {
 		return this.failures.contains(failure);
 	}
 
-	/** Whether a failure is an outage, on a route that waits them out. */
+	/** Whether a failure means an outage that this route waits out. */
 	boolean isOutage(Throwable failure) {
-		// If one of the handler's publishes cannot be stored after our transaction has
-		// committed, calling the handler again does not help. De-duplication would skip
-		// the call and so hide the lost publish, and a transaction of several messages
-		// would repeat all of their work.
+		// A publish of the handler may fail to be stored after the engine's transaction
+		// has committed. That failure is not waited out, since calling the handler again
+		// does not help. De-duplication would skip the call, and so hide the lost
+		// publish. With a transaction of several messages, the committed work of all of
+		// them would be repeated.
 		boolean committed = deduplicates() || this.route.definition().transactionSize() > 0;
 		return waits() && recognizes(failure) && !(failure instanceof IgnoredPublishes.NotStoredException && committed);
 	}
 
 	/**
 	 * Whether a message that was stored for a later retry waits for the end of an outage.
-	 * Its record does not say when it first failed, so the timeout runs from its arrival.
+	 * The stored record does not say when the message first failed, so the timeout runs
+	 * from the message's arrival.
 	 */
 	boolean excuses(DeadLetter stored, Throwable failure) {
 		return isOutage(failure) && isWithinTimeout(this.ages.since(stored.metadata().receivedAt()));
@@ -156,7 +159,10 @@ public final class Outages {
 		return wait;
 	}
 
-	/** Starts the timeout of a message, or continues that of its earlier delivery. */
+	/**
+	 * Starts the outage timeout of a message. If an earlier delivery of the message has
+	 * started the timeout, it continues instead.
+	 */
 	Wait failed(RoutedDelivery delivery, FailureHistory history) {
 		long since = history.startTimeout(this.clock.nanoTime());
 		MqttDelivery message = delivery.delivery();
@@ -185,7 +191,7 @@ public final class Outages {
 	}
 
 	/**
-	 * The timeout and the delays of one message or reply.
+	 * The outage timeout, and the delays between probes, of one message or reply.
 	 */
 	final class Wait {
 
@@ -237,16 +243,18 @@ public final class Outages {
 		}
 
 		/**
-		 * Whether a failure may be treated as an outage. A removed route cannot wait, so
-		 * there it is an outage only if the message can go back to the broker or inbox.
+		 * Whether a failure may be treated as an outage. A removed route cannot wait. On
+		 * such a route, a failure counts as an outage only if the message can go back to
+		 * the broker or the inbox.
 		 */
 		private boolean mayWait() {
 			return !isRouteGone() || mustLeave();
 		}
 
 		/**
-		 * Whether the route was removed. For a reply, an edit of the route does not
-		 * count, or the new version would call the handler again.
+		 * Whether the route was removed. For a waiting reply, an edit does not count as a
+		 * removal. Otherwise the request would go to the route's new version, which would
+		 * call the handler again.
 		 */
 		private boolean isRouteGone() {
 			return Outages.this.route.isRemoved() && !(this.reply && Outages.this.route.isReplaced());
@@ -257,9 +265,10 @@ public final class Outages {
 		}
 
 		/**
-		 * Returns a test for whether a probe would only store another copy of a durable
-		 * publish that still waits in the outbox. The test does not refer to the message,
-		 * which must not stay in memory while it waits on disk.
+		 * Returns a test for whether the next probe has to be postponed. That is so while
+		 * the handler's durable publish still waits in the outbox, since a probe would
+		 * only store another copy. The test does not refer to the message, which must not
+		 * stay in memory while it waits on disk.
 		 */
 		BooleanSupplier postponement(Throwable failure) {
 			return Outages.this.postponement(this.since,

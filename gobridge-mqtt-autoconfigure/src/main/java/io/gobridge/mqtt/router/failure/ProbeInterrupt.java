@@ -9,8 +9,8 @@ import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Interrupts a probe, a handler call during an outage, shortly after the session begins
- * to stop. Such a call mostly waits for a connection, often for longer than
- * {@code shutdown.drain-timeout}.
+ * to stop. A probe usually waits for a connection to the unavailable dependency, often
+ * for longer than {@code shutdown.drain-timeout}.
  */
 final class ProbeInterrupt implements CallScope {
 

@@ -25,22 +25,24 @@ import io.gobridge.mqtt.runtime.Mutex;
  * Schedules the probes of a session, from a start to the next stop. Each {@link Waiter}
  * has to get a {@link Turn} before it probes, so the number of threads and probes does
  * not grow with the number of waiters. One timer checks all waiters, and runs only while
- * there are any.
+ * there are waiters.
  * <p>
  * Probes rotate among the causes of failure, so a small outage does not queue behind a
  * large outage. Each successful probe starts two more at once, for the waiters with the
- * {@link CauseTree most similar causes}. So all waiters soon notice the end of an outage.
+ * {@link CauseTree most similar causes}. The number of probes thus grows quickly when an
+ * outage ends.
  * <p>
- * Probes have priority over other lanes in {@link LaneTurns}, and may hang. So scheduled
- * probes use at most a quarter of the lanes that the session may run at once. The probes
- * that a success starts are counted separately: the first of the two may use up to half
- * of those lanes, and the second up to a quarter.
+ * A probing lane has priority over other lanes in {@link LaneTurns}, and a probe may
+ * hang. To leave room for the other lanes, the probes that the timer starts use at most a
+ * quarter of the lanes that the session may run at once. The two probes that a success
+ * starts have a separate count. The first begins only if such probes use less than half
+ * of those lanes, and the second only if they use less than a quarter.
  */
 public final class ProbeScheduler {
 
 	/**
-	 * The interval between checks of the waiters, and so how soon they notice a paused or
-	 * removed route, or the end of the connection.
+	 * The interval between checks of the waiters. It decides how soon a waiter notices
+	 * that its route was paused or removed, or that the connection has ended.
 	 */
 	static final Duration TICK = Duration.ofMillis(100);
 
@@ -48,7 +50,10 @@ public final class ProbeScheduler {
 
 	static final int MAX_PER_TICK = 5;
 
-	/** While all running probes hang, another begins after this many ticks. */
+	/**
+	 * If {@link #MAX_RUNNING} probes are running and all of them hang, one more probe
+	 * begins after this many ticks.
+	 */
 	static final int MAX_STALLED_TICKS = 10;
 
 	private static final int[] ANY_CAUSE = {};
@@ -79,8 +84,8 @@ public final class ProbeScheduler {
 	private boolean watching;
 
 	/**
-	 * The waits that end without a probe, and so are resumed regardless of the limits on
-	 * probes.
+	 * The requests of waiters that must stop waiting without a probe. The limits on
+	 * probes do not apply to them.
 	 */
 	private final Queue<Turn> ending = new ConcurrentLinkedQueue<>();
 
@@ -105,7 +110,8 @@ public final class ProbeScheduler {
 	 */
 	void schedule(Waiter waiter, int[] cause, Duration delay) {
 		this.lock.run(() -> {
-			// Adds a tick if the timer is set, since the current tick is partly over.
+			// If the timer is already running, its current tick is partly over. One tick
+			// is added, so that the delay is not cut short.
 			long ticks = delay.dividedBy(TICK) + (this.watching ? 1 : 0);
 			this.waiting.add(cause, new Turn(waiter, cause, ticks));
 		});
@@ -153,8 +159,8 @@ public final class ProbeScheduler {
 	}
 
 	/**
-	 * Finds the waiters that are due, and resumes those that must end. They are asked
-	 * outside the lock, since they take other locks.
+	 * Finds the waiters whose probe is due, and resumes the waiters that must stop
+	 * waiting. The waiters are called outside the lock, since they take other locks.
 	 */
 	private void checkWaiters() {
 		for (Turn turn : this.lock.get(this.waiting::all)) {
@@ -171,13 +177,15 @@ public final class ProbeScheduler {
 	}
 
 	/**
-	 * Resumes the waiters that end without a probe. Most return at once, so a few threads
-	 * serve all. If those threads block, the next tick adds more.
+	 * Resumes the waiters that stop waiting without a probe. Most of these calls return
+	 * at once, so a few threads are enough. If those threads block, the next tick adds
+	 * more.
 	 */
 	private void resumeEnding() {
 		for (int i = Math.min(this.ending.size(), MAX_RUNNING); i > 0; i--) {
 			if (!execute(this::drainEnding) && this.life.isStopping()) {
-				// The executor may have shut down.
+				// The executor may have shut down during the stop, so a new thread does
+				// the work.
 				CallerThreads.SINGLE_USE.execute(this::drainEnding);
 			}
 		}
@@ -253,8 +261,8 @@ public final class ProbeScheduler {
 	}
 
 	/**
-	 * Messages that wait for permission to probe: those of one lane, or those of all keys
-	 * of a route that wait on disk.
+	 * A group of messages that waits for permission to probe. It is either the messages
+	 * that wait in memory in one lane, or all messages of one route that wait on disk.
 	 */
 	interface Waiter {
 

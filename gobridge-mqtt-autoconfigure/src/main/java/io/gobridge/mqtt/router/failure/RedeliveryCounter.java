@@ -18,9 +18,9 @@ import io.gobridge.mqtt.session.ProblemKind;
 import io.gobridge.mqtt.topic.TopicNames;
 
 /**
- * Counts on how many connections a route has left a message unacknowledged for the broker
- * to redeliver, so that a message that fails forever is given up. The counts are in
- * memory, so a restart resets them.
+ * Counts how often a route has left a message for the broker to redeliver, at most once
+ * for each connection. A message that keeps failing can then be given up. The counts are
+ * in memory, so a restart resets them.
  * <p>
  * A message is identified by its content, since a broker may give it another packet
  * identifier. Messages with equal content therefore share a count. The counter costs
@@ -34,7 +34,7 @@ public final class RedeliveryCounter {
 	 */
 	private static final int CAPACITY = 10_000;
 
-	/** How long a message is remembered that does not come back. */
+	/** How long a message's count is kept if the message is not redelivered. */
 	private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(10);
 
 	private final RouterSettings settings;
@@ -52,18 +52,19 @@ public final class RedeliveryCounter {
 	private final Map<Key, Count> counts = new LinkedHashMap<>();
 
 	/**
-	 * When each message that has used up its redeliveries last failed, oldest first. It
-	 * may still come again: MQTT 3.1.1 sends a retained message after every SUBSCRIBE,
-	 * and another route may leave it to the broker.
+	 * The messages that have used up their redeliveries, each with the time of its last
+	 * failure, oldest first. Such a message may still be delivered again: MQTT 3.1.1
+	 * sends a retained message after every SUBSCRIBE, and another route may leave it to
+	 * the broker.
 	 */
 	private final Map<Key, Long> exhausted = new LinkedHashMap<>();
 
-	/** How many messages come back again and again, by the id of the route. */
+	/** For each route id, how many messages have failed on more than one connection. */
 	private final Map<String, Integer> repeating = new HashMap<>();
 
 	/**
-	 * The number of counted messages for each topic hash, so that a success on another
-	 * topic needs no lock.
+	 * The number of counted messages for each topic hash, so that a success on a topic
+	 * without counted messages needs no lock.
 	 */
 	private final Map<Integer, Integer> topics = new ConcurrentHashMap<>();
 
@@ -95,8 +96,8 @@ public final class RedeliveryCounter {
 				remove(this.counts.keySet().iterator().next());
 			}
 			if (connections > 1) {
-				// The repeat is reported before the old count is removed, or the session
-				// would briefly be reported as recovered.
+				// The repeat is reported before the old count is removed. Otherwise the
+				// session would briefly be reported as recovered.
 				repeats(key, delivery.delivery().topic(), connections);
 			}
 			remove(key);
@@ -137,8 +138,8 @@ public final class RedeliveryCounter {
 	}
 
 	/**
-	 * Forgets messages that do not come back: another client may have got them, or the
-	 * broker may have dropped them.
+	 * Forgets the messages that have not been redelivered for a long time: another client
+	 * may have got them, or the broker may have dropped them.
 	 */
 	public void forget() {
 		if (!this.topics.isEmpty()) {

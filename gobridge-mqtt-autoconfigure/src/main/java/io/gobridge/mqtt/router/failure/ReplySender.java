@@ -61,8 +61,9 @@ public final class ReplySender implements ReplyHandling {
 	private static final int CHUNK_SIZE = 128;
 
 	/**
-	 * Caps the retries of a refused reply. A route may be set to retry indefinitely for
-	 * its database, but must not wait that long for the broker's ACL to change.
+	 * Caps the retries of a refused reply. A route may be set to retry indefinitely, to
+	 * outlast failures of its database. A reply must not wait that long for the broker's
+	 * ACL to change.
 	 */
 	private static final int MAX_REFUSAL_RETRIES = 10;
 
@@ -92,7 +93,10 @@ public final class ReplySender implements ReplyHandling {
 
 	private final InboundMemory memory;
 
-	/** The size of this route's replies that are converted and not finished. */
+	/**
+	 * The bytes of this route's replies that have been converted, but not yet sent or
+	 * given up.
+	 */
 	private final AtomicLong heldBytes = new AtomicLong();
 
 	/** Completes when the last reply that waits for memory has started. */
@@ -131,8 +135,8 @@ public final class ReplySender implements ReplyHandling {
 			return null;
 		}
 		if (this.outages.waits()) {
-			// If this handler call was a probe, the probe ends now. The replies may still
-			// have to wait for an outage of their own.
+			// If this handler call was a probe, the probe ends now. If sending the
+			// replies runs into an outage, they wait for that outage separately.
 			call.received().forEach(RoutedDelivery::endProbe);
 		}
 		boolean stored = call.received()
@@ -144,12 +148,12 @@ public final class ReplySender implements ReplyHandling {
 	}
 
 	/**
-	 * Whether the handler will not get the request again, because it has committed a
-	 * de-duplication key or acknowledged.
+	 * Whether the handler will not get the request again, because the request's
+	 * de-duplication key is committed or the handler has acknowledged the request.
 	 */
 	private boolean isLastCall(HandlerCall call) {
 		// After a stop, isSettled() is also true for a request that was left for
-		// redelivery, so it proves no acknowledgement.
+		// redelivery, and then does not prove that the handler has acknowledged.
 		return this.outages.deduplicates()
 				|| (call.received().stream().anyMatch(RoutedDelivery::isSettled) && !this.life.isStopped());
 	}
@@ -176,8 +180,8 @@ public final class ReplySender implements ReplyHandling {
 		CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
 		for (int from = 0; from < replies.size(); from += CHUNK_SIZE) {
 			List<Reply> chunk = replies.subList(from, Math.min(from + CHUNK_SIZE, replies.size()));
-			// The first chunk is sent on the calling thread if that may block, which
-			// keeps the replies in the order of their requests.
+			// The first chunk is sent on the calling thread, if that thread is allowed to
+			// block. This keeps the replies in the order of their requests.
 			Executor thread = (from == 0 && PreparedPublish.mayWait(pending.template())) ? Runnable::run
 					: this.executor;
 			sent = sent.thenComposeAsync((previous) -> CompletableFuture.allOf(chunk.stream()
@@ -239,8 +243,7 @@ public final class ReplySender implements ReplyHandling {
 
 	/**
 	 * The handler call that has produced a reply.
-	 *
-	 * @param context the context of its attempt
+	 * @param context the context of the handler's attempt
 	 * @param stored whether a request at QoS 0 has come through the inbox
 	 * @param lastCall whether it is known that the handler is not called again
 	 * @param manual the requests that the application may acknowledge at any time
@@ -293,12 +296,15 @@ public final class ReplySender implements ReplyHandling {
 
 		private int attempts;
 
-		/** How many of the attempts failed in an outage, and count as no retry. */
+		/**
+		 * How many of the attempts failed in an outage, and so do not count against the
+		 * retries.
+		 */
 		private int excused;
 
 		/**
-		 * The outage timeout and delays, created at the first failure. Needs no lock,
-		 * since the steps of a reply never overlap.
+		 * The outage timeout and delays, created at the first failure. The field needs no
+		 * lock, since the steps of sending a reply never overlap.
 		 */
 		private Outages.@Nullable Wait wait;
 
@@ -404,15 +410,18 @@ public final class ReplySender implements ReplyHandling {
 		}
 
 		/**
-		 * Whether a failure is an outage to wait out. The expiry of a reply never is,
-		 * since the reply is not meant to arrive later.
+		 * Whether a failure is an outage to wait out. The expiry of a reply is never an
+		 * outage, since an expired reply is not meant to arrive later.
 		 */
 		private boolean isExcused(Throwable failure) {
 			return waitsOutOutages() && !(failure instanceof MqttPublishException ex
 					&& ex.getKind() == MqttPublishException.Kind.EXPIRED) && outage().excuses(failure);
 		}
 
-		/** Returns whether the reply waits for an outage to end, and reports it if so. */
+		/**
+		 * Returns whether the reply has to wait for an outage to end. If so, also reports
+		 * the outage.
+		 */
 		private boolean waitsFor(Throwable failure) {
 			if (this.origin.isAbandoned() || !isExcused(failure) || outage().mustLeave()) {
 				return false;
@@ -447,8 +456,9 @@ public final class ReplySender implements ReplyHandling {
 		}
 
 		/**
-		 * Whether the request has QoS 0 and has bypassed the inbox. No Receive Maximum
-		 * limits the number of such requests, so their replies cannot wait for retries.
+		 * Whether the request has QoS 0 and has bypassed the inbox. The replies to such
+		 * requests are not retried. No Receive Maximum limits the number of these
+		 * requests, so waiting replies could pile up without bound.
 		 */
 		private boolean isAtMostOnce() {
 			return this.origin.isAtMostOnce(this.reply);
@@ -499,7 +509,7 @@ public final class ReplySender implements ReplyHandling {
 				return (payload instanceof byte[] bytes) ? bytes : payload.toString().getBytes(StandardCharsets.UTF_8);
 			}
 			catch (RuntimeException | StackOverflowError ex) {
-				// A cycle or a lazy association, which has made the converter fail, can
+				// If a cycle or a lazy association has made the converter fail, it can
 				// make toString() fail too.
 				return payload.getClass().getName().getBytes(StandardCharsets.UTF_8);
 			}

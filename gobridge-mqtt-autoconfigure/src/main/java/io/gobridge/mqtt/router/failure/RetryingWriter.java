@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * acknowledgement. Without these retries the message would be stuck, since the broker
  * redelivers it only on a new connection.
  * <p>
- * The session is degraded from the first failure until the store takes a record. Since
- * there may be no other record for a long time, a successful {@link #probe} also ends
- * that state once no write is being retried.
+ * The session is degraded from the first failure until the store takes a record. The next
+ * record may not come for a long time, so the writer also probes the store. A successful
+ * {@link #probe} ends the degradation too, provided that no write is being retried.
  * <p>
  * A dead letter may first wait in the inbox.
  */
@@ -45,7 +45,8 @@ public abstract class RetryingWriter {
 			+ "the write is tried again.";
 
 	/**
-	 * Limits the concurrent writes for QoS 0 messages, which no Receive Maximum bounds.
+	 * Limits the concurrent writes for QoS 0 messages, since no Receive Maximum limits
+	 * the number of these messages.
 	 */
 	private static final int QOS0_AT_A_TIME = 256;
 
@@ -79,12 +80,12 @@ public abstract class RetryingWriter {
 	 */
 	abstract void attempt(Write write);
 
-	/** Completes if the store works. */
+	/** Tests the store. The future succeeds if the store works. */
 	abstract CompletableFuture<?> probe();
 
 	/**
-	 * The subject under which this store's problems are reported, to tell them from those
-	 * of another store.
+	 * The subject under which this store's problems are reported, to tell them from the
+	 * problems of another store.
 	 */
 	abstract String subject();
 
@@ -118,10 +119,10 @@ public abstract class RetryingWriter {
 	/**
 	 * Writes a record, and retries after failures.
 	 * @param letter creates the record, once
-	 * @param owed whether the broker or inbox still waits for the message's outcome;
-	 * retries end when it does not
+	 * @param owed whether the broker or inbox still waits for the message's outcome; the
+	 * retries end once this returns {@code false}
 	 * @param context the context of the handler that had the message, if any
-	 * @return completes when the record is durable, on any thread; fails when it was
+	 * @return completes when the record is durable, on any thread; fails if the write is
 	 * given up
 	 */
 	public CompletableFuture<DeadLetterMetadata> write(Supplier<DeadLetter> letter, BooleanSupplier owed,
@@ -145,8 +146,9 @@ public abstract class RetryingWriter {
 	}
 
 	/**
-	 * Writes a record that no redelivery would produce again. The write is retried across
-	 * reconnects, and even if the store refuses it, until the stop closes the stores.
+	 * Writes a record that would be lost if the write failed, because its message is not
+	 * redelivered. The write is retried across reconnects, and even if the store refuses
+	 * it, until the stop closes the stores.
 	 */
 	CompletableFuture<DeadLetterMetadata> writeUntilClosed(DeadLetter letter, OnlyCopyTracker tracker,
 			AttemptContext context) {
@@ -227,8 +229,9 @@ public abstract class RetryingWriter {
 					return;
 				}
 				this.probing.set(false);
-				// If the store has refused a record meanwhile, that problem stays: a
-				// probe does not show that the refusals have ended.
+				// If the store has permanently refused a record meanwhile, "failing" is
+				// false and the session stays degraded. A successful probe does not show
+				// that the store accepts records again.
 				if (this.failing) {
 					succeeded();
 				}
@@ -288,8 +291,9 @@ public abstract class RetryingWriter {
 		}
 
 		/**
-		 * Ends a write that no store will take, so that other messages can continue. A
-		 * write with an open {@link #tracker} is retried instead.
+		 * Fails a write that no store will accept, so that other messages can continue.
+		 * If the write has a {@link #tracker} that is not closed yet, the write is
+		 * retried instead.
 		 */
 		void giveUp(WriteFailure failure) {
 			degraded(failure, isBuffered() ? WAIT_IN_INBOX

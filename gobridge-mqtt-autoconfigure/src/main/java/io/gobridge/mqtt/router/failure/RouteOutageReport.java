@@ -13,8 +13,8 @@ import io.gobridge.mqtt.transaction.TransactionRefusals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators see of one route's outage. The lock of the {@link RouteScheduler} guards
- * it, except for {@link #prepare}.
+ * Reports the outage of one route to operators. Every method except {@link #prepare}
+ * needs the lock of the {@link RouteScheduler}.
  */
 final class RouteOutageReport {
 
@@ -26,8 +26,9 @@ final class RouteOutageReport {
 	private @Nullable Inferred inferred;
 
 	/**
-	 * The last failed call of this outage that blocked its lane for long. It is reported
-	 * only once a healthy key turns out to have waited behind it.
+	 * The last failed call of this outage that blocked its lane for a long time, or
+	 * {@code null}. The call is reported only if a message of a working key turns out to
+	 * have waited behind it.
 	 */
 	private @Nullable LongCall longCall;
 
@@ -56,8 +57,8 @@ final class RouteOutageReport {
 				+ ((this.route.registration().deduplicates() && TransactionRefusals.contains(failure))
 						? " " + TransactionRefusals.REMEDY : "");
 		String text = OutageFailures.text(failure);
-		// An inferred outage is never part of the summary, since an operator needs its
-		// own report to give up its messages.
+		// An inferred outage is never merged into the summary of many routes. An operator
+		// needs the route's own report in order to give up the waiting messages.
 		boolean mayShare = inferred == null && this.route.registration().isDynamic();
 		return () -> this.reports.begin(this.route.id(), mayShare,
 				new OutageReports.Report(reason, exception, remedy + this.delayRemedy, text));
@@ -91,8 +92,8 @@ final class RouteOutageReport {
 	}
 
 	/**
-	 * Reports the last long call if it has delayed this successful message. While all
-	 * keys fail, a long call harms none of them.
+	 * Reports the last long call if it has delayed this successful message. A long call
+	 * is not reported before then, since it does no harm while all keys fail.
 	 */
 	void healthyKeySucceeded(int lane, Instant arrival) {
 		LongCall call = this.longCall;

@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the order keys and lanes of one route wait after failures. Each waiting key or
- * lane has a {@link KeyGate} or {@link LaneGate}, which opens after a delay, when the
- * {@link ProbeScheduler} allows a probe, or because another key has succeeded. The
- * session is degraded while a gate waits out an outage.
+ * lane has a {@link KeyGate} or {@link LaneGate}, which opens for one of three reasons: a
+ * delay has passed, the {@link ProbeScheduler} allows a probe, or another key has
+ * succeeded. The session is degraded while a gate waits out an outage.
  * <p>
  * One lock guards the gates and the {@link KeyOutcomes}, and is taken before the locks of
  * the route's inbox feed and the lanes. The scheduler never sleeps, and no handler,
- * interceptor or failure handler runs under its lock: a gate is opened only after the
- * lock is released.
+ * interceptor or failure handler runs under its lock: a gate's messages are resumed only
+ * after the lock is released.
  */
 public final class RouteScheduler implements KeyWaits {
 
@@ -71,7 +71,7 @@ public final class RouteScheduler implements KeyWaits {
 
 	private final Map<Lane, LaneGate> laneGates = new HashMap<>();
 
-	/** The gates that open when the lock is released. */
+	/** The opened gates whose messages are resumed once the lock is released. */
 	private final List<KeyGate> opening = new ArrayList<>();
 
 	private final KeyOutcomes keys;
@@ -87,7 +87,8 @@ public final class RouteScheduler implements KeyWaits {
 	private int keysInOutage;
 
 	/**
-	 * The last failure for which a key waits out an outage, as a {@link CauseTree} path.
+	 * The {@link CauseTree} path of the latest failure that has made a key wait for an
+	 * outage to end.
 	 */
 	private volatile int[] lastCause;
 
@@ -117,8 +118,8 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Whether a failed message holds up only its key, and not its lane. That requires a
-	 * copy in the inbox.
+	 * Whether a failed message holds up only its key, and not its lane. The message must
+	 * be stored in the inbox for that.
 	 */
 	boolean isolates(RoutedDelivery delivery) {
 		return this.isolates && !delivery.isAtMostOnce();
@@ -179,20 +180,20 @@ public final class RouteScheduler implements KeyWaits {
 		});
 	}
 
-	/** Lets another key probe, although this delivery has no outcome yet. */
+	/** Lets another key probe, although this delivery's probe has no outcome yet. */
 	void passTurn(RoutedDelivery delivery) {
 		this.lock.run(() -> this.keyTurns.end(this.keyGates.get(key(delivery))));
 	}
 
 	/**
 	 * Returns the verdict of the {@link FailureRules} on an attempt, and opens the gates
-	 * that the failure has shown to be needless.
+	 * of other keys if the failure shows that there is no outage.
 	 * @param blocked the lane whose other messages had to wait for the call, if any
 	 */
 	FailureVerdict judge(FailedAttempt attempt, FailureHistory history, @Nullable Lane blocked) {
 		FailedAttempt.Key isolated = attempt.key();
 		if (isolated == null || attempt.requested() != MqttFailureDecision.DEFAULT) {
-			// Other keys have no part in this verdict.
+			// This verdict does not depend on other keys, so it needs no lock.
 			return this.rules.judge(attempt, history);
 		}
 		String key = isolated.name();
@@ -215,9 +216,10 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Releases the untried keys if a probe has failed without a sign of an outage, and no
-	 * other waiting key has had a failure that a dependency may have caused. Normally a
-	 * success releases them, but a backlog of bad messages may never have a success.
+	 * Opens the gates of the untried keys after a probe has failed without a sign of an
+	 * outage. The gates stay closed if another waiting key has had a failure that a
+	 * dependency may have caused. Normally a success opens these gates, but in a backlog
+	 * of bad messages no call may ever succeed.
 	 */
 	private void releaseUntried(String key) {
 		if (isProbe(key)
@@ -375,8 +377,8 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Removes the opened gate of a message's key, once the message is done, left to the
-	 * inbox, or waits in memory.
+	 * Removes the gate of a message's key if that gate is open. Called once the message
+	 * is done, is left to the inbox, or waits in memory.
 	 */
 	void ended(RoutedDelivery delivery) {
 		if (isolates(delivery)) {
@@ -413,8 +415,9 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Degrades the session for a message or reply that waits in memory, or updates the
-	 * cause. Its lane stays closed until {@link #endWait}.
+	 * Reports the session as degraded because a message or reply waits in memory, or
+	 * updates the cause in that report. The message's lane stays blocked until
+	 * {@link #endWait}.
 	 * @return whether this is the first report of the wait
 	 */
 	boolean reportWait(Outages.Wait wait, Throwable failure) {
@@ -430,7 +433,9 @@ public final class RouteScheduler implements KeyWaits {
 		});
 	}
 
-	/** Ends a wait that {@link #reportWait} has begun, and otherwise does nothing. */
+	/**
+	 * Ends a wait that {@link #reportWait} has reported. Does nothing for any other wait.
+	 */
 	void endWait(Outages.Wait wait) {
 		LaneGate left = this.lock.<@Nullable LaneGate>get(() -> {
 			LaneGate gate = this.laneGates.get(wait.lane());
@@ -474,7 +479,10 @@ public final class RouteScheduler implements KeyWaits {
 		});
 	}
 
-	/** Makes a change under the lock, and then resumes the keys that it has opened. */
+	/**
+	 * Makes a change under the lock, and then resumes the keys whose gates the change has
+	 * opened.
+	 */
 	private <T> T change(Supplier<T> change) {
 		List<KeyGate> opened;
 		T result;
@@ -511,11 +519,11 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/**
-	 * Parks a message in the inbox behind a new gate for its key, which replaces an
-	 * opened gate.
+	 * Makes a message wait in the inbox, behind a new gate for its key. If the key has an
+	 * opened gate, the new gate replaces it.
 	 * @return the new gate, or the key's existing gate if that is still closed, as when
-	 * several futures of a key fail together. {@code null} if the message cannot be
-	 * parked
+	 * several futures of a key fail together. {@code null} if the message cannot wait in
+	 * the inbox
 	 */
 	private @Nullable KeyGate close(RoutedDelivery delivery, Cause cause, FailureHistory history,
 			@Nullable String exception) {
@@ -530,8 +538,8 @@ public final class RouteScheduler implements KeyWaits {
 		KeyGate gate = new KeyGate(messages, delivery.group(), cause, history, exception);
 		gate.since = (last != null) ? last.since : this.clock.now();
 		gate.begun = this.clock.nanoTime();
-		// An untried key that is known to fail slowly counts one failure, so that keys
-		// without any outcome are tried first.
+		// An untried key whose earlier calls have failed slowly is given one extra
+		// failure, so that keys without any known failure are tried first.
 		gate.outageFailures += (cause == Cause.UNTRIED && this.keys.rests.isSlow(gate.owner())) ? 1 : 0;
 		gate.callLength = (exception != null) ? this.keys.rests.callLength(laneIndex(delivery)) : 0;
 		if (gate.isForOutage()) {
@@ -645,8 +653,7 @@ public final class RouteScheduler implements KeyWaits {
 		}
 
 		/**
-		 * Ends the running probe if it is that of the gate's key, which makes room for
-		 * another probe.
+		 * If the gate's key is probing, ends that probe, to make room for another probe.
 		 */
 		void end(@Nullable KeyGate gate) {
 			if (RouteScheduler.this.order.isProbe(gate)) {

@@ -6,8 +6,8 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the route that gets a stored retry or a dead letter, whose original route may
- * have been renamed.
+ * Finds the route that gets a stored retry or a dead letter. The route on which the
+ * message failed may have been renamed since.
  */
 public final class RouteSuccessor {
 

@@ -16,14 +16,19 @@ import java.util.function.BooleanSupplier;
  */
 final class SlowBranchTracker {
 
-	/** How long the failed calls of a branch may take in all before its keys wait. */
+	/**
+	 * How long the failed calls of a branch may take in total before the branch's keys
+	 * have to wait.
+	 */
 	static final Duration BUDGET = Duration.ofSeconds(1);
 
 	static final int MAX_BRANCHES = 4096;
 
 	private static final int MAX_PREFIX_LENGTH = 128;
 
-	/** The branches without a success since a failure, by their prefix. */
+	/**
+	 * The branches that have had a failure and no success since, by their topic prefix.
+	 */
 	private final Map<String, Branch> branches = new HashMap<>();
 
 	/**
@@ -70,7 +75,10 @@ final class SlowBranchTracker {
 		this.branches.clear();
 	}
 
-	/** The branches that a key is in, from the root. */
+	/**
+	 * The prefixes of a key that end before a slash, shortest first. Each prefix names a
+	 * branch.
+	 */
 	static List<String> prefixes(String key) {
 		List<String> prefixes = new ArrayList<>();
 		for (int end = key.indexOf('/'); end >= 0 && end <= MAX_PREFIX_LENGTH; end = key.indexOf('/', end + 1)) {

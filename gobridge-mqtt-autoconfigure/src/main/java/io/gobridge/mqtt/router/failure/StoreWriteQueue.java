@@ -15,7 +15,7 @@ import io.gobridge.mqtt.runtime.Mutex;
 /**
  * Limits the bytes handed to a store at a time. A store copies each record, and keeps the
  * copy until it is written. A write that waits here needs no copy, and can be cancelled
- * once its message has gone back to the broker.
+ * if its message has been left to the broker meanwhile.
  */
 public final class StoreWriteQueue {
 
@@ -27,7 +27,10 @@ public final class StoreWriteQueue {
 
 	private long inFlight;
 
-	/** Bytes queued since the queue was last empty or searched for abandoned writes. */
+	/**
+	 * The bytes that were queued since the queue was last empty, or was last searched for
+	 * writes that are no longer needed.
+	 */
 	private long unchecked;
 
 	private boolean draining;
@@ -37,7 +40,8 @@ public final class StoreWriteQueue {
 	}
 
 	/**
-	 * Starts a write now or, in order, when there is room.
+	 * Starts a write now if there is room. Otherwise queues the write behind the earlier
+	 * writes.
 	 * @param owed whether the broker still waits for the acknowledgement; once it does
 	 * not, a queued write may be failed without an attempt
 	 */

@@ -22,13 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows Mosquitto's packet identifiers on one connection, whose gaps show messages that
- * were not delivered. {@link SkippedMessages} fetches the messages that the broker still
- * has, and this class reports the rest as dropped.
+ * Watches the packet identifiers of one connection to Mosquitto. Mosquitto numbers its
+ * messages consecutively, so a gap shows that messages were not delivered.
+ * {@link SkippedMessages} fetches the messages that the broker still has, and this class
+ * reports the rest as dropped.
  * <p>
- * Before a gap in {@link IdentifierGaps} counts, a check confirms it. The check waits
- * until all received messages are acknowledged, and then for two PINGREQ round trips.
- * Checks run on the session's thread, one at a time.
+ * {@link IdentifierGaps} finds the gaps. Before a gap is reported, a check confirms that
+ * the missing messages are not merely queued. The check waits until all received messages
+ * are acknowledged, and then for two PINGREQ round trips. Checks run on the session's
+ * thread, one at a time.
  * <p>
  * These drops are not reported:
  * <ul>
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * message.</li>
  * <li>Drops on a connection that has reached the memory bound, or on which a route has
  * asked for a redelivery.</li>
- * <li>Some or all of a gap of more than 60,000 messages, or 32,767 without a preset.</li>
+ * <li>Some or all of a gap of more than 60,000 messages, or of more than 32,767 if no
+ * preset is used.</li>
  * <li>Any drop over MQTT 3.1.1, or if a customizer sets a Maximum Packet Size.</li>
  * </ul>
  */
@@ -68,8 +71,8 @@ final class BrokerDropWatch {
 	private final LogLimit log;
 
 	/**
-	 * Whether a check is scheduled or running. Stays set once the connection allows no
-	 * further check.
+	 * Whether a check is scheduled or running. The flag stays set for good once
+	 * {@link #canCheck} returns {@code false}.
 	 */
 	private final AtomicBoolean busy = new AtomicBoolean();
 
@@ -87,8 +90,8 @@ final class BrokerDropWatch {
 
 	/**
 	 * Creates the watch of a connection. Returns {@code null} if there is nothing to
-	 * count or fetch, and where Mosquitto also skips identifiers for other reasons: over
-	 * MQTT 3.1.1, and with a Maximum Packet Size.
+	 * count or fetch. Also returns {@code null} over MQTT 3.1.1 and with a Maximum Packet
+	 * Size, since Mosquitto then skips identifiers for other reasons too.
 	 * @param counts whether the user has said that the broker is Mosquitto. Only then are
 	 * drops counted. If the CONNACK merely looks like Mosquitto's, skipped messages are
 	 * fetched, but no loss is reported
@@ -154,8 +157,8 @@ final class BrokerDropWatch {
 		}
 		CompletableFuture<Void> answer = this.connection.ping();
 		if (answer.isDone()) {
-			// A closing connection completes the ping without sending it, which is no
-			// round trip.
+			// A closing connection completes the ping without sending it. That is not a
+			// round trip, so the ping is tried again later.
 			this.context.loop().schedule(() -> afterRoundTrip(next), PERIOD);
 		}
 		else {

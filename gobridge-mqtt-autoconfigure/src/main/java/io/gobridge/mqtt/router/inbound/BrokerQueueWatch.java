@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  * unacknowledged messages may then be full, and a broker silently drops the messages that
  * exceed its own queue.
  * <p>
- * Few brokers disclose their window, so this watches the queues on our side: that of each
- * lane, and that of the connection as a whole. With an inbox, messages are acknowledged
- * once they are on disk, so the queue in front of the disk is watched instead of the
- * lanes.
+ * Few brokers disclose their window, so this class watches the queues on our side: the
+ * queue of each lane, and the unacknowledged messages of the connection as a whole. With
+ * an inbox, messages are acknowledged once they are on disk, so the messages that wait to
+ * be written to disk are watched instead of the lanes.
  * <p>
  * While the number of unacknowledged messages keeps reaching new highs, the broker's
  * window cannot be full. So there is no warning in that case, unless over half of our
@@ -49,8 +49,8 @@ public final class BrokerQueueWatch {
 	private static final Duration LIMIT = Duration.ofSeconds(5);
 
 	/**
-	 * The time between checks. It is no divisor of a second, so that a publisher's rhythm
-	 * does not bias the checks.
+	 * The time between checks. It does not divide a second evenly, so that the checks do
+	 * not fall into step with a publisher that sends periodically.
 	 */
 	private static final Duration INTERVAL = Duration.ofMillis(170);
 
@@ -76,8 +76,8 @@ public final class BrokerQueueWatch {
 	private final LogLimit limit;
 
 	/**
-	 * Not volatile: it is set while the session is assembled, before other threads see
-	 * this object.
+	 * Whether the watch runs. The field need not be volatile: it is set while the session
+	 * is assembled, before other threads see this object.
 	 */
 	private boolean enabled;
 
@@ -85,13 +85,19 @@ public final class BrokerQueueWatch {
 
 	private @Nullable Path inbox;
 
-	/** When the oldest message of the last check arrived. */
+	/**
+	 * The arrival time of the oldest unacknowledged message at the last check, or
+	 * {@code null} if there was none.
+	 */
 	private @Nullable Instant lastOldest;
 
 	/** When a message was last found to have waited from one check to the next. */
 	private long lastDiskWait;
 
-	/** The most unacknowledged messages since the queues began, and when that was. */
+	/**
+	 * The highest number of unacknowledged messages since messages started to pile up.
+	 * The next field has the time at which that number was reached.
+	 */
 	private int peak;
 
 	private long peakAt;
@@ -99,7 +105,8 @@ public final class BrokerQueueWatch {
 	BrokerQueueWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
 			Supplier<@Nullable UnsettledDelivery> oldest, BooleanSupplier oldestWaits) {
 		this.context = context;
-		// The warning must outlast the stop of the handlers during a failover.
+		// Reports the warning as a problem of the process, so that it is not cleared when
+		// a database failover stops the handlers.
 		this.problems = context.ports().degradations().ofProcess();
 		this.routes = routes;
 		this.oldest = oldest;
@@ -109,8 +116,8 @@ public final class BrokerQueueWatch {
 	}
 
 	/**
-	 * Enables the watch, unless the session only runs to empty its queue at the broker
-	 * before it is ended. Called before the session starts.
+	 * Enables the watch, except for a session that is about to be retired and runs only
+	 * to empty its queue at the broker. Called before the session starts.
 	 */
 	public void enable() {
 		this.enabled = !this.context.settings().emptying();
@@ -132,8 +139,8 @@ public final class BrokerQueueWatch {
 	}
 
 	/**
-	 * Warns once if the broker has the defaults of EMQX. Its window is so small that its
-	 * queue can overflow without any queue on our side.
+	 * Warns once if the broker has the defaults of EMQX. EMQX's default window is so
+	 * small that the broker's queue can overflow before any messages pile up on our side.
 	 */
 	private void warnOfEmqxDefaults(ConnAck broker, int asked) {
 		if (!this.warnedOfEmqx && BrokerQuirks.hasEmqxDefaults(broker, asked)) {
@@ -153,8 +160,8 @@ public final class BrokerQueueWatch {
 
 	/**
 	 * Checks the queues, and schedules the next check.
-	 * @param previous the queues that the previous check found, with the time at which
-	 * each began. The key is a lane or the connection
+	 * @param previous the lanes, or the connection, in which the previous check found
+	 * messages piling up, each with the time at which that started
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	private void update(AcknowledgmentTracker connection, Map<Object, Long> previous) {
@@ -175,8 +182,8 @@ public final class BrokerQueueWatch {
 		for (Lane lane : lanes(connection)) {
 			boolean queued = lane.size() > 0;
 			// A lane counts as having a queue until its last message is handled. HiveMQ
-			// CE sends more only then, so an empty lane does not show that the broker's
-			// queue is empty.
+			// CE sends further messages only after that last message, so an empty queue
+			// in the lane does not show that the broker's queue is empty.
 			if (queued || (previous.containsKey(lane) && !lane.isIdle())) {
 				long since = previous.getOrDefault(lane, now);
 				queues.put(lane, since);
@@ -208,8 +215,8 @@ public final class BrokerQueueWatch {
 
 	/**
 	 * Whether messages queue for the inbox's disk. Under load, some message always waits
-	 * for the disk. That is a queue only while messages keep waiting from one check to
-	 * the next, and the disk never catches up.
+	 * for the disk. Messages therefore count as queued only if the same message is often
+	 * still waiting at the next check, and no check finds that the disk has caught up.
 	 */
 	private boolean waitsForDisk(boolean queued, long now) {
 		UnsettledDelivery oldest = this.oldest.get();

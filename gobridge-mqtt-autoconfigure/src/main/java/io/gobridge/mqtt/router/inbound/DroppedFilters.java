@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the topic filters that edits of routes have removed. The broker may deliver a
- * filter's queued messages long after its UNSUBACK, and they must still count as wanted.
- * Guarded by the lock of the dispatcher.
+ * filter's queued messages long after its UNSUBACK, and those messages must not be taken
+ * for orphans. Guarded by the lock of the dispatcher.
  */
 final class DroppedFilters {
 
@@ -26,8 +26,8 @@ final class DroppedFilters {
 	private @Nullable TopicTrie<String> byTopic;
 
 	/**
-	 * Adds the filters of edited routes that are missing from the plan, the subscriptions
-	 * that are wanted now. Forgets the filters that are wanted again.
+	 * Remembers each filter of an edited route that the new subscription plan no longer
+	 * has. Forgets the filters that are in the plan again.
 	 */
 	void planned(Collection<RouteRegistration> before, SubscriptionPlan plan) {
 		before.stream()

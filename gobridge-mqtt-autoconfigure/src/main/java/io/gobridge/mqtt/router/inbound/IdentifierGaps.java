@@ -3,40 +3,42 @@ package io.gobridge.mqtt.router.inbound;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 
 /**
- * Counts the gaps in Mosquitto's consecutive packet identifiers on one connection, which
- * show dropped messages. See docs/adr/0024-gaps-count-what-mosquitto-drops.md.
+ * Counts the gaps in Mosquitto's consecutive packet identifiers on one connection. Such
+ * gaps show dropped messages. See docs/adr/0024-gaps-count-what-mosquitto-drops.md.
  * Thread-safe.
  * <p>
- * Gaps are measured from {@link #base}, an identifier such that no earlier connection can
- * have received a later identifier. A repeat is a PUBLISH with DUP set. A check waits
- * until all received messages are acknowledged, to see whether the missing messages were
- * only queued.
+ * Gaps are measured from the identifier {@link #base}. The base is chosen so that no
+ * earlier connection can have received an identifier that comes after it. A repeat is a
+ * PUBLISH with DUP set. A check waits until all received messages are acknowledged, to
+ * see whether the missing messages were only queued.
  * <p>
- * A false report is worse than none, so the other causes of a gap are ruled out:
+ * A false report is worse than a missing report, so the other causes of a gap are ruled
+ * out:
  * <ul>
- * <li>Mosquitto 2.0.11 lets a new message overtake queued ones after it has exceeded the
- * window. The overtaken messages arrive during the check, since acknowledgements make
- * Mosquitto send its oldest queued messages.
+ * <li>Mosquitto 2.0.11 lets a new message overtake queued messages once the window has
+ * been exceeded. The overtaken messages arrive during the check, since acknowledgements
+ * make Mosquitto send its oldest queued messages.
  * <li>Another replica may have received the messages, or a restarted broker may have
  * returned to earlier identifiers. So no gap is measured across connections.
  * <li>An earlier connection may have acknowledged out of order, or received a message
  * that overtook others. This connection then begins with repeats, and counting waits
  * until a check has found the queue empty. Counting need not wait if there are fewer
- * repeats than both Mosquitto's default window and our window. Our window alone is no
- * safe bound, since the earlier connection may have had a smaller window.
+ * repeats than both Mosquitto's default window and our window. Our current window alone
+ * is not a safe bound, since the earlier connection may have had a smaller window.
  * <li>Identifiers wrap, so if the first message overtook others, their lower identifiers
- * look like a long jump forward. So the base is given up after a jump of more than half
- * the range of identifiers. If our window is wider than that, the window is the bound,
- * since a first message overtakes only after a whole window of messages has expired.
+ * look like a long jump forward. The base is therefore discarded after a jump of more
+ * than half the range of identifiers. If our window is wider than half the range, jumps
+ * up to the size of the window are accepted. That is safe enough, since a connection's
+ * first message overtakes others only after a whole window of messages has expired.
  * </ul>
  * <p>
  * These rules can fail:
  * <ul>
  * <li>When a message expires, Mosquitto 2.0 does not send the next queued message at
  * once. So a check can miss queued messages if a whole window has expired.
- * <li>The persistence plugins of 2.1 restore messages without DUP.
- * <li>With {@code queue_qos0_messages}, an acknowledgement may release only messages that
- * have no identifier.
+ * <li>The persistence plugins of Mosquitto 2.1 restore messages without DUP.
+ * <li>With {@code queue_qos0_messages}, an acknowledgement might make Mosquitto send
+ * nothing but queued QoS 0 messages, which have no identifier.
  * <li>With {@code max_queued_messages} between 1 and 999, packets are discarded earlier
  * than {@link SkippedMessages} expects.
  * </ul>
@@ -44,9 +46,10 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
 final class IdentifierGaps {
 
 	/**
-	 * Mosquitto's default limit of unacknowledged messages. With fewer repeats than this,
-	 * the earlier connection had not reached the limit. So the broker had no queued
-	 * messages, whose identifiers could arrive out of order.
+	 * Mosquitto's default limit of unacknowledged messages. If a connection begins with
+	 * fewer repeats than this, the earlier connection had not reached the limit. The
+	 * broker then had no queued messages, and only queued messages can arrive out of
+	 * order.
 	 */
 	private static final int SMALLEST_WINDOW = 20;
 
@@ -54,7 +57,8 @@ final class IdentifierGaps {
 
 	/**
 	 * The greatest distance from the base that is trusted. Identifiers wrap, so an
-	 * identifier further ahead may as well be behind the base.
+	 * identifier further ahead could just as well be an older identifier, from before the
+	 * base.
 	 */
 	private final int horizon;
 
@@ -117,8 +121,8 @@ final class IdentifierGaps {
 	}
 
 	/**
-	 * Notes a PUBREL. Before any new PUBLISH, it may continue an earlier connection's
-	 * exchange.
+	 * Notes a PUBREL. If it comes before the first new PUBLISH, it may belong to an
+	 * earlier connection's QoS 2 exchange, so the base is unknown.
 	 * @return whether a check is needed
 	 */
 	synchronized boolean released() {
@@ -188,9 +192,9 @@ final class IdentifierGaps {
 	}
 
 	/**
-	 * Ends the check. The broker must have read the acknowledgements of all messages that
-	 * arrived before the check began, and the messages that it sent in return must have
-	 * arrived.
+	 * Ends the check. By now, the broker must have read the acknowledgements of all
+	 * messages that arrived before the check began. The queued messages that those
+	 * acknowledgements made it send must have arrived too.
 	 * @return how many messages will never come
 	 */
 	synchronized int endCheck() {
@@ -199,9 +203,9 @@ final class IdentifierGaps {
 		}
 		this.checking = false;
 		if (this.state == State.UNSURE) {
-			// Few arrivals show that the broker's queue is empty. A queue would have
-			// refilled the whole window, except for the few places whose acknowledgements
-			// were just being written.
+			// If few messages have arrived during the check, the broker's queue is empty.
+			// Queued messages would have refilled the whole window, except for the few
+			// places whose acknowledgements were just being written.
 			if (2 * this.arrivalsInCheck < this.window) {
 				this.state = State.DRAINED;
 			}

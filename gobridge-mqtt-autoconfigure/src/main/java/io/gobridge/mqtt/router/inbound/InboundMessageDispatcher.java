@@ -41,13 +41,13 @@ import org.slf4j.LoggerFactory;
  * Hands each delivery to the lanes of its routes, either directly or through the inbox. A
  * delivery without a route waits for the grace window, or longer if a wanted filter
  * matches it. A route that is registered later gets the waiting deliveries in order,
- * before newer deliveries. A route is <i>awaited</i> while the application's route
+ * before newer deliveries. A route counts as awaited while the application's route
  * providers may still register it.
  * <p>
  * If several subscriptions match a message, a broker may send a copy for each, or one
- * copy that lacks some of their Subscription Identifiers. Until {@link NamingEvidence}
- * knows which this broker does, it keeps a message with missing identifiers
- * unacknowledged.
+ * copy that lacks some of their Subscription Identifiers. {@link NamingEvidence} finds
+ * out which of the two this broker does. Until then, a message with missing identifiers
+ * stays unacknowledged.
  * <p>
  * A look-up in the immutable {@link RouteTable} needs no lock. One lock guards the
  * routes, the waiting deliveries and the grace window.
@@ -101,7 +101,10 @@ final class InboundMessageDispatcher {
 
 	private volatile boolean quiesced;
 
-	/** Whether a check of the messages that {@link NamingEvidence} holds is scheduled. */
+	/**
+	 * Whether a check is scheduled for the messages that {@link NamingEvidence} keeps
+	 * unacknowledged.
+	 */
 	private boolean looking;
 
 	private boolean warned;
@@ -138,7 +141,10 @@ final class InboundMessageDispatcher {
 		});
 	}
 
-	/** Until {@link #continueWith}, messages wait in memory, unacknowledged. */
+	/**
+	 * Makes new messages wait in memory, unacknowledged, until {@link #continueWith} is
+	 * called.
+	 */
 	void suspend() {
 		this.suspended = true;
 	}
@@ -188,8 +194,8 @@ final class InboundMessageDispatcher {
 			this.wanted = new LinkedHashSet<>(routes);
 			this.plan = plan;
 			this.retained.planned(routes, plan, this.connection != null);
-			// While suspended, a removed route stays, since it must still get the
-			// postponed messages.
+			// While the dispatcher is suspended, a removed route is kept, since it must
+			// still get the postponed messages.
 			Set<RouteRegistration> next = new LinkedHashSet<>(this.suspended ? this.routes.registrations() : List.of());
 			next.removeAll(RouteVersions.successors(next, routes).keySet());
 			RouteVersions.returned(next, routes).forEach(next::remove);
@@ -244,7 +250,7 @@ final class InboundMessageDispatcher {
 		return this.lock.get(() -> !this.suspended && this.routes.isDrained(route));
 	}
 
-	/** All routes, including those that are only draining. */
+	/** All routes, including removed routes that are still finishing their messages. */
 	List<RouteDispatch> running() {
 		return this.lock.get(this.routes::all);
 	}
@@ -261,7 +267,8 @@ final class InboundMessageDispatcher {
 
 	/**
 	 * Tells {@link BatchTiming} that one more QoS 1 or 2 delivery counts against the
-	 * Receive Maximum. Batches cannot grow once that is used up.
+	 * Receive Maximum. Once the Receive Maximum is used up, the broker sends no further
+	 * messages, so a batch cannot grow.
 	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	void accepted() {
@@ -297,8 +304,9 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Has the inbox reassign the messages that no route reads. Called under the lock, so
-	 * that it includes every message that has found no route so far.
+	 * Makes the inbox look again for routes for the stored messages that no route reads.
+	 * Called under the lock, so that the inbox misses no message that has found no route
+	 * so far.
 	 */
 	private void sortInbox() {
 		InboxRouting inbox = this.routes.inbox();
@@ -355,8 +363,8 @@ final class InboundMessageDispatcher {
 	/**
 	 * Hands the waiting messages to the routes that want them.
 	 * @param toPaused whether paused routes get their messages too. That is needed when a
-	 * message goes to both a running and a paused route, or it would overtake the paused
-	 * route's older messages
+	 * message goes to both a running and a paused route. Otherwise that message would
+	 * overtake the older messages that wait for the paused route
 	 */
 	private void handOver(RouteTable to, boolean toPaused) {
 		for (PendingBuffer.Entry entry : this.unmatched.takeIf((entry) -> !takers(to, entry, toPaused).isEmpty())) {
@@ -371,9 +379,9 @@ final class InboundMessageDispatcher {
 
 	/**
 	 * The routes that get a message now. The list is empty if a QoS 1 or 2 message
-	 * matches a subscription whose route may still be awaited, and no inbox can keep the
-	 * message for that route. Otherwise the running routes would acknowledge the message,
-	 * and the awaited route would miss it.
+	 * matches a subscription whose route a provider may yet register, and no inbox can
+	 * keep the message for that route. Otherwise the running routes would acknowledge the
+	 * message, and the route that is registered later would miss it.
 	 */
 	private List<RouteDispatch> wanting(RouteTable by, PendingBuffer.Entry entry) {
 		boolean waits = by.awaited().any() && entry.receipt != null && inboxFor(entry) == null
@@ -384,8 +392,8 @@ final class InboundMessageDispatcher {
 		List<RouteDispatch> routes = by.wanting(entry.delivery, entry.identifiers);
 		if (routes.isEmpty() && entry.identifiers.length == 0 && !this.coverage.covers(entry.topic())) {
 			// If a matching filter was removed a moment ago, the message goes to the
-			// routes that had that filter. Long after the removal, it may instead be
-			// meant for a future route on this topic.
+			// routes that had that filter. Older removals are ignored, since the message
+			// may then be meant for a future route on this topic.
 			return by.reading(entry.topic(), this.coverage.removedOn(entry.topic()));
 		}
 		return routes;
@@ -402,13 +410,16 @@ final class InboundMessageDispatcher {
 			.anyMatch((filter) -> filter.matches(topic));
 	}
 
-	/** The inbox, if a message can wait there for its route. */
+	/** The inbox, if the message can wait there for its route; otherwise {@code null}. */
 	private @Nullable InboxRouting inboxFor(PendingBuffer.Entry entry) {
 		InboxRouting inbox = this.routes.inbox();
 		return (inbox != null && inbox.holds(entry.delivery.qos())) ? inbox : null;
 	}
 
-	/** Finds the routes that still need a packet, and records that they get it. */
+	/**
+	 * Finds the routes that have no copy of the packet's message yet, and records that
+	 * they get this copy.
+	 */
 	private Recipients recipients(PendingBuffer.Entry packet) {
 		boolean oneCopy = this.evidence.naming() == Naming.PARTIAL;
 		InboxRouting inbox = inboxFor(packet);
@@ -419,8 +430,9 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Whether a look-up in the table is not enough to find a packet's routes, because
-	 * routes are awaited or overlapping subscriptions may bring several copies.
+	 * Whether a look-up in the table is not enough to find a packet's routes, because a
+	 * provider may yet register routes, or because overlapping subscriptions may bring
+	 * several copies of the message.
 	 */
 	private boolean needsRecipients(RouteTable table, String topic) {
 		List<TopicFilter> overlapping = this.coverage.overlappingOn(topic);
@@ -473,9 +485,9 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Refuses a message that arrives while the connection or the session ends. A QoS 0
-	 * message would not come again, so it is stored instead for those of its routes that
-	 * keep QoS 0 messages in the inbox.
+	 * Refuses a message that arrives while the connection or the session ends. The broker
+	 * does not redeliver a QoS 0 message, so such a message is stored instead, for each
+	 * matching route that keeps QoS 0 messages in the inbox.
 	 */
 	void storeOrRefuse(MqttDelivery delivery, int[] identifiers) {
 		InboxRouting inbox = this.routes.inbox();
@@ -516,8 +528,9 @@ final class InboundMessageDispatcher {
 				everyFilterIsNamed();
 			}
 			Recipients to = recipients(new PendingBuffer.Entry(delivery, receipt, identifiers));
-			// If all routes of a message are paused, the message waits here. It need not
-			// if it goes through the inbox, which keeps the backlog of paused routes.
+			// If all routes of a message are paused, the message waits in memory. A
+			// message that goes through the inbox need not wait in memory, since the
+			// inbox keeps the backlog of paused routes.
 			boolean paused = !to.routes().isEmpty() && to.awaited().isEmpty() && inboxOf(to.routes(), receipt) == null
 					&& this.table.running(to.routes()).isEmpty() && !isOfDroppedFilter(delivery.topic(), to.routes());
 			if (to.waits() || paused) {
@@ -548,7 +561,8 @@ final class InboundMessageDispatcher {
 		Receipt receipt = packet.receipt;
 		int[] identifiers = packet.identifiers;
 		// Only a message's first copy waits to see whether other matching subscriptions
-		// send a copy. A later copy might wait for copies that have already arrived.
+		// send a copy. If a later copy waited too, it might wait for copies that have
+		// already arrived.
 		List<WantedSubscription> missed = packet.served.isEmpty() ? this.evidence.missed(by, delivery, identifiers)
 				: List.of();
 		CompletableFuture<Boolean> earlier = packet.earlierCopies;
@@ -674,7 +688,10 @@ final class InboundMessageDispatcher {
 				: RouteDispatch.offer(routes, delivery, receipt);
 	}
 
-	/** The inbox, unless a delivery bypasses it for all of these routes. */
+	/**
+	 * The inbox, or {@code null} if there is none or the delivery bypasses it for all of
+	 * these routes.
+	 */
 	private @Nullable InboxRouting inboxOf(List<RouteDispatch> routes, @Nullable Receipt receipt) {
 		InboxRouting inbox = this.routes.inbox();
 		return (inbox != null && (receipt != null || inbox.storesQos0(routes))) ? inbox : null;
@@ -692,8 +709,8 @@ final class InboundMessageDispatcher {
 			}
 		}
 		else if (this.quiesced || this.lock.isHeldByCurrentThread()) {
-			// Routing again is futile: the session stops, or the current table has chosen
-			// these routes.
+			// Routing the message again would not help. Either the session stops, or
+			// these routes were chosen under the lock, from the current table.
 			refuse(delivery.qos());
 			if (receipt != null) {
 				receipt.leave();
@@ -729,23 +746,23 @@ final class InboundMessageDispatcher {
 	}
 
 	/**
-	 * Leaves the messages that {@link NamingEvidence} holds to the broker, when the
-	 * connection stops accepting deliveries.
+	 * Leaves to the broker the messages that {@link NamingEvidence} keeps unacknowledged.
+	 * Called when the connection stops accepting deliveries.
 	 */
 	void leaveDoubtful() {
 		this.lock.run(this.evidence::leave);
 	}
 
 	/**
-	 * Removes the deliveries of an ended connection that no handler has begun, leaving
-	 * them to the broker.
+	 * Called when a connection has ended. Removes its deliveries that have not reached a
+	 * handler, and leaves them to the broker.
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	void retired(AcknowledgmentTracker connection) {
 		this.lock.run(() -> {
 			if (this.connection == connection) {
-				// Frees the tracker's deliveries now, since the next connection may take
-				// long.
+				// Drops the reference now, so that the tracker's deliveries can be
+				// garbage collected. The next connection may be a long time away.
 				this.connection = null;
 			}
 			this.unmatched.purge();

@@ -71,10 +71,11 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	}
 
 	/**
-	 * Accepts packets even beyond our Receive Maximum. HiveMQ CE exceeds that by a few
-	 * messages under load, and several times over when it resumes a session with a
-	 * backlog. Acknowledging and dropping such packets would lose them. Packets beyond
-	 * our own limits stay unacknowledged, so that the broker redelivers them.
+	 * Accepts packets even beyond our Receive Maximum. HiveMQ CE exceeds the Receive
+	 * Maximum by a few messages under load, and several times over when it resumes a
+	 * session with a backlog. Acknowledging and dropping such packets would lose them.
+	 * Packets beyond our limits on unacknowledged messages stay unacknowledged, so that
+	 * the broker redelivers them.
 	 */
 	@Override
 	@RunsOn(RunsOn.Kind.WIRE)
@@ -96,8 +97,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	private void take(MqttDelivery received, int packetId, int[] named) {
 		MqttDelivery delivery = this.dispatcher.restoreTopic(received, this.rewritesDots);
 		// Ignores the Subscription Identifiers if RabbitMQ has turned the topic's dots
-		// into slashes: RabbitMQ sends only one copy, which lacks the identifier of any
-		// filter with dots.
+		// into slashes. They are incomplete then: RabbitMQ sends only one copy, and omits
+		// the identifiers of filters that contain dots.
 		int[] identifiers = (delivery == received) ? named : NO_IDENTIFIERS;
 		if (ArrivalLog.isEnabled()) {
 			ArrivalLog.arrived(delivery,
@@ -109,8 +110,9 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		}
 		this.scaleIn.arrived(delivery);
 		if (this.tracker.isQuiesced()) {
-			// The connection is closing, but a reply still reaches its request: the close
-			// waits for handlers, which may wait for this reply.
+			// The connection is closing, but a reply is still passed to its request. The
+			// close waits for running handlers, and a handler may be waiting for this
+			// reply.
 			this.replies.take(delivery);
 			this.tracker.refuse(delivery.qos());
 			this.dispatcher.storeOrRefuse(delivery, identifiers);
@@ -142,8 +144,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 		if (this.surplus.admits(delivery)) {
 			return true;
 		}
-		// A reply still reaches its request, since the handlers that have to free memory
-		// may be waiting for it.
+		// Even at the memory limit, a reply is passed to its request. Memory is freed
+		// only when handlers finish, and a handler may be waiting for this reply.
 		boolean reply = poison == null && this.replies.take(delivery);
 		if (this.durable) {
 			this.tracker.overflowed();
@@ -202,8 +204,9 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 				// next connection while its dead letter is being written.
 				this.tracker.addQos2(delivery, message.packetId(), (copy, receipt) -> giveUp(receipt, message));
 			}
-			// Waits for the dead letters to be stored. Otherwise a burst would outrun the
-			// disk and reach the memory limit, which costs a reconnect.
+			// Waits for the dead letters to be stored. Otherwise a burst of poison
+			// messages would arrive faster than the disk stores them. The session would
+			// reach the memory limit, and have to reconnect.
 			this.surplus.awaitStored(() -> this.poisons.inboxBytes() <= this.memory.bufferLimit());
 		}
 	}

@@ -7,10 +7,10 @@ import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.PoisonMessage;
 
 /**
- * Refuses the QoS 1 and QoS 2 messages of one connection once it is closed. It also tells
- * the closing thread whether the reader thread is still passing on a message that got
- * through. Such a message could otherwise be stored too late to be acknowledged, and
- * would be handled twice.
+ * Refuses the QoS 1 and QoS 2 messages of one connection once this gate is closed. The
+ * thread that closes the gate can ask whether the reader thread is still processing a
+ * message that entered earlier. Without that check, such a message could be stored too
+ * late to be acknowledged, and would be handled twice.
  */
 final class IntakeGate implements InboundFlow.OfEpoch {
 
@@ -19,8 +19,8 @@ final class IntakeGate implements InboundFlow.OfEpoch {
 	private final BooleanSupplier closed;
 
 	/**
-	 * Set before {@link #closed} is read, so that the closing thread cannot miss a
-	 * message that is passing.
+	 * The reader sets this flag before it reads {@link #closed}. So either the reader
+	 * sees that the gate is closed, or the closing thread sees this flag.
 	 */
 	private volatile boolean passing;
 
@@ -29,7 +29,10 @@ final class IntakeGate implements InboundFlow.OfEpoch {
 		this.closed = closed;
 	}
 
-	/** Whether the reader may be passing on a message that needs an acknowledgement. */
+	/**
+	 * Whether the reader thread may still be processing a QoS 1 or 2 message that has
+	 * entered the gate.
+	 */
 	boolean isPassing() {
 		return this.passing;
 	}

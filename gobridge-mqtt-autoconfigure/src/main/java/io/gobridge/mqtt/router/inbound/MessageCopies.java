@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the copies that a broker sends of one message, one for each matching
- * subscription, so that a route gets only the first. Two packets are copies if they have
- * the same content and different Subscription Identifiers.
+ * subscription, so that a route gets only the first copy. Two packets are copies if they
+ * have the same content and different Subscription Identifiers.
  * <p>
- * Two messages with equal content cannot be told apart. Still none is lost, since a route
- * gets as many of them as any single subscription has delivered. That reasoning needs all
- * subscriptions to exist the whole time, so a subscription's messages are forgotten when
- * it changes. Forgetting can at worst duplicate a message. Guarded by the lock of the
- * dispatcher.
+ * Two different messages with equal content cannot be told apart. Neither is lost,
+ * however: if one subscription delivers the same content twice, the route gets it twice.
+ * This works only while the subscriptions stay the same. So when a subscription is added
+ * or removed, the messages that it matches are forgotten. Forgetting can at worst
+ * duplicate a message. Guarded by the lock of the dispatcher.
  * <p>
  * A redundant copy is acknowledged only if the earlier copy is acknowledged.
  */
@@ -59,14 +59,15 @@ final class MessageCopies {
 	}
 
 	/**
-	 * Finds the message of which a packet is a copy, or begins a new one.
-	 * @param subscriptions the filters that match its topic
+	 * Finds the message of which a packet is a copy, or starts to track a new message.
+	 * @param subscriptions the filters that match the packet's topic
 	 */
 	Original arrived(MqttDelivery packet, int[] identifiers, List<TopicFilter> subscriptions) {
 		long copies = subscriptions.stream().filter((filter) -> !this.unsubscribed.contains(filter)).count();
-		// No copy is expected if the packet carries no Subscription Identifier, or those
-		// of all subscriptions. Nor is a copy expected with shared subscriptions, which
-		// each bring different messages to this client.
+		// No copy is expected if the packet carries no Subscription Identifier, or
+		// already carries the identifiers of all matching subscriptions. Nor is a copy
+		// expected with shared subscriptions, since the broker may give each
+		// subscription's copy to a different client.
 		if (identifiers.length == 0 || identifiers.length >= copies
 				|| subscriptions.stream().anyMatch(TopicFilter::isShared)) {
 			return new Original();
@@ -132,8 +133,9 @@ final class MessageCopies {
 	}
 
 	/**
-	 * Forgets everything when a connection begins. The broker may redeliver first copies
-	 * that no route has handled.
+	 * Forgets everything when a connection begins. The broker may redeliver a message's
+	 * first copy that no route has handled, and that copy must not be taken for a
+	 * redundant one.
 	 */
 	void clear() {
 		this.incomplete.clear();
@@ -170,7 +172,7 @@ final class MessageCopies {
 
 		/**
 		 * Adds the receipt of a copy, and returns the {@link #fate} of the earlier
-		 * copies.
+		 * copies, or {@code null} if none of them needs an acknowledgement.
 		 */
 		@Nullable CompletableFuture<Boolean> add(@Nullable Receipt receipt) {
 			CompletableFuture<Boolean> earlier = this.fate;
@@ -187,8 +189,9 @@ final class MessageCopies {
 		}
 
 		/**
-		 * Assigns a copy to a route, unless the route already has a copy. A copy at QoS 0
-		 * may be dropped, so it does not replace a copy at QoS 1 or 2.
+		 * Assigns a copy to a route, unless the route already has a copy. A route that
+		 * has only a QoS 0 copy still gets a QoS 1 or 2 copy, since the QoS 0 copy may be
+		 * dropped.
 		 * @param qos the QoS of the copy, capped at the route's QoS
 		 * @return whether the route needs this copy
 		 */

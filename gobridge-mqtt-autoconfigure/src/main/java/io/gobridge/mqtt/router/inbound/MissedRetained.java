@@ -59,8 +59,8 @@ final class MissedRetained {
 	}
 
 	/**
-	 * Checks the wanted subscriptions for routes that join a subscription without
-	 * changing it. They cause no SUBSCRIBE, and so get no retained messages.
+	 * Looks for new routes that use an existing subscription without changing it. Such a
+	 * route causes no SUBSCRIBE, and so gets no retained messages.
 	 */
 	void planned(Collection<RouteRegistration> routes, SubscriptionPlan plan, boolean connected) {
 		this.routes.clear();

@@ -15,10 +15,9 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
  * The routes that get a packet, given that overlapping subscriptions may bring several
  * copies of its message. If the packet has no recipient and does not wait, earlier copies
  * have served every route.
- *
- * @param routes the registered routes that have no other copy
- * @param awaited the inbox queues of routes that are expected but not registered yet, and
- * that have no other copy
+ * @param routes the registered routes that have not got another copy
+ * @param awaited the inbox queues of the routes that a provider may yet register, except
+ * the queues that have got another copy
  * @param waits whether the packet has to wait for a route
  */
 record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<QueueKey> awaited, boolean waits) {
@@ -32,9 +31,9 @@ record Recipients(PendingBuffer.Entry packet, List<RouteDispatch> routes, List<Q
 		int qos = packet.delivery.qos();
 		CompletableFuture<Boolean> earlier = message.add(packet.receipt);
 		if (wanting.isEmpty() && awaited.isEmpty()) {
-			// Only one copy waits for a route, and the other copies are redundant. So its
-			// Subscription Identifiers are removed, which would limit it to the routes of
-			// one subscription.
+			// Only one copy waits for a route, so that copy must serve all routes. Its
+			// Subscription Identifiers are removed, since they would limit it to the
+			// routes of one subscription.
 			int[] identifiers = message.hasCopies() ? new int[0] : packet.identifiers;
 			PendingBuffer.Entry unnamed = new PendingBuffer.Entry(packet.delivery, packet.receipt, identifiers);
 			unnamed.earlierCopies = earlier;

@@ -9,8 +9,9 @@ import io.gobridge.mqtt.message.UserProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A delivery under the topic it had before the broker rewrote it. It delegates, since a
- * copy would decode every property on the thread that reads the socket.
+ * A delivery under the topic it had before the broker rewrote it. It delegates to the
+ * original delivery, since copying that delivery would decode every property on the
+ * thread that reads the socket.
  */
 record RestoredTopicDelivery(String topic, MqttDelivery delivery) implements MqttDelivery {
 

@@ -35,7 +35,7 @@ public final class RouteLagWatch {
 
 	private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-	/** How many routes get a report of their own. The others share one. */
+	/** How many routes get a report of their own. Further routes share one report. */
 	private static final int NAMED_ROUTES = 20;
 
 	private static final String OTHER_ROUTES = "";
@@ -106,8 +106,8 @@ public final class RouteLagWatch {
 	}
 
 	private List<Lag> lagging() {
-		// If a removed route still drains under the same id, the new route replaces it in
-		// this map.
+		// If a removed route is still finishing its messages and a new route has the same
+		// id, the new route replaces the removed route in this map.
 		Map<String, Route> limited = new HashMap<>();
 		for (RouteDispatch dispatch : this.routes.get()) {
 			if (dispatch.route().registration().maxLag() != null) {
@@ -134,9 +134,10 @@ public final class RouteLagWatch {
 	}
 
 	/**
-	 * When the route's oldest message arrived. {@link RouteActivity} omits QoS 0 messages
-	 * that are not stored in the inbox. So the running messages are checked too, since
-	 * each is the oldest of its lane.
+	 * When the route's oldest message arrived, or {@code null} if the route has no
+	 * message. {@link RouteActivity} omits QoS 0 messages that are not stored in the
+	 * inbox. To cover those, the messages that are being handled are checked too. Each of
+	 * them is the oldest message of its lane.
 	 */
 	private static @Nullable Instant oldest(Route route, RouteActivity activity) {
 		Instant oldest = activity.oldest();
@@ -149,8 +150,9 @@ public final class RouteLagWatch {
 	}
 
 	/**
-	 * Measures the age of a route's oldest message. While it stays the oldest, it ages by
-	 * the monotonic clock, in case the wall clock is set back.
+	 * Measures the age of a route's oldest message. While the same message stays the
+	 * oldest, its age is advanced by the monotonic clock, in case the wall clock is set
+	 * back.
 	 */
 	private Sighting sight(String route, Instant oldest) {
 		long now = this.context.clock().nanoTime();
@@ -163,8 +165,9 @@ public final class RouteLagWatch {
 	}
 
 	private void report(List<Lag> lagging) {
-		// A route that has its own report keeps it while it lags. Moving the route to the
-		// shared report would end its own, which would announce a recovery.
+		// A route that has its own report keeps that report as long as the route lags.
+		// Moving the route to the shared report would end its own report, and so wrongly
+		// announce a recovery.
 		List<Lag> named = lagging.stream()
 			.sorted(Comparator.comparing((Lag lag) -> !this.degradations.has(ProblemKind.ROUTE_LAG, lag.route().id()))
 				.thenComparing(Lag::age, Comparator.reverseOrder()))
@@ -184,7 +187,10 @@ public final class RouteLagWatch {
 		this.degradations.endAllExcept(ProblemKind.ROUTE_LAG, subjects);
 	}
 
-	/** A route's oldest message, and its age at a time of the monotonic clock. */
+	/**
+	 * The arrival time of a route's oldest message, and the message's age at the time
+	 * {@code at} of the monotonic clock.
+	 */
 	private record Sighting(Instant receivedAt, Duration age, long at) {
 	}
 

@@ -11,8 +11,8 @@ import java.util.Set;
 import io.gobridge.mqtt.route.RouteRegistration;
 
 /**
- * Finds out which routes continue under a new registration, as after an edit, and so are
- * not gone.
+ * Finds the routes that have not really been removed, because they continue under a new
+ * registration, as after an edit.
  */
 final class RouteVersions {
 
@@ -25,8 +25,8 @@ final class RouteVersions {
 		if (earlier.isEmpty()) {
 			return Map.of();
 		}
-		// For each id, the last route wins: a route that is being removed comes before
-		// its replacement.
+		// For each id, the last route in the collection wins. A route that is being
+		// removed is listed before its replacement, so the replacement wins.
 		Map<String, RouteRegistration> newest = new HashMap<>();
 		current.forEach((route) -> newest.put(route.id(), route));
 		Map<RouteRegistration, RouteRegistration> successors = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ final class RouteVersions {
 	/**
 	 * Returns the removed routes that the application's route provider has supplied
 	 * again, under the same or a new id. The old registrations must leave the routing
-	 * table without waiting for an UNSUBACK, or both registrations would get the
+	 * table without waiting for an UNSUBACK. Otherwise both registrations would get the
 	 * messages.
 	 */
 	static List<RouteRegistration> returned(Collection<RouteRegistration> removed,

@@ -15,19 +15,19 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drains an instance that is about to be removed, until it is resumed or restarted. The
- * session unsubscribes, since a broker may keep queueing messages of a shared
- * subscription for a member that has disconnected. The routes stay, and receive the
- * messages that the broker has already queued. One lock guards every change; the
- * connection's reader thread reads the request without it.
+ * Drains a session whose instance is about to be removed. The drain lasts until it is
+ * cancelled or the session restarts. The session unsubscribes, since a broker may keep
+ * queueing messages of a shared subscription for a member that has disconnected. The
+ * routes stay, and receive the messages that the broker has already queued. One lock
+ * guards every change; the connection's reader thread reads the request without it.
  */
 public final class ScaleInDrain {
 
 	private static final Duration CHECK = Duration.ofMillis(500);
 
 	/**
-	 * How many checks in a row must find no traffic. One is not enough, since it may find
-	 * a connection on which nothing could arrive yet.
+	 * How many checks in a row must find no traffic. One check is not enough, since the
+	 * connection may be so new that no message could arrive yet.
 	 */
 	private static final int QUIET_CHECKS = 4;
 

@@ -15,13 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the messages that Mosquitto counts as sent, but has never written. Mosquitto
- * discards a packet if {@code max_queued_messages} other packets wait for the socket,
- * which can happen with a large Receive Maximum. The message stays in the session, and
- * comes only on the next connection.
+ * Fetches, by reconnecting, the messages that Mosquitto counts as sent but has never
+ * written to the socket. Mosquitto discards a packet if {@code max_queued_messages} other
+ * packets wait for the socket, which can happen with a large Receive Maximum. The message
+ * stays in the session, and comes only on the next connection.
  * <p>
  * Such a message leaves a gap in the packet identifiers, as a dropped one does. Only a
- * reconnect tells the two apart. See docs/adr/0025-a-wide-window-takes-bursts.md.
+ * reconnect shows whether the broker still has the message. See
+ * docs/adr/0025-a-wide-window-takes-bursts.md.
  * <p>
  * A session has one instance, whose monitor also guards the state of its connections.
  */
@@ -30,7 +31,10 @@ final class SkippedMessages {
 	/** Mosquitto's default for {@code max_queued_messages}. */
 	static final int PACKET_QUEUE = 1000;
 
-	/** How long the gaps must stay unchanged, so that no reconnect falls into a burst. */
+	/**
+	 * How long the gaps must stay unchanged before a reconnect, so that the session does
+	 * not reconnect in the middle of a burst.
+	 */
 	static final Duration CALM = Duration.ofSeconds(1);
 
 	private static final Logger logger = LoggerFactory.getLogger(SkippedMessages.class);
@@ -74,8 +78,9 @@ final class SkippedMessages {
 	 */
 	synchronized OfEpoch of(AcknowledgmentTracker tracker, IntConsumer drops) {
 		if (!tracker.epoch().isResumed()) {
-			// The broker's session is not as this process left it. So the earlier gaps
-			// are forgotten, since another process may have received their messages.
+			// This connection does not continue the broker's session where this process
+			// left it. Another process may have received the missing messages meanwhile,
+			// so the earlier gaps are forgotten.
 			this.skipped.clear();
 			this.doubtfulDrops = 0;
 			this.reconnectRequested = false;
@@ -92,12 +97,15 @@ final class SkippedMessages {
 
 		private final IntConsumer drops;
 
-		/** Whether this connection was made to fetch messages, and none has come yet. */
+		/**
+		 * Whether the session has reconnected in order to fetch skipped messages, and
+		 * none of them has arrived yet.
+		 */
 		private boolean fruitless;
 
 		/**
-		 * Whether only redeliveries have arrived so far. A resumed session begins with
-		 * the messages that the broker counts as sent.
+		 * Whether only redeliveries have arrived so far. On a resumed session, the broker
+		 * first resends the messages that it counts as sent.
 		 */
 		private boolean repeating = true;
 
@@ -199,8 +207,9 @@ final class SkippedMessages {
 
 		@RunsOn(RunsOn.Kind.SESSION)
 		private void check() {
-			// No reconnect if it would bring all retained messages again, since that
-			// burst would cause the next reconnect.
+			// The session does not reconnect if a route would then get all retained
+			// messages again. That burst would make the broker skip messages again, and
+			// so cause the next reconnect.
 			boolean reconnects = !SkippedMessages.this.repeatsRetained.getAsBoolean();
 			int count;
 			synchronized (SkippedMessages.this) {

@@ -46,8 +46,8 @@ final class StopBacklogLog {
 
 	/**
 	 * Logs how many messages the last connection has not acknowledged.
-	 * @param late whether all of them came during a handover to another process, after
-	 * this process had stopped taking messages
+	 * @param late whether all these messages arrived during a handover to another
+	 * process, after this process had stopped accepting messages
 	 */
 	static void unacknowledged(RouterContext context, int messages, boolean late) {
 		boolean ordinary = late && context.settings().durable() && !context.ports().degradations().wasDegradedAtStop();

@@ -30,9 +30,10 @@ import io.gobridge.mqtt.runtime.SessionClock;
  * Safe for any thread. It starts no thread and never waits, and no callback runs under
  * its lock.
  * <p>
- * After a minute, a turn stops counting against the limit. Time spent waiting for the
- * journal or the lease is not part of that minute, since further lanes would only wait in
- * the same place.
+ * A turn stops counting against the limit after a minute, so that hanging handlers do not
+ * block other lanes. Time spent waiting for the journal or the lease is not part of that
+ * minute. Letting more lanes run would not help then, since they would wait for the same
+ * journal or lease.
  */
 public final class LaneTurns {
 
@@ -40,9 +41,9 @@ public final class LaneTurns {
 	static final int DEFAULT_LIMIT = 200;
 
 	/**
-	 * How many spare turns a session can get. Those exceed the limit, and are only for
-	 * {@link Rank#ENDING} work. Such work is brief, but thousands of lanes may have it at
-	 * once.
+	 * How many spare turns a session can get. Spare turns are granted beyond the limit,
+	 * and only for {@link Rank#ENDING} work. Such work is brief, but thousands of lanes
+	 * may have it at once.
 	 */
 	static final int SPARE_TURNS = 16;
 
@@ -63,18 +64,23 @@ public final class LaneTurns {
 
 	private final Executor inASecond;
 
-	/** Guards all changes, also those of shares and turns. */
+	/**
+	 * Guards all changes, including the changes of each {@link Share} and {@link Turn}.
+	 */
 	private final Mutex lock = new Mutex();
 
-	/** The sessions that have waiting lanes, starting with the one served longest ago. */
+	/**
+	 * The sessions that have waiting lanes, starting with the session that got a turn
+	 * longest ago.
+	 */
 	private final Set<Share> rotation = new LinkedHashSet<>();
 
 	/** The turns that are granted and not yet released, spare turns included. */
 	private final Set<Turn> granted = new HashSet<>();
 
 	/**
-	 * The highest concurrency among each session's routes, if that exceeds the default
-	 * limit.
+	 * For each session, the highest concurrency among its routes. A session is listed
+	 * only if that number exceeds the default limit.
 	 */
 	private final Map<Share, Integer> wideRoutes = new HashMap<>();
 
@@ -86,7 +92,10 @@ public final class LaneTurns {
 
 	private long requests;
 
-	/** Since when lanes have waited without a break. */
+	/**
+	 * The time since which there has always been a waiting lane, or {@code null} if no
+	 * lane waits.
+	 */
 	private @Nullable Long waitingSince;
 
 	private boolean warned;
@@ -107,7 +116,9 @@ public final class LaneTurns {
 		this.inASecond = inASecond;
 	}
 
-	/** Creates the share of a session. It need not be closed. */
+	/**
+	 * Creates the object through which a session gets its turns. It need not be closed.
+	 */
 	public Share newShare(String session) {
 		return new Share(session);
 	}
@@ -169,8 +180,9 @@ public final class LaneTurns {
 	}
 
 	/**
-	 * Returns the warning if lanes have waited too long. It is returned only once, until
-	 * a moment at which no lane waits.
+	 * Returns an action that logs a warning if lanes have waited too long, and otherwise
+	 * {@code null}. There is no second warning until there has been a moment at which no
+	 * lane waits.
 	 */
 	private @Nullable Runnable takeWarning() {
 		if (this.warned || !isWaitTooLong()) {
@@ -179,7 +191,8 @@ public final class LaneTurns {
 		this.warned = true;
 		Map<String, Integer> held = new HashMap<>();
 		this.granted.forEach((turn) -> held.merge(turn.share.session, 1, Integer::sum));
-		// Not empty, since a lane waits only while its session has a turn.
+		// The map is not empty, since a lane has to wait only while its session already
+		// has a turn.
 		Map.Entry<String, Integer> most = Collections.max(held.entrySet(), Map.Entry.comparingByValue());
 		int lanes = this.limit;
 		return () -> logger.warn("Provided or registered routes keep waiting for a turn, since "
@@ -212,7 +225,7 @@ public final class LaneTurns {
 		 */
 		ENDING,
 
-		/** Finds out whether an outage is over. */
+		/** A probe, which finds out whether an outage is over. */
 		PROBE,
 
 		ORDINARY
@@ -254,9 +267,9 @@ public final class LaneTurns {
 		}
 
 		/**
-		 * Returns an executor whose tasks each need a turn. The executor counts as a
-		 * separate session, since the session's lanes may be waiting for its tasks, and
-		 * must not block them.
+		 * Returns an executor whose tasks each need a turn. The executor gets its turns
+		 * as if it were a separate session. Otherwise lanes that wait for the executor's
+		 * tasks could hold all of the session's turns, and the tasks would never run.
 		 */
 		public Executor beside(Executor threads) {
 			Share own = newShare(this.session);
@@ -375,7 +388,10 @@ public final class LaneTurns {
 			this.timed = false;
 		}
 
-		/** Whether the turn counts against the limit, and so may call a handler. */
+		/**
+		 * Whether the turn counts against the limit, so that its worker may call a
+		 * handler.
+		 */
 		boolean counts() {
 			return !this.spare && !this.released;
 		}

@@ -35,7 +35,8 @@ final class WaitingWorkers {
 	}
 
 	/**
-	 * Gives a worker a thread once it has a turn.
+	 * Requests a turn for a worker, and starts the worker on a thread once the turn is
+	 * granted.
 	 * @param endsWait whether the worker continues after a wait, and so may get a spare
 	 * turn beyond the limit
 	 */
@@ -44,8 +45,9 @@ final class WaitingWorkers {
 			this.requests.remove(granted);
 			this.threads.execute(() -> worker.work(granted));
 		});
-		// The turn is added before the flags are read, so that a concurrent expectProbe()
-		// or finish() either sees the turn or is seen here.
+		// The turn is added before the flags are read, so that no change of rank is
+		// missed. Either a concurrent expectProbe() or finish() sees the turn, or this
+		// method sees the flag that it has set.
 		this.requests.add(turn);
 		turn.request((endsWait || this.ending) ? Rank.ENDING : this.probeDue ? Rank.PROBE : Rank.ORDINARY);
 	}
@@ -68,7 +70,10 @@ final class WaitingWorkers {
 		return !this.requests.isEmpty();
 	}
 
-	/** Puts the lane ahead of the session's other lanes, until its next call. */
+	/**
+	 * Lets the lane get its turns before the session's other lanes, until the lane's next
+	 * handler call.
+	 */
 	void expectProbe() {
 		this.probeDue = true;
 		this.requests.forEach((turn) -> turn.request(Rank.PROBE));

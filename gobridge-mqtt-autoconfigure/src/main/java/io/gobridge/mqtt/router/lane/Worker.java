@@ -35,7 +35,10 @@ public final class Worker {
 
 	private final Deque<Runnable> steps;
 
-	/** Whether the worker continues with the lane's tasks after its steps, or ends. */
+	/**
+	 * Whether the worker takes further tasks from the lane once its steps are done. If
+	 * not, it ends then.
+	 */
 	private final boolean takesTasks;
 
 	private volatile boolean relieved;
@@ -43,12 +46,15 @@ public final class Worker {
 	private LaneTurns.@Nullable Turn turn;
 
 	/**
-	 * Whether the lane has called its handler during the current turn. If so, it gives
-	 * the turn back before its next task if other lanes wait.
+	 * Whether the lane has called its handler during the current turn. If it has, and
+	 * other lanes wait, the worker gives the turn back before the next task.
 	 */
 	private boolean served;
 
-	/** Passes the steps to a successor, once the current step has ended. */
+	/**
+	 * The action that passes the steps to a successor once the current step has ended, or
+	 * {@code null} if this worker continues.
+	 */
 	private @Nullable Runnable suspension;
 
 	Worker(Lane lane, Deque<Runnable> steps, boolean takesTasks) {
@@ -81,8 +87,8 @@ public final class Worker {
 	 * Takes the remaining steps away from this worker, whose thread is in a call. Never
 	 * blocks.
 	 * @param ended the step that reports the end of that call
-	 * @return starts the successor, which runs the given step, then {@code ended}, then
-	 * the remaining steps
+	 * @return a callback that starts the successor. The successor runs the callback's
+	 * argument, then {@code ended}, then the remaining steps
 	 */
 	public Consumer<Runnable> relieve(Runnable ended) {
 		this.relieved = true;
@@ -114,8 +120,8 @@ public final class Worker {
 
 	/**
 	 * Postpones a step that calls a handler until the lane has a new turn, if the current
-	 * turn allows no handler call. That is so for a spare turn, and for a turn that has
-	 * timed out, unless the lane is finishing.
+	 * turn allows no handler call. A spare turn and a turn that has timed out allow none,
+	 * unless the lane is finishing its work for a stop or an edit.
 	 * @return whether the step runs later; the caller then has to return at once
 	 */
 	public static boolean postponesForTurn(Runnable step) {
@@ -144,8 +150,9 @@ public final class Worker {
 	}
 
 	/**
-	 * Runs a write to the journal, which may wait for the disk or the lease. The turn
-	 * cannot time out meanwhile, since further lanes would only wait in the same place.
+	 * Runs a write to the journal, which may wait for the disk or the lease. The turn's
+	 * timeout is suspended meanwhile. A timeout would let another lane run, and that lane
+	 * would only wait for the same disk or lease.
 	 */
 	public void untimed(Runnable write) {
 		if (this.turn == null) {
@@ -171,10 +178,11 @@ public final class Worker {
 		if (granted != null) {
 			granted.restartClock();
 			if (granted.isContended()) {
-				// This thread's last call may have just returned a pooled connection, and
-				// so woken a thread that waits for one. Yielding lets that thread take
-				// the connection. Otherwise the next call could take it, and the woken
-				// thread would have to queue again behind all lanes.
+				// This thread's last call may have just returned a connection to a pool,
+				// and so woken a thread that waits for a connection. Yielding lets that
+				// thread take the connection. Otherwise this thread's next call could
+				// take the connection, and the woken thread would have to queue again
+				// behind all lanes.
 				Thread.yield();
 			}
 		}

@@ -35,11 +35,13 @@ import org.slf4j.LoggerFactory;
  * Tracks and writes the acknowledgements that one connection owes the broker. Each
  * connection gets its own tracker, so nothing has to be cleared.
  * <p>
- * Each packet waits in a {@link SettlementLine}. When its routes are done, it is settled
- * and then acknowledged. Otherwise it is left to the broker, which redelivers it on the
- * next connection. The size of the window is our Receive Maximum.
+ * Each packet waits in a {@link SettlementLine}. When the packet's routes are done, the
+ * packet is settled and then acknowledged. A packet that is not settled is left to the
+ * broker, which redelivers it on the next connection. In this class, the window is our
+ * Receive Maximum.
  * <p>
- * Messages pass without a lock. The monitor only orders the changes of {@code intake}.
+ * The tracker takes no lock of its own for each message. The monitor only orders the
+ * changes of {@code intake}.
  */
 public final class AcknowledgmentTracker {
 
@@ -50,8 +52,8 @@ public final class AcknowledgmentTracker {
 	public static final Duration REDELIVERY_SPACING = Duration.ofSeconds(30);
 
 	/**
-	 * The least time between reconnects when messages left to the broker take up half the
-	 * window.
+	 * The least time between reconnects once half the window is occupied by messages that
+	 * were left to the broker.
 	 */
 	public static final Duration FULL_SPACING = Duration.ofSeconds(1);
 
@@ -81,7 +83,7 @@ public final class AcknowledgmentTracker {
 
 	private final InboundActivityMonitor monitor;
 
-	/** How many threads are settling or leaving a packet. */
+	/** How many threads are settling a packet or leaving it to the broker right now. */
 	private final AtomicInteger releasing = new AtomicInteger();
 
 	private final AtomicInteger refused = new AtomicInteger();
@@ -152,10 +154,10 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * Adds a QoS 2 packet. After a reconnect the broker resends it under the same packet
-	 * identifier (MQTT 5, section 4.4). If its handler is running or has run, the resent
-	 * packet gets only a PUBREC, and is not handled again.
-	 * @param handler gets the packet that has to be handled, if any: now, or when the
-	 * earlier copy is left to the broker
+	 * identifier (MQTT 5, section 4.4). If the message's handler is running or has run,
+	 * the resent packet gets only a PUBREC, and is not handled again.
+	 * @param handler is called if the packet has to be handled. The call comes at once,
+	 * or later if an earlier copy of the packet is left to the broker
 	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void addQos2(MqttDelivery delivery, int packetId, BiConsumer<MqttDelivery, Receipt> handler) {
@@ -169,7 +171,7 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * Adds a QoS 2 packet whose PUBREC carries an error. That ends the exchange, and no
-	 * PUBREL follows (MQTT 5, section 4.3.3), so nothing is remembered of it.
+	 * PUBREL follows (MQTT 5, section 4.3.3), so the packet identifier is not remembered.
 	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	public Receipt addRefused(PoisonMessage message) {
@@ -231,8 +233,9 @@ public final class AcknowledgmentTracker {
 	}
 
 	/**
-	 * Closes the connection after an acknowledgement could not be written. The broker
-	 * would keep waiting for it, and redelivers only on a new connection.
+	 * Closes the connection after an acknowledgement could not be written. Otherwise the
+	 * broker would wait for the acknowledgement forever, since it redelivers only on a
+	 * new connection.
 	 */
 	void unwritten(Throwable failure) {
 		try {
@@ -241,8 +244,8 @@ public final class AcknowledgmentTracker {
 					+ "acknowledged is delivered again on the next one", this.settings.session(), failure);
 		}
 		catch (Throwable ex) {
-			// Most likely out of memory. Ignored, so that the caller continues with the
-			// next packets.
+			// The process is most likely out of memory. The error is ignored, so that the
+			// caller continues with the next packets.
 		}
 	}
 
@@ -335,7 +338,10 @@ public final class AcknowledgmentTracker {
 				+ sum((receipt) -> receipt.isDone() ? this.retransmissions.weight(receipt.packetId) : 0);
 	}
 
-	/** Keeps only fingerprints of settled messages if they occupy more than a limit. */
+	/**
+	 * If the settled messages occupy more heap than the limit, replaces them with their
+	 * fingerprints.
+	 */
 	@RunsOn(RunsOn.Kind.WIRE)
 	public void compactSettled(long limit) {
 		if (settledBytes() > limit) {
@@ -364,8 +370,9 @@ public final class AcknowledgmentTracker {
 	}
 
 	/**
-	 * Completes a future of the application on another thread. Its callbacks may wait for
-	 * another acknowledgement, which the calling thread may be about to write.
+	 * Completes a future of the application on another thread. The future's callbacks may
+	 * wait for a later acknowledgement. On the calling thread that could deadlock, since
+	 * this thread may be the one that has to write that acknowledgement.
 	 */
 	void complete(CompletableFuture<SettlementResult> future, SettlementResult result) {
 		this.ports.callers().execute(() -> future.complete(result));
@@ -422,7 +429,10 @@ public final class AcknowledgmentTracker {
 		this.exchanges.compact();
 	}
 
-	/** Called before a packet is settled or left, which may write acknowledgements. */
+	/**
+	 * Called before a packet is settled or left to the broker. Either step may write
+	 * acknowledgements.
+	 */
 	void beginRelease() {
 		this.releasing.incrementAndGet();
 	}
@@ -432,12 +442,14 @@ public final class AcknowledgmentTracker {
 	}
 
 	/**
-	 * Whether no handler has begun with an unsettled packet, and no thread is about to
-	 * write an acknowledgement, which a DISCONNECT would overtake.
+	 * Whether no unsettled packet has reached a handler, and no thread is about to write
+	 * an acknowledgement. A DISCONNECT that is sent now therefore overtakes no
+	 * acknowledgement.
 	 */
 	public boolean isIdle() {
 		// A packet is first claimed by a handler, and then counted in "releasing" while
-		// it is settled. Checking in the same order misses no packet between the two.
+		// it is settled. The two conditions are checked in that order, so that a packet
+		// which moves from one state to the other is not missed.
 		return sum((receipt) -> receipt.isClaimed() ? 1 : 0) == 0 && this.releasing.get() == 0;
 	}
 
@@ -476,14 +488,15 @@ public final class AcknowledgmentTracker {
 	}
 
 	/**
-	 * Whether our Receive Maximum is used up, or was at the previous call and has filled
-	 * up again since. The second case matters under load, when each acknowledgement makes
+	 * Whether the window counts as full. It does if our Receive Maximum is used up now.
+	 * It also does if the window was full at the previous call, and an arrival has filled
+	 * it again since. The second case matters under load, when each acknowledgement makes
 	 * room for a moment.
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	public boolean pollFull() {
 		// A refilled window counts only while it is over half full. A batch or a burst
-		// also fills it repeatedly, but empties it in between.
+		// also fills the window repeatedly, but then the window empties in between.
 		boolean full = isFull() || (this.window == Window.REFILLED && 2 * unsettled() > this.receiveMaximum);
 		this.window = full ? Window.FULL : Window.OPEN;
 		return full;
@@ -505,8 +518,8 @@ public final class AcknowledgmentTracker {
 
 	/**
 	 * The state of the window at the last {@link #pollFull()}, and whether an arrival has
-	 * filled it again. An arrival checks that only in the state {@code FULL}, to keep the
-	 * normal path cheap.
+	 * filled it again. To keep the normal path cheap, an arrival checks for a full window
+	 * only in the state {@code FULL}.
 	 */
 	private enum Window {
 

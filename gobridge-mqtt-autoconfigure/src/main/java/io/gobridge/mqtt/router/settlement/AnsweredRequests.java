@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the QoS 1 requests of one route whose handler has succeeded, until they are
- * acknowledged. Some brokers refuse a reply by disconnecting and then redeliver the
- * request; calling the handler again would repeat that forever. QoS 2 has
- * {@link Qos2Exchange} for this.
+ * acknowledged. Some brokers refuse a reply by disconnecting, and then redeliver the
+ * request. Calling the handler again would produce the same reply and the same
+ * disconnect, forever. For QoS 2, {@link Qos2Exchange} prevents the second call.
  */
 public final class AnsweredRequests {
 
@@ -66,8 +66,9 @@ public final class AnsweredRequests {
 			return null;
 		}
 		add(receipt, request, entry.sent());
-		// Waits for the other replies too. If the broker disconnects because of one of
-		// them, it would not read an acknowledgement that is sent after that reply.
+		// The acknowledgement also waits for the unsent replies to other requests. The
+		// broker may disconnect because of one of those replies, and would then never
+		// read an acknowledgement that was sent after that reply.
 		return CompletableFuture.allOf(Stream
 			.concat(Stream.of(entry.sent()),
 					this.entries.values()

@@ -40,9 +40,9 @@ public final class DeferredAcknowledgment {
 	}
 
 	/**
-	 * Wraps the future of an acknowledgement or rejection that may queue behind a
-	 * deferred acknowledgement, so that waiting for it inside the transaction cannot
-	 * deadlock.
+	 * Wraps the future of an acknowledgement or rejection that may be queued behind a
+	 * deferred acknowledgement. Without the wrapper, a handler that waits for the future
+	 * inside its transaction would deadlock.
 	 */
 	public static CompletableFuture<SettlementResult> guard(CompletableFuture<SettlementResult> result, Target target) {
 		return (result.isDone() || !TransactionSupport.PRESENT || TransactionTracker.current() == null) ? result
@@ -89,7 +89,10 @@ public final class DeferredAcknowledgment {
 
 	}
 
-	/** The failure of a handler that returned although its acknowledgement was undone. */
+	/**
+	 * The failure of an attempt whose handler returned normally, although the transaction
+	 * in which it acknowledged was rolled back.
+	 */
 	public static final class RolledBackException extends RuntimeException {
 
 		public RolledBackException() {

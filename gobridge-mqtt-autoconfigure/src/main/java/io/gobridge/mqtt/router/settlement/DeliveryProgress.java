@@ -3,15 +3,15 @@ package io.gobridge.mqtt.router.settlement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and attempt counts of a message on one route. It refers to neither payload
- * nor exception, so it can stay in memory while the message waits on disk, and the next
- * delivery of the message uses the same object. So a handler can still settle the message
- * with the acknowledgment of an earlier delivery.
+ * The state and attempt counts of a message on one route. This object refers to neither
+ * payload nor exception, so it can stay in memory while the message waits on disk. The
+ * next delivery of the message uses the same object. A handler can therefore still settle
+ * the message with the acknowledgment of an earlier delivery.
  * <p>
  * The route's thread, the application's threads and an operator race to change the state.
- * A move that {@link DeliveryState} does not allow is therefore no error: the caller has
- * lost the race. The monitor guards the moves, and no other lock is taken under it. The
- * counts need no lock, since attempts run one after the other.
+ * A move that {@link DeliveryState} does not allow is therefore not an error: it means
+ * that the caller has lost the race. The monitor guards the moves, and no other lock is
+ * taken under it. The counts need no lock, since attempts run one after the other.
  */
 public final class DeliveryProgress {
 
@@ -46,7 +46,10 @@ public final class DeliveryProgress {
 		return this.state;
 	}
 
-	/** Changes the state if the move is allowed, and returns whether it was. */
+	/**
+	 * Changes the state if the move is allowed, and returns whether the state has
+	 * changed.
+	 */
 	public synchronized boolean moveTo(DeliveryState next) {
 		boolean allowed = this.state.leadsTo(next);
 		if (allowed) {
@@ -71,8 +74,8 @@ public final class DeliveryProgress {
 	}
 
 	/**
-	 * Takes back an attempt in a failed transaction that several messages shared, since
-	 * another message may be the cause.
+	 * Uncounts an attempt that was made in a failed transaction of several messages,
+	 * since another message may have caused the failure.
 	 */
 	public void undoAttempt() {
 		this.attempts--;
@@ -100,7 +103,7 @@ public final class DeliveryProgress {
 		this.failsLate = true;
 	}
 
-	/** Whether its handler has reported a failure after it had returned. */
+	/** Whether the message's handler has reported a failure after returning. */
 	public boolean failsLate() {
 		return this.failsLate;
 	}

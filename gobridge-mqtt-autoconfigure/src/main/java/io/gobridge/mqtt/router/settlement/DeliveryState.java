@@ -33,15 +33,15 @@ public enum DeliveryState {
 	WAITING,
 
 	/**
-	 * One thread has the right to settle the message, and has not told its source yet.
-	 * That lasts while a dead letter is written.
+	 * One thread has the right to settle the message, and has not told the message's
+	 * source yet. A message stays in this state while its dead letter is written.
 	 */
 	SETTLING,
 
 	/** The source was told that the route is done with the message. */
 	SETTLED,
 
-	/** Left to its source, which delivers it again if it can. */
+	/** The message was left to its source, which delivers it again if possible. */
 	LEFT,
 
 	/**

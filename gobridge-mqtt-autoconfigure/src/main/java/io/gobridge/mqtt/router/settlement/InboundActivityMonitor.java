@@ -16,8 +16,8 @@ import io.gobridge.mqtt.runtime.SessionClock;
 final class InboundActivityMonitor {
 
 	/**
-	 * How long the traffic must be unchanged to count as quiet: just below the second
-	 * between two samples.
+	 * How long the traffic must be unchanged to count as quiet. Samples are a second
+	 * apart, so this is slightly less than a second.
 	 */
 	private static final long QUIET = Duration.ofMillis(900).toNanos();
 
@@ -60,8 +60,9 @@ final class InboundActivityMonitor {
 	}
 
 	/**
-	 * Returns a test for whether the broker has been silent since this call. It tolerates
-	 * one packet, since the one being dispatched is not counted yet.
+	 * Returns a test for whether the broker has been silent since this call. The test
+	 * tolerates one further packet, since the packet that is being dispatched has not
+	 * been counted yet.
 	 */
 	BooleanSupplier watchSilence() {
 		long before = this.packets.get();

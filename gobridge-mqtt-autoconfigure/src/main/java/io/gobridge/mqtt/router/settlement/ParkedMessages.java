@@ -22,9 +22,9 @@ public interface ParkedMessages {
 	 * Delivers the key's oldest message again, ahead of the unread backlog and even if
 	 * the route is at its limit of unfinished messages. The new delivery keeps the
 	 * attempt counts and the failure history ({@link DeliveryProgress#heldWith()}). The
-	 * key's later messages follow once the route is done with the oldest. If the key is
-	 * held again instead, it gets a new {@code ParkedMessages}. Only the first call has
-	 * an effect.
+	 * key's later messages follow once the route is done with the oldest message. If the
+	 * key is held again instead, the key gets a new {@code ParkedMessages}. Only the
+	 * first call has an effect.
 	 */
 	void resume();
 

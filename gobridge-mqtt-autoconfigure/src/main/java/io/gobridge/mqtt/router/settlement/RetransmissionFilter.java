@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes a PUBLISH that the broker sends again on the same connection because its
  * acknowledgement is late. MQTT 5 forbids this (section 4.4), but some brokers do it,
- * with or without DUP. One acknowledgement answers all copies: a second could acknowledge
- * the next message under that packet identifier.
+ * with or without DUP. One acknowledgement answers all copies: a second acknowledgement
+ * could be taken for that of the next message with the same packet identifier.
  */
 final class RetransmissionFilter {
 
@@ -27,16 +27,17 @@ final class RetransmissionFilter {
 	private static final int PAGE = 256;
 
 	/**
-	 * The pages in use; allocating all would take a megabyte. Only the connection's
-	 * reader thread sets them.
+	 * The pages in use. Pages are allocated on demand, since all of them together would
+	 * take a megabyte. Only the connection's reader thread sets the elements.
 	 */
 	private final AtomicReferenceArray<@Nullable Page> pages = new AtomicReferenceArray<>((1 << 16) / PAGE);
 
 	private final SessionClock clock;
 
 	/**
-	 * Whether checksums are kept beyond the acknowledgement. With MQTT 5 that begins at
-	 * the first retransmission, so a conforming broker costs no hashing.
+	 * Whether a message's checksum is kept after the message is acknowledged. With MQTT
+	 * 5, checksums are kept only from the first retransmission on, so that no hashing is
+	 * needed with a broker that follows the specification.
 	 */
 	private boolean keepsHistory;
 
@@ -70,9 +71,10 @@ final class RetransmissionFilter {
 	}
 
 	/**
-	 * Whether a packet repeats a message that was just acknowledged. Each acknowledged
-	 * message is matched at most once, so a wrong match loses nothing: the packet stays
-	 * unacknowledged, and its next copy is accepted.
+	 * Whether a packet repeats a message that was just acknowledged. If a new message is
+	 * mistaken for a repeat, it is not lost. The packet stays unacknowledged, so the
+	 * broker sends it again. That copy is accepted, since each acknowledged message is
+	 * matched at most once.
 	 */
 	private boolean hasCrossedAcknowledgement(History history, MqttDelivery delivery, int slot) {
 		int last = history.checksums[slot];
@@ -95,8 +97,8 @@ final class RetransmissionFilter {
 	}
 
 	/**
-	 * Frees the unused pages. That is safe, since only the calling reader thread fills
-	 * pages.
+	 * Frees the unused pages. No page can be filled meanwhile, since only the reader
+	 * thread fills pages, and that thread is the caller.
 	 */
 	private void dropUnusedPages() {
 		long now = this.clock.nanoTime();

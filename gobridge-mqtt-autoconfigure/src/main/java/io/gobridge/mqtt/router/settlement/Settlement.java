@@ -16,7 +16,7 @@ import io.gobridge.mqtt.message.SettlementResult;
 public interface Settlement {
 
 	/**
-	 * Adds a route's delivery of the message.
+	 * Registers one route's delivery of the message with this settlement.
 	 * @return the delivery added before it, or {@code null}
 	 */
 	default @Nullable Participant join(Participant participant) {
@@ -52,7 +52,7 @@ public interface Settlement {
 		return null;
 	}
 
-	/** Whether the source delivers a message again that was left to it. */
+	/** Whether the source can redeliver a message that a route leaves to it. */
 	boolean canRedeliver();
 
 	/** Whether the source still waits for the outcome. */
@@ -71,14 +71,14 @@ public interface Settlement {
 	void leave(Participant participant);
 
 	/**
-	 * Puts the message and all later ones of its order key back into the inbox, and lets
-	 * the lane continue with other keys. The message may have failed, in its call or
-	 * asynchronously, or may not have begun.
+	 * Puts the message and all later messages of its order key back into the inbox, and
+	 * lets the lane continue with other keys. The message may have failed, in its call or
+	 * asynchronously, or may not have been attempted yet.
 	 * <p>
 	 * Afterwards the caller must not attempt this delivery again, although its handler
 	 * may still settle it. {@link #begin} refuses the key's later deliveries that wait in
-	 * a lane or a batch. If several messages of a key are held, the oldest comes back
-	 * first, and each comes back with its own state.
+	 * a lane or a batch. If several messages of a key are held, the oldest is delivered
+	 * again first, and each message keeps its own state.
 	 * @param state what {@link DeliveryProgress#heldWith()} returns when the message
 	 * comes back; it stays in memory, so it must be small and must not refer to the
 	 * delivery
@@ -91,12 +91,18 @@ public interface Settlement {
 		return null;
 	}
 
-	/** The progress that a route's delivery of the message begins with or continues. */
+	/**
+	 * Returns the progress for a route's delivery of the message. It is a new object, or
+	 * the progress of an earlier delivery that is to be continued.
+	 */
 	default DeliveryProgress progress() {
 		return new DeliveryProgress();
 	}
 
-	/** The handler has returned without a failure, and settles the message later. */
+	/**
+	 * Notes that the handler has returned without a failure, and will settle the message
+	 * later.
+	 */
 	default void handlerReturned() {
 	}
 
@@ -105,8 +111,8 @@ public interface Settlement {
 	}
 
 	/**
-	 * Identifies the current round of deliveries, such as the connection. A message that
-	 * is left returns in a later round.
+	 * Identifies the current round of deliveries. For the broker, a round is a
+	 * connection. A message that is left to its source is redelivered in a later round.
 	 */
 	default long round() {
 		return 0;
@@ -114,7 +120,7 @@ public interface Settlement {
 
 	/**
 	 * Called after an unexpected error, which may have kept the route from settling the
-	 * message. If it is unsettled, the message goes back to its source.
+	 * message. If the message is unsettled, it goes back to its source.
 	 */
 	void abort(Throwable failure);
 
@@ -148,7 +154,10 @@ public interface Settlement {
 
 		boolean isSettled();
 
-		/** The participant that joined before this one. */
+		/**
+		 * The delivery that {@link Settlement#join joined} the same settlement before
+		 * this delivery, or {@code null} if this is the first.
+		 */
 		@Nullable Participant sibling();
 
 	}

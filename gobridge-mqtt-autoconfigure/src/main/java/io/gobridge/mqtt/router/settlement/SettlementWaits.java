@@ -13,22 +13,24 @@ import io.gobridge.mqtt.runtime.Backoff;
 
 /**
  * Prevents a deadlock when a handler, inside its transaction, waits for an
- * acknowledgement that is sent only after the commit. The waiting thread gets the
- * expected result early. The acknowledgement itself still follows the outcome of the
- * transaction.
+ * acknowledgement that is sent only after the commit. The waiting thread is told at once
+ * the result that a commit would bring. The acknowledgement itself still follows the
+ * outcome of the transaction.
  * <p>
  * A handler may also wait indirectly, through Reactor or a latch, and handlers written
- * for earlier releases rely on that. To the future, such a wait looks like any callback.
- * Yet a wait must end at once, whereas a callback must get the real result, which may be
- * a rollback. So the two are told apart by whether the handler's thread is parked.
+ * for earlier releases rely on that. An indirect wait only registers a callback on the
+ * future, and so looks like any other callback. The two need different results: a wait
+ * must end at once, whereas a plain callback must get the real result, which may be a
+ * rollback. This class assumes a wait if the handler's thread is parked.
  */
 final class SettlementWaits {
 
 	private static final ThreadLocal<SettlementWaits> CURRENT = ThreadLocal.withInitial(SettlementWaits::new);
 
 	/**
-	 * Once the delay between checks has grown to this, the result is completed early in
-	 * any case. That ends undetectable waits, such as polling {@code isDone()}.
+	 * Once the delay between checks has grown to this value, the future is completed
+	 * early even if no wait was detected. That ends waits which cannot be detected, such
+	 * as polling {@code isDone()}.
 	 */
 	private static final Duration LAST_PROBE = Duration.ofMillis(512);
 

@@ -3,7 +3,8 @@ package io.gobridge.mqtt.router.support;
 import io.gobridge.mqtt.session.ConnAck;
 
 /**
- * Recognizes brokers that deviate from MQTT in ways that no message reveals.
+ * Recognizes brokers whose deviations from MQTT cannot be seen in the messages that they
+ * deliver.
  */
 public final class BrokerQuirks {
 
@@ -25,7 +26,8 @@ public final class BrokerQuirks {
 
 	/**
 	 * Whether the broker treats a dot in a topic as a slash. A CONNACK names no product,
-	 * so this goes by the capabilities that RabbitMQ announces over MQTT 5.
+	 * so RabbitMQ, which does this, is recognized by the capabilities that it announces
+	 * over MQTT 5.
 	 */
 	public static boolean rewritesDots(ConnAck broker) {
 		return broker.maximumQos() == 1 && broker.subscriptionIdentifiersAvailable()
@@ -50,8 +52,9 @@ public final class BrokerQuirks {
 
 	/**
 	 * How many unacknowledged messages the broker sends at most. This is a guess, so use
-	 * it only in logs and reports. The Receive Maximum of EMQX applies in both
-	 * directions; before version 5.6 it announces none.
+	 * it only in logs and reports. EMQX applies the Receive Maximum of its CONNACK also
+	 * to the messages that it sends. Before version 5.6, EMQX announces no Receive
+	 * Maximum.
 	 * @param asked our Receive Maximum
 	 */
 	public static int likelyWindow(ConnAck broker, int asked) {

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies a kind of failure by its exception class and line of code. It omits the
  * exception's message, which may quote application data.
- *
  * @param exceptionClass the full name of the class that the handler threw
- * @param line the application's frame, or {@code null} if the stack shows none
+ * @param line the stack frame of the application's code, or {@code null} if the stack
+ * trace has none
  */
 public record FailureCause(String exceptionClass, @Nullable String line) {
 

@@ -24,7 +24,7 @@ public record HeldKey(String key, Cause cause, @Nullable String exception, int a
 		RETRY,
 
 		/**
-		 * The key's handler calls fail slowly, so it pauses to let other keys use the
+		 * The key's handler calls fail slowly, so the key rests to let other keys use the
 		 * handler's thread.
 		 */
 		THROTTLED,

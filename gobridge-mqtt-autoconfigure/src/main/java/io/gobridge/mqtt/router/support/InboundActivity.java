@@ -14,8 +14,9 @@ package io.gobridge.mqtt.router.support;
 public record InboundActivity(Load load, long packets, boolean burst, int inFlight, int receiveMaximum) {
 
 	/**
-	 * Whether the broker has no backlog. Brokers do not disclose their window, which may
-	 * be a single message, so any traffic may be the head of a backlog.
+	 * Whether the connection is idle, which shows that the broker has no queued messages.
+	 * Light traffic does not show that: brokers do not disclose their window, and it may
+	 * be as small as one message.
 	 */
 	public boolean isIdle() {
 		return this.load == Load.IDLE;

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The shares of the heap that messages may occupy, as one session sees them. All sessions
  * draw on common budgets for QoS 0 and for replies. The other limits are split evenly
- * among configured sessions. If a provider adds sessions at run time, those limits are
- * common {@link MemoryBudget}s too, since an even part for each of many sessions would be
- * too small for a burst. Internal.
+ * among the configured sessions. If a provider adds sessions at run time, these other
+ * limits become common {@link MemoryBudget}s too. With many sessions, an even share would
+ * be too small for a burst. Internal.
  */
 public final class InboundMemory {
 
 	private static final long HEAP = Runtime.getRuntime().maxMemory();
 
 	/**
-	 * The heap for unacknowledged QoS 1 and QoS 2 messages. A full default Receive
-	 * Maximum still fits with a heap of 128 MB.
+	 * The heap for unacknowledged QoS 1 and QoS 2 messages. Even with a heap of 128 MB,
+	 * it has room for as many messages as the default Receive Maximum allows.
 	 */
 	private static final long UNACKNOWLEDGED_LIMIT = HEAP / 5 * 2;
 
@@ -41,7 +41,10 @@ public final class InboundMemory {
 	/** Approximate size of the objects that carry a message. */
 	private static final int OVERHEAD = 512;
 
-	/** Small messages are charged together, to keep atomic updates off the hot path. */
+	/**
+	 * Small messages are charged to the budget only once they add up to this many bytes,
+	 * to keep atomic updates off the hot path.
+	 */
 	private static final int MINIMUM_CHARGE = 32 * 1024;
 
 	/**
@@ -55,8 +58,8 @@ public final class InboundMemory {
 	private final boolean provided;
 
 	/**
-	 * This session's part of the application's QoS 0 bytes. Guarded by this, like the
-	 * next two fields.
+	 * The bytes that this session has charged to the application's QoS 0 budget. Guarded
+	 * by this, like the next two fields.
 	 */
 	private long qos0Bytes;
 
@@ -83,8 +86,8 @@ public final class InboundMemory {
 	}
 
 	/**
-	 * Returns another session's view of the same budgets. That session is counted from
-	 * its {@link #enter} on.
+	 * Returns another session's view of the same budgets. That session counts as sharing
+	 * the limits only once {@link #enter} is called on its view.
 	 */
 	public InboundMemory forSession(boolean provided) {
 		return new InboundMemory(this.application, provided);
@@ -130,8 +133,8 @@ public final class InboundMemory {
 
 	/**
 	 * Returns the application's budget for a purpose.
-	 * @param total the limit of the application, for which all sessions must pass the
-	 * same value
+	 * @param total the limit of the whole application. All sessions must pass the same
+	 * value
 	 */
 	public MemoryBudget budget(Purpose purpose, long total) {
 		Application all = this.application;
@@ -163,7 +166,7 @@ public final class InboundMemory {
 	 * Returns the memory for the session's failover buffer, a copy of the last
 	 * acknowledged messages in case a database failover loses them.
 	 * @param size {@code inbox.failover-buffer}, if it is set. All provided sessions
-	 * inherit that key, so they share its bytes
+	 * inherit that property, so they share one buffer memory of this size
 	 */
 	public FailoverMemory failover(@Nullable Long size) {
 		if (!isCommon() || (size != null && !this.provided)) {
@@ -173,8 +176,9 @@ public final class InboundMemory {
 	}
 
 	/**
-	 * The size limit of a frame, the messages that an inbox writes together. A frame is
-	 * copied several times on its way to the store.
+	 * The size limit of a frame, which is a group of messages that an inbox writes
+	 * together. The limit is needed because a frame is copied several times on its way to
+	 * the store.
 	 */
 	public long frameLimit() {
 		return isCommon() ? copyLimit() : Long.MAX_VALUE;
@@ -185,8 +189,8 @@ public final class InboundMemory {
 	}
 
 	/**
-	 * The bytes that each step of writing dead letters may hold as copies. One dead
-	 * letter may exceed the limit.
+	 * The bytes that each step of writing dead letters may hold as copies. A single dead
+	 * letter is written even if it is larger than this limit.
 	 */
 	public long copyLimit() {
 		return bufferLimit() / 2;
@@ -266,14 +270,15 @@ public final class InboundMemory {
 		private final AtomicLong used = new AtomicLong();
 
 		/**
-		 * The bytes of small messages that are not charged yet. Unsynchronized, since a
-		 * lost update only blurs the estimate.
+		 * The bytes of small messages that are not charged yet. The counter is not
+		 * synchronized, since a lost update only makes the estimate less exact.
 		 */
 		private final int[] uncharged = new int[2 * PADDED];
 
 		/**
 		 * Charges a message that enters the queue.
-		 * @return the amount to {@link #release} when it leaves, or {@link #REFUSED}
+		 * @return the amount to {@link #release} when the message leaves the queue, or
+		 * {@link #REFUSED}
 		 */
 		public int charge(MqttDelivery delivery) {
 			int bytes = this.uncharged[PADDED] + weight(delivery);

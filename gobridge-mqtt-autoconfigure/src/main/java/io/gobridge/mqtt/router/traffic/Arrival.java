@@ -23,8 +23,8 @@ public final class Arrival {
 	static final long UNSTORED = 0;
 
 	/**
-	 * The sequence number of a message on its way to the inbox, which sorts behind all
-	 * stored messages.
+	 * The placeholder for the sequence number of a message that is still being written to
+	 * the inbox. It sorts after the numbers of all stored messages.
 	 */
 	static final long BEING_STORED = Long.MAX_VALUE;
 
@@ -84,7 +84,7 @@ public final class Arrival {
 		}
 	}
 
-	/** Notes an outcome unless the route has decided already. */
+	/** Notes an outcome, unless the message already has a final outcome. */
 	public void unlessEnded(ArrivalOutcome outcome) {
 		if (this != NONE) {
 			synchronized (this) {
@@ -95,7 +95,8 @@ public final class Arrival {
 
 	/**
 	 * Notes that the message was not handled: it is dropped at QoS 0, and otherwise left
-	 * to the broker. A message in the inbox keeps its outcome, since it comes again.
+	 * to the broker. The outcome of a message in the inbox is not changed, since the
+	 * inbox delivers that message again.
 	 */
 	public void givenBack() {
 		if (this.sequence == UNSTORED) {
@@ -122,8 +123,8 @@ public final class Arrival {
 	}
 
 	/**
-	 * Drops the payload, since a waiting delivery may still refer to this entry after it
-	 * has left the list.
+	 * Drops the payload to free its memory. Removing this entry from the list is not
+	 * enough for that, since a waiting delivery may still refer to the entry.
 	 */
 	void forget() {
 		this.payload = null;

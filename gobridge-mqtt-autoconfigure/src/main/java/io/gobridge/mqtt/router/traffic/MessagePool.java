@@ -8,10 +8,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The recent messages of all routes of a session, within a number of bytes. At that
+ * The recent messages of all routes of a session, limited to a number of bytes. At that
  * limit, only routes that use at least the average number of bytes drop their oldest
- * messages. So busy routes cannot push out the few messages of a quiet route. Its monitor
- * guards all lists, and no lock but an {@link Arrival}'s is taken under it.
+ * messages. So busy routes cannot push out the few messages of a quiet route. The pool's
+ * monitor guards all lists. The only lock that is taken under it is that of an
+ * {@link Arrival}.
  */
 final class MessagePool {
 
@@ -51,7 +52,10 @@ final class MessagePool {
 		}
 	}
 
-	/** The messages of one route, oldest first, and so by their sequence numbers. */
+	/**
+	 * The messages of one route, oldest first. Messages from the inbox are therefore
+	 * sorted by their sequence numbers.
+	 */
 	final class Share {
 
 		private final ArrayList<Arrival> arrivals = new ArrayList<>(0);
@@ -67,8 +71,8 @@ final class MessagePool {
 		}
 
 		/**
-		 * Inserts a message from the inbox by its sequence number, since it arrived
-		 * before the route was registered.
+		 * Inserts a message that arrived before the route was registered, at the position
+		 * that its sequence number in the inbox gives it.
 		 */
 		void addEarlier(Arrival arrival) {
 			synchronized (MessagePool.this) {
@@ -124,9 +128,9 @@ final class MessagePool {
 		}
 
 		/**
-		 * Finds a message by its sequence number, or returns {@link Arrival#NONE}. A
-		 * message of a long backlog is older than all entries, and so costs one
-		 * comparison.
+		 * Finds a message by its sequence number, or returns {@link Arrival#NONE}. The
+		 * search is linear, but cheap during a long backlog: the message is then older
+		 * than all entries, so the first comparison ends the search.
 		 */
 		Arrival find(long sequence) {
 			synchronized (MessagePool.this) {

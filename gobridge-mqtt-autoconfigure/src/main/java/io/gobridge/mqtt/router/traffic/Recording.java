@@ -12,8 +12,9 @@ public record Recording(long maxBytes, boolean payloads) {
 	static final Recording OFF = new Recording(0, false);
 
 	/**
-	 * The bytes for recent messages. Topics get the larger part, since old messages make
-	 * room for new messages, but a full list of topics cannot add any.
+	 * The bytes for recent messages. Topics get the larger part of {@code maxBytes}. Old
+	 * messages are dropped to make room for new messages, but topics are never dropped,
+	 * so a full list of topics records no further topic.
 	 */
 	long messageBytes() {
 		return this.maxBytes / 4;

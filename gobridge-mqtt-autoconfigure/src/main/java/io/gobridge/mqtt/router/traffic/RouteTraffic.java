@@ -9,9 +9,10 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the recent messages and the topics of one route for operators, since the
- * session became active or the route was registered. A message counts when it arrives,
- * however long it then waits in the inbox. Safe for any thread, and nothing blocks.
+ * Records the recent messages and the topics of one route for operators. The recording
+ * begins when the session becomes active or the route is registered. A message counts
+ * when it arrives, however long it then waits in the inbox. Safe for any thread, and
+ * nothing blocks.
  */
 public final class RouteTraffic {
 

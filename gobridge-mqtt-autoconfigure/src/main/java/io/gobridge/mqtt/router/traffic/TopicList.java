@@ -8,8 +8,9 @@ import io.gobridge.mqtt.runtime.MemoryBudget;
 
 /**
  * The topics on which one route has received messages. No topic is ever evicted, since
- * operators look for exactly the topics that have been silent longest. Its monitor guards
- * changes; a listing takes no lock, so it never holds up arriving messages.
+ * the topics that have been silent longest are the ones that operators look for. The
+ * monitor guards changes. Reading the list takes no lock, and so never delays arriving
+ * messages.
  */
 public final class TopicList {
 
@@ -19,7 +20,7 @@ public final class TopicList {
 	 */
 	private static final int OVERHEAD = 144;
 
-	/** The bytes that the lists of a session may still take. */
+	/** The heap that the topic lists of all the session's routes may still use. */
 	private final MemoryBudget.Share room;
 
 	private final Map<String, TopicActivity> topics = new ConcurrentHashMap<>();
@@ -60,7 +61,7 @@ public final class TopicList {
 		return true;
 	}
 
-	/** The topics in no order. */
+	/** Returns the topics in no particular order. */
 	public Stream<TopicActivity> stream() {
 		return this.topics.values().stream();
 	}

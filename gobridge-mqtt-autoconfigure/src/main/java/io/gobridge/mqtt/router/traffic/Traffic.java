@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records for operators the messages that arrive for a session's routes, while the
- * session is active on this instance. A stop clears the records: another instance may get
- * the next messages, and every topic would look silent. The monitor guards the changes of
- * periods and routes.
+ * session is active on this instance. A stop clears the records. Another instance may get
+ * the next messages, and the old records would then make every topic look silent. The
+ * monitor guards the changes of {@link #period} and {@link #routes}.
  */
 public final class Traffic {
 
@@ -35,15 +35,19 @@ public final class Traffic {
 		this.clock = clock;
 	}
 
-	/** Sets what is recorded from the next start on; by default no message or topic. */
+	/**
+	 * Sets what is recorded from the next start on. By default, neither messages nor
+	 * topics are recorded.
+	 */
 	public synchronized void record(Recording recording) {
 		this.recording = recording;
 	}
 
 	public synchronized void start() {
 		stop();
-		// The limit is multiplied by the number of configured sessions only. Sessions
-		// that are added at run time share that total.
+		// The application's total is the limit of one session times the number of
+		// configured sessions. Sessions that are added at run time share that total, and
+		// do not raise it.
 		long messageBytes = this.recording.messageBytes() * this.memory.configuredSessions();
 		long topicBytes = this.recording.topicBytes() * this.memory.configuredSessions();
 		this.period = new Period(this.recording, this.clock.now(), () -> this.memory.perSession(messageBytes),
@@ -103,9 +107,8 @@ public final class Traffic {
 	/**
 	 * The state that the routes' records share from a start of the session to the next
 	 * stop.
-	 *
-	 * @param topicRoom the bytes that their lists of topics may still take
-	 * @param ids numbers their recent messages
+	 * @param topicRoom the bytes that the routes' lists of topics may still take
+	 * @param ids supplies the ids of the routes' recent messages
 	 */
 	record Period(Recording recording, Instant start, MessagePool messages, MemoryBudget.Share topicRoom,
 			AtomicLong ids) {
