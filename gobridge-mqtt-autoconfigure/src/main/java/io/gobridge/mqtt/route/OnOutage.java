@@ -7,9 +7,7 @@ package io.gobridge.mqtt.route;
 public enum OnOutage {
 
 	/**
-	 * Uses the value of {@code gobridge.mqtt.route.on-outage}. If that property is not
-	 * set, the route uses {@link #WAIT} if its session has an inbox and its failed
-	 * messages become dead letters. Otherwise it uses {@link #FAIL}.
+	 * Uses the value of {@code gobridge.mqtt.route.on-outage}. That property defaults to {@link #WAIT} for a route that has an inbox and whose failed messages become dead letters, and to {@link #FAIL} for other routes.
 	 */
 	DEFAULT,
 

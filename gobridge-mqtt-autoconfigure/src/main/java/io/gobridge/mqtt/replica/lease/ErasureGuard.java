@@ -75,7 +75,7 @@ public final class ErasureGuard {
 	}
 
 	/**
-	 * Whether this replica may write the lease or its broker row now. If the lease has no
+	 * Whether this replica may write the session's lease or {@link BrokerRow} now. If the lease has no
 	 * row, the providers must first confirm that the session still exists: another
 	 * replica may have led the session and then erased it, before this replica ever saw a
 	 * row.

@@ -43,7 +43,7 @@ public final class RouteWarnings {
 	}
 
 	/**
-	 * Returns the name that log messages use for the route or other reader of the values.
+	 * Returns the name with which the warnings begin, usually that of a route.
 	 */
 	public String owner() {
 		return this.owner;
