@@ -51,9 +51,9 @@ public final class ClusterLedger implements SubscriptionLedger {
 	private final @Nullable BooleanSupplier ours;
 
 	/**
-	 * The forwards that point to no usable history. They are removed only when the
-	 * session records filters. Until then, they make the history count as unknown and not
-	 * as empty.
+	 * The forwards that point to no usable history. They stay until the session records
+	 * filters, or a later read finds a history. Until then, they make the history count
+	 * as unknown and not as empty.
 	 */
 	private final Map<LedgerIdentity, List<TopicFilter>> deadEnds = new ConcurrentHashMap<>();
 

@@ -17,8 +17,8 @@ import org.springframework.transaction.CannotCreateTransactionException;
  * wait for it. Each operation runs in its own transaction. Thread-safe.
  * <p>
  * While handlers work off a backlog, they keep the pool busy, and a store's thread has to
- * queue behind them each time it needs a connection. If each operation queued separately,
- * outboxes would wait so long that their leases would run out before they had read any
+ * queue behind them each time it needs a connection. If each operation queued separately
+ * and there were many outboxes, their leases could run out before they had read any
  * message.
  */
 final class JointBorrowing {

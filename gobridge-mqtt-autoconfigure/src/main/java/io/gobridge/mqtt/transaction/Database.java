@@ -247,8 +247,8 @@ public record Database(@Nullable String name, Transactions transactions, Tables 
 	 * @param semiSyncWaits lists the ages, in milliseconds, of the commits that wait for
 	 * a semi-synchronous standby, or {@code null} if there is no such replication
 	 * @param runningStatements lists this user's other running statements, each with the
-	 * number of its connection and its age in milliseconds, or {@code null} if the
-	 * database cannot list them
+	 * number of its connection and its age in milliseconds, or {@code null} if such
+	 * statements are not looked for
 	 */
 	public record Sql(IntFunction<String> firstLevels, @Nullable String topicKey, @Nullable String avoidSorting,
 			String primaryKeyHint, LeaseRenewal leaseRenewal, @Nullable String semiSyncWaits,

@@ -43,8 +43,9 @@ public final class LeaseGroup {
 	private static final Duration LEADERS_LOOK_INTERVAL = Duration.ofMillis(300);
 
 	/**
-	 * The poll interval is at least this long for each session, since each poll runs a
-	 * task for each session. That lengthens the interval only beyond 50 sessions.
+	 * With more than 50 sessions, a standby's poll interval is this long per session, up
+	 * to {@link #LEADERS_LOOK_INTERVAL}. It grows because each poll runs a task for each
+	 * session.
 	 */
 	private static final Duration LOOK_INTERVAL_PER_SESSION = Duration.ofMillis(2);
 

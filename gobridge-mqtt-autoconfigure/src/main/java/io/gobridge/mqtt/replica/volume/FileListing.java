@@ -76,10 +76,10 @@ final class FileListing {
 
 	private boolean changed;
 
-	/** Whether the listing has unstored changes other than overwrites of small files. */
+	/** Whether the listing has unstored changes other than small overwrites. */
 	private boolean majorChange;
 
-	/** Whether all {@link #unneeded} rows result from overwrites of small files. */
+	/** Whether all {@link #unneeded} rows result from small overwrites. */
 	private boolean onlySuperseded;
 
 	/**

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the files of an inbox as rows of a database, for one tenure of this replica. As
  * on a disk, a change is kept in memory until it is synced. The {@link WriteBack} stores
- * unsynced changes after a tenth of a second. The bytes of all files are always stored
- * before the {@link FileListing} that names them, or in the same commit. Safe for any
- * thread.
+ * unsynced changes after a tenth of a second. When a {@link FileListing} is stored, the
+ * bytes written to its files so far are stored before it, or in the same commit. Safe for
+ * any thread.
  */
 public final class InboxVolume {
 

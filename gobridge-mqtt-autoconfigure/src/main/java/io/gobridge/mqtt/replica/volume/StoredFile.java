@@ -34,8 +34,8 @@ final class StoredFile {
 
 	/**
 	 * The whole content of a small file, such as a checkpoint, if its last write was an
-	 * overwrite. Otherwise {@code null}. With this copy, the next overwrite need not read
-	 * the file from the database.
+	 * overwrite that did not shrink it. Otherwise {@code null}. With this copy, the next
+	 * overwrite need not read the file from the database.
 	 */
 	byte @Nullable [] content;
 
