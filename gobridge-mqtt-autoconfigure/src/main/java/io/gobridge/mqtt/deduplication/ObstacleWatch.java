@@ -127,7 +127,9 @@ final class ObstacleWatch {
 		}
 	}
 
-	/** Notifies the listener if the failure was caused by a {@link SharingObstacle}. */
+	/**
+	 * Notifies the listener if a {@link SharingObstacle} may have caused the failure.
+	 */
 	void failed(Throwable failure) {
 		SharingObstacle obstacle = obstacle(failure);
 		if (obstacle != null) {

@@ -7,10 +7,11 @@ package io.gobridge.mqtt.route;
 public enum BatchRollback {
 
 	/**
-	 * The earlier messages count as handled if the same line of code that began the
-	 * rolled-back transaction has already committed one transaction for each of them.
-	 * This rule suits a handler that uses one transaction per message. A handler that
-	 * runs transactions in a loop for another purpose is mistaken for such a handler.
+	 * The earlier messages count as handled if the call site that began the rolled-back
+	 * transaction has already committed one transaction for each of them. Call sites are
+	 * compared by their whole call stack. This rule suits a handler that uses one
+	 * transaction per message. A handler that runs transactions in a loop for another
+	 * purpose is mistaken for such a handler.
 	 */
 	CALL_SITE,
 

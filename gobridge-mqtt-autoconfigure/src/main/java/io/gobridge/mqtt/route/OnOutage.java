@@ -7,7 +7,9 @@ package io.gobridge.mqtt.route;
 public enum OnOutage {
 
 	/**
-	 * Uses the value of {@code gobridge.mqtt.route.on-outage}. That property defaults to {@link #WAIT} for a route that has an inbox and whose failed messages become dead letters, and to {@link #FAIL} for other routes.
+	 * Uses the value of {@code gobridge.mqtt.route.on-outage}. If that property is not
+	 * set, a route uses {@link #WAIT} if it reads from the inbox and its failed messages
+	 * become dead letters. Other routes use {@link #FAIL}.
 	 */
 	DEFAULT,
 

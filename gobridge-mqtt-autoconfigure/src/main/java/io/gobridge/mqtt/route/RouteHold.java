@@ -1,9 +1,9 @@
 package io.gobridge.mqtt.route;
 
 /**
- * Enforces an operator's pauses: it can keep a route of a session paused even if the
- * application resumes the route. Internal. The methods are called under the lock of the
- * registry, so they must not block.
+ * Enforces an operator's persistent pauses: it keeps a route of a session paused even if
+ * the application resumes the route. Internal. The methods are called under the lock of
+ * the registry, so they must not block.
  */
 public interface RouteHold {
 

@@ -20,7 +20,10 @@ import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Writes payloads as the application's mapper does, with two additions for other JSON libraries, such as Gson. A tree node of such a library is written as the JSON that it represents. A payload class with such a library's annotations causes a warning. Thread-safe.
+ * Writes payloads as the application's mapper does, with two additions for other JSON
+ * libraries, such as Gson. A tree node of such a library is written as the JSON that it
+ * represents. A payload class with such a library's annotations causes a warning.
+ * Thread-safe.
  * <p>
  * A mapper that overrides {@code writeValue} or {@code createGenerator} needs its own
  * serializers for those trees.

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The default charset is UTF-8. A UTF-16 byte order mark or the content type can select
  * another charset. If the declared charset is unknown or has one byte per character,
  * UTF-8 is still tried first. Any other declared charset is tried before UTF-8. To
- * prevent misreading, {@link RouteContent} removes a route's default charset if a byte
- * order mark or MQTT's payload format indicator marks the payload as UTF-8.
+ * prevent misreading, {@link RouteContent} removes a route's default charset if the
+ * payload is valid UTF-8, and a byte order mark or MQTT's payload format indicator marks
+ * it as UTF-8.
  */
 public final class PayloadText {
 

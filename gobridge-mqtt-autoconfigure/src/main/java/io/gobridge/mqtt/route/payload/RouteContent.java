@@ -11,8 +11,9 @@ import org.springframework.util.unit.DataSize;
  * A route's settings for the content type and compression of its payloads. They are
  * needed because messages often declare neither. Thread-safe.
  * <p>
- * A message's own content type takes precedence over the route's, unless it only names a
- * compression, like {@code application/gzip}.
+ * A message's own content type takes precedence over the route's. The exception is a type
+ * that only names a compression, like {@code application/gzip}, on a route that
+ * decompresses.
  *
  * @param contentType the content type to assume for messages that have none, or
  * {@code null} if it is not configured
@@ -108,8 +109,9 @@ public record RouteContent(@Nullable String contentType, ContentEncoding encodin
 	}
 
 	/**
-	 * Returns the content type by which a delivery is read. This method may inflate the
-	 * payload to look for a UTF-8 byte order mark, which overrides the route's charset.
+	 * Returns the content type by which a delivery is read. The route's charset is left
+	 * out if the payload is valid UTF-8, and a byte order mark or MQTT's payload format
+	 * indicator marks it as UTF-8. This method may inflate the payload to find that out.
 	 * @throws UnreadablePayloadException if it cannot be inflated
 	 */
 	public @Nullable String contentType(MqttDelivery delivery) {

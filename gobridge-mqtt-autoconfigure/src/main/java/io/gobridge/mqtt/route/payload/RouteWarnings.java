@@ -68,9 +68,9 @@ public final class RouteWarnings {
 	}
 
 	/**
-	 * Logs and keeps a warning, unless it was already issued or {@link #MAX_PLACES} is
-	 * reached. Neither {@code problem} nor {@code remedy} may contain data from a
-	 * message.
+	 * Logs and keeps a warning, unless it was already issued or the limit for its kind of
+	 * guess is reached. Neither {@code problem} nor {@code remedy} may contain data from
+	 * a message.
 	 * @param problem says how the value was read, in a clause without an initial capital
 	 * or a full stop
 	 * @param remedy says what to change, in sentences without the last full stop
