@@ -38,8 +38,8 @@ record CsrfHeader(String name, String token, Sent sent) {
 
 	/**
 	 * Returns this header with the raw token, or unchanged if its token is not masked. A
-	 * masked token is the Base64 encoding of random bytes, followed by the XOR of the raw
-	 * token and those bytes.
+	 * masked token is Base64 text. Decoded, its first half is random bytes, and its
+	 * second half is the XOR of the raw token and those bytes.
 	 */
 	CsrfHeader unmasked() {
 		byte[] bytes;

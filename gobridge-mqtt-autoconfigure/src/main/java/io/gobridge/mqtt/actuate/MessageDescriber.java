@@ -137,8 +137,9 @@ final class MessageDescriber {
 
 	/**
 	 * Describes a chain of exceptions without access to the MQTT message that caused
-	 * them. If the application has sanitizers, the texts of all but the outermost
-	 * exception are masked. Those texts might quote a value that a sanitizer would hide.
+	 * them. The text of an inner cause might quote a value that a sanitizer would hide.
+	 * If the application has sanitizers, such a text is therefore masked, unless the
+	 * cause is marked as {@code valueFree}.
 	 */
 	List<Map<String, @Nullable Object>> causes(List<DeadLetterCause> chain, boolean shown) {
 		return causes(chain, shown, shown && !this.sanitized);

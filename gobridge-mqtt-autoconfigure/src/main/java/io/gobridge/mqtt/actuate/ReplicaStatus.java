@@ -23,8 +23,8 @@ public interface ReplicaStatus {
 	String name();
 
 	/**
-	 * Whether this replica believes that it leads: it has taken the lease, and has not
-	 * learnt of a successor. The lease may have lapsed.
+	 * Whether this replica believes that it leads: it has completed its takeover, and has
+	 * not learnt of a successor. The lease may have lapsed.
 	 */
 	boolean leads();
 

@@ -185,8 +185,9 @@ final class ReplicatedRuns {
 	}
 
 	/**
-	 * Finds a session whose dead letters the leaders cannot see or redrive, because the
-	 * session is not replicated. Returns {@code null} if there is no such session.
+	 * Finds a session whose dead letters the leaders cannot see or redrive, or returns
+	 * {@code null}. Such a session is not replicated, and either is exclusive or shares
+	 * its dead-letter store with no replicated session.
 	 */
 	private @Nullable MqttSessionParts onlyHere() {
 		List<MqttSessionParts> replicated = this.leaders.replicated();

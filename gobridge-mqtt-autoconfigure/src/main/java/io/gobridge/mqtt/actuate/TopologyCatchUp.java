@@ -9,10 +9,10 @@ import io.gobridge.mqtt.topology.ProviderPoll;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refreshes the sessions from the topology providers before an endpoint request runs. The
- * request may concern a session that other replicas know and this replica does not know
- * yet. This replica could not forward that request, since it knows the leaders of its
- * known sessions only.
+ * Refreshes the sessions from the topology providers before a redrive, and before an
+ * endpoint request that names an unknown session. Such a request may concern a session
+ * that only other replicas know so far. This replica could not forward that request,
+ * since it tracks the leaders only of the sessions that it knows.
  */
 record TopologyCatchUp(ProviderPoll poll, SessionSet<MqttSessionParts> sessions) {
 

@@ -25,7 +25,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 /**
  * Lists one page of a route's recent messages or of its topics.
  *
- * @param topics selects the topic names to list
+ * @param topics selects the listed messages or topics by their topic name
  * @param after the field {@code next} of the previous page, or {@code null} for the first
  * page
  */

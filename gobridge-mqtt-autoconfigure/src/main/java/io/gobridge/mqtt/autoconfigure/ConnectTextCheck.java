@@ -32,7 +32,8 @@ final class ConnectTextCheck {
 
 	/**
 	 * The prefix of each warning. It names the session, since the property keys of a
-	 * provided session do not contain the session's name.
+	 * provided session do not contain the session's name. It is empty for a retired
+	 * session.
 	 */
 	private final String title;
 

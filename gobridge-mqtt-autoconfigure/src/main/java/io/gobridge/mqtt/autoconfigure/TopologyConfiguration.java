@@ -32,9 +32,9 @@ import org.springframework.context.annotation.Lazy;
 class TopologyConfiguration {
 
 	/**
-	 * Creates the poll of the providers. If there is a provider, the poll is enabled
-	 * here, before any session exists. Enabling it later would be too late for an
-	 * application's bean that starts a session during its own initialization.
+	 * Creates the poll of the providers. If a bean's declared type is a provider, the
+	 * poll is enabled here, before any session exists. Enabling it later would be too
+	 * late for an application's bean that starts a session during its own initialization.
 	 */
 	@Bean
 	ProviderPoll mqttProviderPoll(DefaultMqttRouteRegistry mqttRouteRegistry, MqttProperties properties,

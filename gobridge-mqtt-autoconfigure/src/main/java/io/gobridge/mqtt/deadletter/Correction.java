@@ -24,10 +24,11 @@ record Correction(byte[] payload, boolean utf8) {
 	}
 
 	/**
-	 * Encodes text so that the handler reads the same characters. If the original message
-	 * has a multi-byte charset, such as GBK, that charset is used. Otherwise the text is
-	 * encoded in UTF-8, and the Payload Format Indicator is set. Without the indicator,
-	 * the payload could be read as GBK, since many UTF-8 sequences are also valid GBK.
+	 * Encodes text so that the handler reads the same characters. If the original's
+	 * content type names a multi-byte charset other than UTF-8, such as GBK, that charset
+	 * is used. Otherwise the text is encoded in UTF-8, and the Payload Format Indicator
+	 * is set. Without the indicator, the payload could be read as GBK, since many UTF-8
+	 * sequences are also valid GBK.
 	 * @throws IllegalArgumentException if the original's charset lacks one of the
 	 * characters
 	 */

@@ -207,8 +207,8 @@ public final class DeadLetterRetention implements SmartLifecycle {
 			report(this.expired.get() - before, stopped.getAsBoolean() ? null : failure);
 			Duration tenth = this.rule.retention.dividedBy(10);
 			// Each sweep also reads the old rows of other sessions and applications, and
-			// deletes none of them. The longer that reading takes, the longer the pause
-			// before the next sweep.
+			// deletes none of them. If that reading is slow, the pause before the next
+			// sweep grows, up to a tenth of the retention.
 			Duration rest = Collections.max(List.of(USUAL_INTERVAL, Duration.ofNanos(PollPace.restAfter(this.wasted))));
 			Duration interval = Collections.min(List.of(tenth, rest));
 			this.dueAt = DeadLetterRetention.this.clock.nanoTime() + interval.toNanos();

@@ -23,8 +23,8 @@ public record JdbcSlice(String after, @Nullable String last) {
 	private static final int ROWS = 10_000;
 
 	/**
-	 * Divides the rows after an identifier into slices. The end of each slice is queried
-	 * only when the stream reaches that slice.
+	 * Divides the rows after an identifier into slices. The end of the first slice is
+	 * queried at once, and that of each later slice when the stream reaches it.
 	 */
 	public static Stream<JdbcSlice> all(JdbcStore store, String after) {
 		return Stream

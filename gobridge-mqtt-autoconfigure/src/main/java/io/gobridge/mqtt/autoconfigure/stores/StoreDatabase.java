@@ -83,8 +83,8 @@ public final class StoreDatabase implements AutoCloseable {
 				.username(keys.getUsername())
 				.password(keys.getPassword())
 				.build();
-			// The pool need not keep idle connections. Only the inbox and the lease use
-			// the database constantly, and they have connections outside the pool.
+			// The pool need not keep idle connections. The inbox and the lease, which use
+			// the database constantly, have connections outside the pool.
 			BeanWrapper settings = PropertyAccessorFactory.forBeanPropertyAccess(pool);
 			Map.of("minimumIdle", 0, "poolName", "gobridge-mqtt").forEach((name, value) -> {
 				if (settings.isWritableProperty(name)) {
