@@ -133,8 +133,9 @@ public final class OutboxTransactions {
 			AbortedTransactions.failIfAborted(connection);
 			return Set.copyOf(ids);
 		}
-		// In a serializable transaction, only check that it is still intact. Reading the
-		// rows back would make such transactions conflict with each other.
+		// Reading the rows back would make serializable transactions conflict with each
+		// other. If any error aborts the transaction, as on PostgreSQL, it is enough to
+		// check that the transaction is still intact.
 		if (Database.of(connection).transactions().abortOnError()
 				&& connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
 			try (Statement statement = connection.createStatement()) {

@@ -27,7 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * <p>
  * A count also scans the deleted rows that the database still keeps, so it can be slow.
  * After a slow count, counting pauses for a while; {@link PollPace} calls this pause a
- * rest. Meanwhile the cheaper {@link #peek} query looks only for rows after the last
+ * rest. Meanwhile the cheaper {@code peek} query looks only for rows after the last
  * message that was read. A peek misses a row that commits late or reuses an id after a
  * failover; the next count or read finds that row.
  */

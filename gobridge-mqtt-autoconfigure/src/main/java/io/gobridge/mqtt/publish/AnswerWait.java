@@ -97,8 +97,8 @@ final class AnswerWait {
 		IGNORED,
 
 		/**
-		 * For the whole timeout, no bytes have arrived, and the writer has made no
-		 * progress.
+		 * For the whole timeout, no bytes have arrived, and none that were queued before
+		 * the PINGREQ have been written.
 		 */
 		SILENT
 

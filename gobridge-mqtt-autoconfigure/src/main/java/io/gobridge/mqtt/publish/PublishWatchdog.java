@@ -59,8 +59,8 @@ final class PublishWatchdog {
 	private boolean incomingAhead;
 
 	/**
-	 * The unanswered publish that caused the last reconnect, or {@code null} once that
-	 * publish has succeeded or failed.
+	 * The last publish that caused a reconnect by staying unanswered, or {@code null}.
+	 * Cleared once it has ended and its packet identifier is free, or at a stop.
 	 */
 	private @Nullable PendingPublish stalled;
 

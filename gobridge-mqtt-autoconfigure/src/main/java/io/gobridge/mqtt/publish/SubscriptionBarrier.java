@@ -54,7 +54,7 @@ final class SubscriptionBarrier {
 	/**
 	 * Enables the barrier, and wraps the reconciler that makes a connection's
 	 * subscriptions. On each new connection, publishes then wait until the reconciler has
-	 * finished its first run.
+	 * finished its first run, but no longer than {@link #MAX_DELAY}.
 	 */
 	Reconciler decorate(Reconciler reconciler) {
 		this.enabled = true;

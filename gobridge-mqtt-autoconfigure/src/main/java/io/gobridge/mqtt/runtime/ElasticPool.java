@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * so callers must limit how many tasks they submit.
  * <p>
  * A thread serves one {@link #executor} for life, since a task may leave thread-local
- * values behind. The executors share only the limit on idle threads. At that limit,
- * whenever one executor needs a new thread, an idle thread of another executor is ended.
+ * values behind. If an executor needs a new thread while at least {@code SPARE_THREADS}
+ * threads of other executors are idle, one of those is ended.
  * <p>
  * While the system refuses new threads, an executor's tasks wait in order. They run when
  * one of its threads becomes free, or when another executor's thread ends and so makes
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class ElasticPool {
 
 	/**
-	 * The limit on idle threads. Once it is reached, an idle thread is ended for each new
+	 * While at least this many threads are idle, one of them is ended for each new
 	 * thread. The pool thus has at most this many threads more than its peak load needed.
-	 * With a limit of zero, two executors that get tasks alternately would end each
+	 * Without spare threads, two executors that get tasks alternately would end each
 	 * other's thread, and start a thread for each task.
 	 */
 	static final int SPARE_THREADS = 32;

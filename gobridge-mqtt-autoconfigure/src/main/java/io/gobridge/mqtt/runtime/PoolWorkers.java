@@ -87,8 +87,8 @@ final class PoolWorkers implements ThreadFactory {
 	/** Replaces a worker if tasks are left. Returns {@code false} if the heap is full. */
 	private boolean replace(boolean last) {
 		try {
-			// Replace only a scheduler's last worker. One worker is enough to wait until
-			// the queued tasks are due.
+			// In a scheduler, replace only the last worker. One worker is enough to wait
+			// until the queued tasks are due.
 			if (last || !(this.pool instanceof Scheduler)) {
 				replenish();
 			}

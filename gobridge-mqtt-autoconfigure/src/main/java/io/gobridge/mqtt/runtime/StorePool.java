@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Limits how many of one store's {@link SerialQueue serial queues} run at a time. The
- * session loops use such a pool too. Its threads inherit no thread-local value, and end
- * when they are idle.
+ * Limits how many of one store's {@link SerialQueue serial queues} run at a time. Their
+ * threads inherit no thread-local value, and end when they are idle. The session loops
+ * use such a pool too, but supply their own threads.
  * <p>
  * A task may block indefinitely, on a locked row or in an outage, while the task that
  * would unblock it is still queued. So while tasks are waiting, the pool checks the

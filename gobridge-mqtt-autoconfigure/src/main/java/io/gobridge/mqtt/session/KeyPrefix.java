@@ -38,7 +38,7 @@ public record KeyPrefix(String session, String own, String common) {
 
 	/**
 	 * Returns the prefixes of a provided session. Its own keys are in the provider's map
-	 * and have no prefix. It inherits all other keys from {@code gobridge.mqtt}.
+	 * and have no prefix. The keys that it inherits are under {@code gobridge.mqtt}.
 	 */
 	public static KeyPrefix ofProvided(String session) {
 		return new KeyPrefix(session, "", "gobridge.mqtt.");

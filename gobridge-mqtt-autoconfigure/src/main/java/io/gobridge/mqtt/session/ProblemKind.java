@@ -59,15 +59,14 @@ public enum ProblemKind {
 	// Receiving and handling
 
 	/**
-	 * The broker's subscriptions differ from those that are wanted. The list of problems
-	 * asks the reconciler for this problem whenever it is read while the session is
-	 * degraded.
+	 * The broker's subscriptions differ from those that are wanted. Found through
+	 * {@link ProblemList#pollWhileDegraded}.
 	 */
 	SUBSCRIPTIONS(Reason.SUBSCRIPTIONS, null, Effect.STATE, Disclosure.ALL),
 
 	/**
-	 * Messages of a wanted filter wait for a route. The list of problems asks the router
-	 * for this problem whenever it is read while the session is degraded.
+	 * Messages of a wanted filter wait for a route. Found through
+	 * {@link ProblemList#pollWhileDegraded}.
 	 */
 	MESSAGES_WAIT(Reason.MESSAGES_WAIT, null, Effect.STATE, Disclosure.ALL),
 
@@ -142,8 +141,8 @@ public enum ProblemKind {
 	PROVIDER_FAILING(Reason.TOPOLOGY_PROVIDER, Runbook.PROVIDED_ROUTES, Effect.STATE, Disclosure.NOTHING),
 
 	/**
-	 * A standby's providers have not answered yet. The list of problems checks for this
-	 * problem whenever it is read.
+	 * A standby's providers have not answered yet. Found through
+	 * {@link ProblemList#poll}.
 	 */
 	PROVIDER_AWAITED(Reason.TOPOLOGY_PROVIDER, Runbook.PROVIDED_ROUTES, Effect.HEALTH, Disclosure.NOTHING),
 
@@ -194,7 +193,7 @@ public enum ProblemKind {
 		 * The problem degrades both the session's state and its health. It also appears
 		 * in the session's snapshot, and events announce its beginning and end. A problem
 		 * that is found through {@link ProblemList#pollWhileDegraded} is an exception: it
-		 * is not in the snapshot, and causes no events.
+		 * causes no events, and is in the snapshot only for a provided session.
 		 */
 		STATE,
 

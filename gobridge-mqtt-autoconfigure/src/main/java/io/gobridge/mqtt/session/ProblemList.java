@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The current problems of a session, or of the application. Most checks report a
- * problem's beginning and end through a {@link Degradations}, and this list logs both. A
- * few checks report nothing themselves: this list polls them each time the problems are
- * read.
+ * problem's beginning and end through a {@link Degradations}, and this list logs both,
+ * unless the problem is only a warning. A few checks report nothing themselves, and are
+ * polled instead: see {@link #poll} and {@link #pollWhileDegraded}.
  * <p>
  * The problems can be read in three views: {@link #ofState()},
  * {@link #forOperator(SessionSnapshot)} and {@link #forCustomer}. Internal, thread-safe.
@@ -93,9 +93,10 @@ public final class ProblemList {
 	}
 
 	/**
-	 * Sets a check that is called whenever the problems of a degraded session are read.
-	 * It returns the problems of the components that degrade the session without
-	 * reporting to this list. It must not block.
+	 * Sets a check that returns the problems of the components that degrade the session
+	 * without reporting to this list. While the session is degraded, the check is called
+	 * for the operator's view, and for the snapshot of a provided session. It must not
+	 * block.
 	 */
 	public void pollWhileDegraded(Function<SessionSnapshot, List<Problem>> check) {
 		this.polledWhileDegraded = check;

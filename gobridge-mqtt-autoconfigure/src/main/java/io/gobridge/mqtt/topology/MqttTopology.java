@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * subscription identifiers, it gets them only for {@code router.unmatched-grace} after
  * the UNSUBACK. Later messages become dead letters, or are dropped at QoS 0.
  * <p>
- * If a route is refused after its session has restarted, no previous version of it
- * exists, so its filters are unknown. Until its entry is corrected or deleted, the
- * session therefore keeps all filters that were subscribed at run time before the
- * restart.
+ * If a refused route has not run since its session restarted, it has no previous version,
+ * so its filters are unknown. Until its entry is corrected or deleted, the session
+ * therefore keeps all filters that were subscribed at run time before the restart.
  * <p>
  * If an entry's callback throws, the log shows the exception's message unmasked.
  * <p>
- * In two cases, a session does not know its earlier subscriptions, and needs a baseline
- * (a list of those filters that you supply). Either its very first connection ends before
- * the ledger has recorded the session, or a database failover loses that record.
+ * A session that does not know its earlier subscriptions needs a baseline (a list of
+ * those filters that you supply). That happens, for example, if its very first connection
+ * ends before the ledger has recorded the session, or if a database failover loses that
+ * record.
  */
 public interface MqttTopology {
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * sessions by name. Safe for any thread. Applications do not implement it.
  * <p>
  * A reactive transaction does not delay {@link #refresh()}, so call it after the commit.
- * When a session's keys change, its leader waits for a successor to take the session
- * over. If the successor cannot connect, that wait takes 10 to 20 seconds, and also
- * delays the future of a refresh.
+ * When a session's keys change, but its broker and client identifier stay the same, its
+ * leader waits for a successor to take the session over. If the successor cannot connect,
+ * that wait takes 10 to 20 seconds, and also delays the future of a refresh.
  */
 public interface MqttTopologyManager {
 
