@@ -79,8 +79,8 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	private volatile CompletableFuture<Void> looked = new CompletableFuture<>();
 
 	/**
-	 * The grant from the last time that this replica won the lease, or {@code null} if it
-	 * has not won since the session started. The grant may have ended.
+	 * The grant from the last time that this replica won the lease, which may have ended.
+	 * {@code null} before the first win, and after {@link #stopped}.
 	 */
 	private volatile @Nullable LeaseGrant grant;
 

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * is the providers' declaration of one session. If a session's new entry is refused, the
  * session keeps its previous settings. For one thread at a time.
  * <p>
- * Two sessions clash if they want the same client identifier or name. A configured
- * session always wins a clash. Between two provided sessions, the winner is the session
- * that has connected with that identifier or name before, or else the session that
- * already runs.
+ * Two sessions clash if they want the same client identifier at the same broker, or if
+ * their names differ only in case. A configured session always wins a clash. Between two
+ * provided sessions, the winner is the session that has connected with that identifier or
+ * name before, or else the session that already runs.
  */
 public final class SessionAdmission {
 

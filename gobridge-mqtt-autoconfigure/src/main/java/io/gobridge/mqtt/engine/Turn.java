@@ -68,8 +68,8 @@ interface Turn {
 	}
 
 	/**
-	 * Why the sessions cannot use their inboxes yet, or {@code null} if they can. May be
-	 * called from any thread.
+	 * Why the sessions cannot use their inboxes yet, or {@code null} if they are not
+	 * waiting for the lock or lease. May be called from any thread.
 	 */
 	default @Nullable StoreException refusal() {
 		return null;

@@ -32,9 +32,10 @@ record LedgerPauseStore(SubscriptionLedger ledger, LedgerIdentity identity,
 	private static final String PREFIX = "$gobridge/paused/";
 
 	/**
-	 * Creates the store for the pauses of the session with this client identifier. The
-	 * broker is not part of the history's identity, so that pauses survive a change of
-	 * the broker's address.
+	 * Creates the store for the pauses of one session. For a provided session,
+	 * {@code clientId} is a key that is derived from the session's name. The broker is
+	 * not part of the history's identity, so that pauses survive a change of the broker's
+	 * address.
 	 */
 	static LedgerPauseStore of(SubscriptionLedger ledger, String clientId) {
 		return new LedgerPauseStore(ledger, identityOf(clientId), null);

@@ -29,15 +29,15 @@ import org.slf4j.LoggerFactory;
  * pauses, and reports pauses that end without an operator. Thread-safe: decisions are
  * made under the lock of the registry.
  * <p>
- * A session with an inbox stores its pauses in its store directory, so that it can handle
- * its backlog while a database is down. A session without an inbox stores them in its
- * ledger, unless the ledger is in the directory. In that case it uses the directory too.
- * Both places are read, and a pause in the wrong place is moved.
+ * A session with an inbox on disk stores its pauses in its store directory, so that it
+ * can handle its backlog while a database is down. So does a session that has no ledger
+ * outside that directory. All other sessions, including replicated ones, store their
+ * pauses in the ledger. Both places are read, and a pause in the wrong place is moved.
  * <p>
  * A pause must be in force before the route's handler is first called. A damaged file
  * therefore fails the start, and an unreadable ledger keeps the session from connecting.
- * A pause in a ledger no longer applies once the client identifier changes, or the
- * session stops using that ledger.
+ * A pause in a ledger no longer applies once a configured session changes its client
+ * identifier, or a session stops using that ledger.
  */
 public final class OperatorPauses implements RouteHold {
 
@@ -95,8 +95,8 @@ public final class OperatorPauses implements RouteHold {
 	/**
 	 * Restores the pauses that are stored in the directory. Called before the routes are
 	 * activated.
-	 * @param hasInbox whether the routes get their messages from an inbox. A disabled
-	 * inbox counts until it is empty
+	 * @param hasInbox whether the routes get their messages from an inbox on disk, even a
+	 * disabled inbox that is only being drained
 	 * @throws io.gobridge.mqtt.store.StoreException if the pauses cannot be read
 	 */
 	public void open(boolean hasInbox) {

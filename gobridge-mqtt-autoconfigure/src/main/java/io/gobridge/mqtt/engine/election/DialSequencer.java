@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the session's connection and the second connection (for publishing) one after the
  * other. The second connection begins with a {@link ClientIdProbe}, and a broker that
- * ignores client identifiers would close the session's connection for that probe. The
+ * ignores client identifiers could close the session's connection for that probe. The
  * session's connection has priority. Thread-safe.
  */
 public final class DialSequencer {

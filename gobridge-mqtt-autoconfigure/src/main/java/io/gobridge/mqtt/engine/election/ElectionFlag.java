@@ -14,8 +14,8 @@ enum ElectionFlag {
 
 	/**
 	 * The broker has refused the second connection for a reason that waiting is unlikely
-	 * to cure, such as a wrong password. Cleared when that connection succeeds, or is no
-	 * longer attempted.
+	 * to cure, such as a wrong password. Cleared when that connection succeeds (in
+	 * {@link DialMode#PROBE_ONLY}, its probe), or when a {@code Verdict} forbids it.
 	 */
 	REFUSED,
 

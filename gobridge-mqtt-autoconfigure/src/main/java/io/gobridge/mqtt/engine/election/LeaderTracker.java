@@ -51,8 +51,8 @@ public final class LeaderTracker {
 
 	/**
 	 * The time limit for connecting to the broker after this replica has taken the lease.
-	 * It grows with each takeover, and is reset when another leader is seen to be
-	 * connected.
+	 * It grows with each takeover, up to a minute, and is reset when another leader is
+	 * seen to be connected.
 	 */
 	private final Backoff trials = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
@@ -86,7 +86,8 @@ public final class LeaderTracker {
 	 * @param eligible whether this replica meets all conditions for leading that do not
 	 * concern the broker
 	 * @param guard returns whether this replica may write to the database. Its argument
-	 * says whether the replica wants to write the lease or the broker row
+	 * is {@code true} if the replica is about to take the lease or to write the broker
+	 * row
 	 * @return whether this replica may take the lease
 	 */
 	public boolean leaseRead(@Nullable String leader, boolean eligible, Predicate<Boolean> guard) throws SQLException {

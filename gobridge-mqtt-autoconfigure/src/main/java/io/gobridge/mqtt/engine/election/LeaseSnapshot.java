@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the holder of the lease, or {@code null} if the lease is free or has run
  * out
  * @param leaderAge for how long the lease has had this leader, or has had no leader
- * @param sawLeader whether any replica has led since this process started
+ * @param sawLeader whether this process has ever seen a leader, or has led itself
  * @param brokerRow the latest broker row, which a former leader may have written
  * @param tableMissing whether the table of broker rows is missing, or the database user
  * may not use it

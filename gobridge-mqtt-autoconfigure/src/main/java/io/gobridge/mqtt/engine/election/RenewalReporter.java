@@ -27,8 +27,8 @@ public final class RenewalReporter {
 	/**
 	 * Reports that the lease has been taken or renewed. Does not wait, since the calling
 	 * thread reports the renewals of other sessions too.
-	 * @param release gives up the lease, and is called if this replica cannot connect to
-	 * the broker
+	 * @param release gives up the lease. Called if the {@link ElectionDecision} is that
+	 * this replica must yield
 	 */
 	public void renewed(long leaseNumber, Runnable release) {
 		if (isUnchanged(leaseNumber)) {

@@ -247,9 +247,9 @@ final class ProvidedOwners implements AcceptedClients, AutoCloseable {
 			BrokerClient recorded = this.accepted.get(change.session);
 			if (change.lease != null && !change.lease.isConfirmed()) {
 				// Without a confirmed lease, write nothing, since another replica may
-				// have erased the session. If this replica still leads and merely cannot
-				// renew its lease, keep the change queued. Otherwise drop the change,
-				// since the next leader records the session again.
+				// have erased the session. If this replica still holds the lease, keep
+				// the change queued. Otherwise drop the change, since the next leader
+				// records the session again.
 				if (current(change).map(SessionEngine::leadership).filter(Leadership::isHeld).isPresent()) {
 					return;
 				}

@@ -60,7 +60,8 @@ public interface RecordStore {
 
 	/**
 	 * Returns the dead letters of exactly one application. For {@code null}, these are
-	 * the dead letters that were stored without an application.
+	 * the dead letters that were stored without an application. An embedded store ignores
+	 * the argument, and returns all its dead letters.
 	 */
 	DeadLetterStore deadLetters(@Nullable String application);
 

@@ -110,8 +110,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	}
 
 	/**
-	 * Starts the reporter when a session first connects. This is needed if no session
-	 * starts with the context.
+	 * Starts the reporter when a session first connects. This is needed if the context
+	 * has not started the reporter, for example because no session starts automatically.
 	 */
 	@Override
 	public void onApplicationEvent(MqttSessionConnectedEvent event) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Finds this application's inboxes in one database that belong to no configured session
  * and have no leader. An inbox changes only while a leader renews its lease. The inbox is
  * therefore read once after the renewals have stopped, and again only if the lease has
- * changed since.
+ * changed since, or the read has failed.
  * <p>
  * The age of the messages in these inboxes decides which de-duplication keys must be
  * kept. A provided session never imports messages, so its inbox cannot gain older
