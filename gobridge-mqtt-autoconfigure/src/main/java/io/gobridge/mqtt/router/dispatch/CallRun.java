@@ -15,9 +15,9 @@ import io.gobridge.mqtt.transaction.UnreadableFailure;
  * One call that a {@link CallRunner} makes, from its entry in the crash journal to its
  * outcome.
  * <p>
- * A lane normally blocks its thread to wait for the handler's future. If
- * {@code LaneTurns} limits how many lanes run at once, the lane instead releases its
- * thread and its turn (its permit to run). Another thread then reports the outcome.
+ * A lane that has to wait for the handler's future normally blocks its thread. If
+ * {@code LaneTurns} limits the lane, it instead releases its thread and its turn (its
+ * permit to run). Another thread then reports the outcome.
  */
 final class CallRun {
 
@@ -57,7 +57,7 @@ final class CallRun {
 
 	/**
 	 * Like {@link #call}, but also notes that the lane has used its turn for a handler
-	 * call. Other lanes that wait for a turn then run before this lane's next message.
+	 * call. If other lanes wait, the lane then gives its turn back before its next task.
 	 */
 	void callHandler(boolean awaits, CallRunner.Work work) {
 		this.worker.markServed();

@@ -21,7 +21,7 @@ public sealed interface FailureVerdict {
 	}
 
 	/**
-	 * The message is given up.
+	 * The attempts of this delivery end.
 	 * @param end what becomes of the message, such as a dead letter. Never
 	 * {@code DEFAULT} or {@code RETRY}
 	 */

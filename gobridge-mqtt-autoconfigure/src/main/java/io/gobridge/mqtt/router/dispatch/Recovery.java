@@ -20,8 +20,8 @@ public interface Recovery {
 	void failed(RoutedDelivery delivery, Throwable failure);
 
 	/**
-	 * Called when the stage that a handler returned has failed. The lane has continued
-	 * with later messages, so the retries run on another thread.
+	 * Called when the stage that a handler returned has failed. The lane did not wait for
+	 * the stage, so the retries run on another thread.
 	 * @param place the stage's sequence number, from {@link #nextPlace()}
 	 * @param ended runs after the last retry
 	 */

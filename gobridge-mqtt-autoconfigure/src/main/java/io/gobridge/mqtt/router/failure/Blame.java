@@ -183,9 +183,9 @@ final class Blame {
 	/**
 	 * Extends the time for which a cause is blamed. Called only on new proof: a message
 	 * with the cause was given up instead of waiting for an outage, and the key's next
-	 * message has succeeded. If every failure extended the time, occasional bad messages
-	 * would keep the cause blamed forever. A real outage at the same line of code would
-	 * then make the route give up messages of every key.
+	 * message has succeeded at its first attempt. If every failure extended the time,
+	 * occasional bad messages would keep the cause blamed forever. A real outage at the
+	 * same line of code would then make the route give up messages of every key.
 	 */
 	private void renew(@Nullable FailureCause spared) {
 		if (spared != null) {

@@ -47,7 +47,8 @@ final class CauseTree<T> {
 	/**
 	 * Returns the path of a failure in the tree. Its elements are hashes of, in this
 	 * order: whether the route is limited by {@code LaneTurns}, the interceptors' group,
-	 * the exception's classes, each word of its message, and each level of the topic.
+	 * the exception's classes, the first words of its message, and the first levels of
+	 * the topic.
 	 */
 	static int[] pathOf(RoutedDelivery delivery, Throwable failure) {
 		Stream<Object> kind = Stream.of(delivery.route().takesTurns(), delivery.group(),

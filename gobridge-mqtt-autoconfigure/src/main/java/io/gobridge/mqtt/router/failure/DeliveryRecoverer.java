@@ -135,8 +135,7 @@ public final class DeliveryRecoverer {
 	/**
 	 * Has the message delivered again, or drops it if that is impossible. A broker
 	 * redelivers only on a new connection (MQTT 5, section 4.4), and never at QoS 0 or to
-	 * an ephemeral session. A message that has been redelivered too often becomes a dead
-	 * letter.
+	 * an ephemeral session. A message that has been redelivered too often is given up.
 	 */
 	private CompletableFuture<SettlementResult> redeliver(RoutedDelivery delivery, HandlingFailure failure) {
 		Settlement settlement = delivery.settlement();

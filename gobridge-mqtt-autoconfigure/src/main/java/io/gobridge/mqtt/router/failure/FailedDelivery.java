@@ -29,18 +29,19 @@ import org.slf4j.event.Level;
  * failure, makes the delivery wait, and calls the handler again. The delivery waits in
  * one of three places:
  * <ul>
- * <li>At a {@link KeyGate}, with {@code route.isolate-failures}. This object is then
- * discarded, and only its {@link FailureHistory} reaches the next delivery of the
- * message.
+ * <li>At a {@link KeyGate}, if failures are isolated: {@code route.isolate-failures} is
+ * on, and the inbox has the message. This object is then discarded, and only its
+ * {@link FailureHistory} reaches the next delivery of the message.
  * <li>In its lane, for a retry, if failures are not isolated.
  * <li>At a {@link LaneGate} during an outage, until the message may probe. The gate
  * resumes the delivery on another thread.
  * </ul>
  * A stop ends each of these waits, and the message is left to the broker or the inbox.
  * <p>
- * A failure is called asynchronous if the handler has returned a future, and that future
- * fails. The lane has continued with later messages by then, so several messages of one
- * lane can fail together.
+ * A failure is called asynchronous if the lane did not wait for it. Either the handler's
+ * future has failed without {@code await-completion}, or the handler has reported the
+ * failure after returning. The lane may have continued with later messages by then, so
+ * several messages of one lane can fail together.
  */
 final class FailedDelivery {
 
@@ -66,7 +67,7 @@ final class FailedDelivery {
 
 	/**
 	 * Whether the messages queued behind the failed call had to wait for it. They do not
-	 * wait for a future that fails after the handler has returned.
+	 * wait for an asynchronous failure.
 	 */
 	private boolean blockedLane;
 

@@ -68,7 +68,7 @@ final class KeyProbeOrder {
 
 	/**
 	 * The sequence number of the last failure in each branch, unless a success has
-	 * followed. The branch with the lowest number probes next.
+	 * followed. {@link #compareTurns} prefers the branch with the lower number.
 	 */
 	private final Map<Integer, Long> turns = new HashMap<>();
 

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the order keys and lanes of one route wait after failures. Each waiting key or
- * lane has a {@link KeyGate} or {@link LaneGate}, which opens for one of three reasons: a
- * delay has passed, the {@link ProbeScheduler} allows a probe, or another key has
- * succeeded. The session is degraded while a gate waits out an outage.
+ * lane has a {@link KeyGate} or {@link LaneGate}, which normally opens when a delay has
+ * passed, the {@link ProbeScheduler} allows a probe, or another key has succeeded. The
+ * session is degraded while a gate waits out an outage.
  * <p>
  * One lock guards the gates and the {@link KeyOutcomes}, and is taken before the locks of
  * the route's inbox feed and the lanes. The scheduler never sleeps, and no handler,

@@ -87,7 +87,7 @@ public final class BrokerQueueWatch {
 
 	/**
 	 * The arrival time of the oldest unacknowledged message at the last check, or
-	 * {@code null} if there was none.
+	 * {@code null} if there was none. Set only if the session has an inbox.
 	 */
 	private @Nullable Instant lastOldest;
 

@@ -23,8 +23,9 @@ import io.gobridge.mqtt.session.PacketIdentifiers;
  * <li>An earlier connection may have acknowledged out of order, or received a message
  * that overtook others. This connection then begins with repeats, and counting waits
  * until a check has found the queue empty. Counting need not wait if there are fewer
- * repeats than both Mosquitto's default window and our window. Our current window alone
- * is not a safe bound, since the earlier connection may have had a smaller window.
+ * repeats than both Mosquitto's default window and our window, and the identifiers have
+ * no gap up to the first new message. Our current window alone is not a safe bound, since
+ * the earlier connection may have had a smaller window.
  * <li>Identifiers wrap, so if the first message overtook others, their lower identifiers
  * look like a long jump forward. The base is therefore discarded after a jump of more
  * than half the range of identifiers. If our window is wider than half the range, jumps

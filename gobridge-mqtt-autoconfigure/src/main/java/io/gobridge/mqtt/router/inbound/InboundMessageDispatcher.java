@@ -44,10 +44,10 @@ import org.slf4j.LoggerFactory;
  * before newer deliveries. A route counts as awaited while the application's route
  * providers may still register it.
  * <p>
- * If several subscriptions match a message, a broker may send a copy for each, or one
- * copy that lacks some of their Subscription Identifiers. {@link NamingEvidence} finds
- * out which of the two this broker does. Until then, a message with missing identifiers
- * stays unacknowledged.
+ * If several subscriptions match a message, a packet may lack some of their Subscription
+ * Identifiers. Either the broker sends a copy for each subscription, or it omits
+ * identifiers from its only copy. {@link NamingEvidence} finds out which of the two this
+ * broker does. Until then, a message with missing identifiers stays unacknowledged.
  * <p>
  * A look-up in the immutable {@link RouteTable} needs no lock. One lock guards the
  * routes, the waiting deliveries and the grace window.

@@ -261,7 +261,7 @@ public final class InboundMemory {
 	/**
 	 * The heap that one queue takes from the QoS 0 budget. A queue may grow only until it
 	 * is as large as the free part of the budget, so a slow queue cannot starve the other
-	 * queues. One message always fits.
+	 * queues. An empty queue always accepts a message.
 	 */
 	public final class Account {
 
