@@ -65,8 +65,8 @@ import org.jspecify.annotations.Nullable;
 public final class Inbox {
 
 	/**
-	 * The time between two checkpoints. After a power cut, the messages that were settled
-	 * since the last checkpoint are handled again.
+	 * The time between two periodic checkpoints. After a power cut, the messages that
+	 * were settled since the last checkpoint are handled again.
 	 */
 	static final Duration CHECKPOINT_INTERVAL = Duration.ofMillis(500);
 
@@ -375,7 +375,7 @@ public final class Inbox {
 	}
 
 	/**
-	 * Whether no QoS 1 or 2 message waits to be stored and acknowledged. QoS 0 messages
+	 * Whether no QoS 1 or 2 message and no dead letter waits to be stored. QoS 0 messages
 	 * do not count, because they may never stop arriving. {@link #close} stores the
 	 * remaining QoS 0 messages.
 	 */
@@ -685,8 +685,8 @@ public final class Inbox {
 	private void checkRoomForQos0() {
 		this.fullForQos0 = this.appender.isDropping();
 		if (this.fullForQos0) {
-			// Keep the timer running even without a backlog. Only the timer's checkpoint
-			// measures the free disk space, and so can show that there is room again.
+			// Keep the timer running even without a backlog. The timer's checkpoint
+			// measures the free disk space, and so shows when there is room again.
 			setTimer();
 		}
 	}

@@ -160,8 +160,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 
 	/**
 	 * Keeps a message that the closing inbox has not stored, so that the reopened inbox
-	 * can store it. A message is kept during a recovery, or if it was already
-	 * acknowledged. Returns whether the message was kept.
+	 * can store it. Until this buffer is closed, a message is kept during a recovery, or
+	 * if it was already acknowledged. Returns whether the message was kept.
 	 */
 	synchronized boolean takes(Unstored message) {
 		return !this.closed && (this.recovering || message.intake instanceof Acknowledged)

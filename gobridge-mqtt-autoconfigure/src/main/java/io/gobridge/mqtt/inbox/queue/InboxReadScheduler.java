@@ -104,8 +104,8 @@ public final class InboxReadScheduler {
 	}
 
 	/**
-	 * Resumes each suspended reader, unless older records may still be moved to that
-	 * reader.
+	 * Resumes each suspended reader that the sorter knows. A reader stays suspended while
+	 * a discard of its messages runs, or older records may still be moved to it.
 	 * @param unsorted whether the running sweep has yet to finish a queue
 	 */
 	public void release(RecordSorter sorter, Predicate<InboxQueue> unsorted) {

@@ -84,8 +84,8 @@ public final class ProgressJournal {
 		this.session = session;
 		this.files = files;
 		this.suspects = new ConcurrentHashMap<>(suspects);
-		// An ordinary stop deletes the journal files, so existing files mean that the
-		// previous run has crashed.
+		// An ordinary stop deletes the journal files, so existing files are taken as the
+		// sign of a crash.
 		this.firstAfterCrash = files.hasClosedFiles() ? nextSequence : 0;
 		this.writing.run(this::beginFile);
 	}
@@ -139,8 +139,8 @@ public final class ProgressJournal {
 
 	/**
 	 * Records that a handler is called with a message.
-	 * @param alone whether the message is the only running suspect, so that a crash is
-	 * counted against it
+	 * @param alone whether a crash is counted against the message, normally because it is
+	 * the only running suspect
 	 */
 	public void called(InboxEntry entry, boolean alone) {
 		record(alone ? JournalEvent.CALLED_ALONE : JournalEvent.CALLED, entry);
@@ -262,8 +262,8 @@ public final class ProgressJournal {
 	 */
 	public void around(Checkpoint checkpoint) throws IOException {
 		this.writing.run(() -> {
-			// Begin no new file while closed files remain. Such files mean that
-			// checkpoints are failing, and more files would only fill the disk.
+			// Begin no new file while closed files remain. They remain as long as
+			// checkpoints fail, and more files would then only fill the disk.
 			if (!this.files.hasClosedFiles() && (!this.files.isOpen() || this.files.length() > FILE_BYTES)) {
 				beginFile();
 			}

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * filters, and a 32-bit number. In format 1, that number counts the routes that shared a
  * filter with the route, and their ids follow. In format 2, the number is -1, and
  * {@link #registeredAt()} and {@link #since()} follow with 64 bits each. Then come the
- * ids of the {@link #earlierOwners()}. A key without a tick of registration has the
- * number 0 in both formats, and nothing follows.
+ * ids of the {@link #earlierOwners()}. If a key has no tick of registration, format 2 has
+ * the number 0 instead, and nothing follows.
  */
 public final class QueueKey {
 
@@ -163,8 +163,9 @@ public final class QueueKey {
 
 	/**
 	 * A name for the recipient that stays the same when a route is registered again. A
-	 * reader can be given the records of another key only if both keys have the same
-	 * name.
+	 * reader may read the queues of other keys with the same name; see
+	 * {@link #continues}. The {@link #givingUp} reader of a route also reads that route's
+	 * queues, although their keys have another name.
 	 */
 	String recipient() {
 		return ((this.kind == Kind.DEAD_LETTER) ? Kind.GIVEN_UP : this.kind).code + this.route;

@@ -200,8 +200,8 @@ public final class RouteHistory {
 	 * Restores the key of a message that the database has lost in a failover. If the
 	 * history has already forgotten when its route ran, the route counts as having run
 	 * until now. Otherwise the history would not show which other routes ran at the same
-	 * time. Each of those routes has had its own copy of the message, and could take over
-	 * this copy too.
+	 * time. Such a route may have had its own copy of the message. It could then take
+	 * over this copy too, and handle the message twice.
 	 */
 	synchronized QueueKey restoreLost(QueueKey lost) {
 		QueueKey key = restore(lost.encode());

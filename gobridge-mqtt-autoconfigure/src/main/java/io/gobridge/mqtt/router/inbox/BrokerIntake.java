@@ -25,8 +25,8 @@ final class BrokerIntake implements IntakeCallback {
 	private int weight;
 
 	/**
-	 * Adds the message's heap size to {@code unstoredBytes}, until the inbox has stored
-	 * or refused the message.
+	 * Adds the message's heap size to {@code unstoredBytes}, until the inbox has stored,
+	 * refused or dropped the message.
 	 */
 	BrokerIntake(Receipt receipt, int routes, List<LongConsumer> arrivals, int weight, AtomicLong unstoredBytes) {
 		this.receipt = receipt;

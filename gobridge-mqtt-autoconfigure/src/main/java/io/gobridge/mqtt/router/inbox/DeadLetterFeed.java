@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a backlog from the inbox to the dead-letter store. Each session has one general
- * feed. It moves the dead letters that were buffered in the inbox, and the messages that
- * no route could get. An additional feed is created when an operator turns the backlog of
- * a missing route into dead letters. Only the session's thread changes the state of a
- * feed.
+ * Moves a backlog from the inbox to the dead-letter store. A session with such a store
+ * has one general feed. That feed moves the dead letters that were buffered in the inbox,
+ * and the messages that no route could get. An additional feed is created when an
+ * operator turns the backlog of a missing route into dead letters. Only the session's
+ * thread changes the state of a feed.
  */
 final class DeadLetterFeed {
 

@@ -80,13 +80,14 @@ final class HeldKeys {
 	/**
 	 * How many of the messages that {@link #flow} has recalled are still unfinished. A
 	 * message stops counting when {@link #passed} is called for it, or when it is parked
-	 * again. A failed message that is recalled for another attempt never counts.
+	 * again. A key's {@code trial} never counts.
 	 */
 	private int flowing;
 
 	/**
 	 * How many recalled messages have been handed to the route and are unfinished. A
-	 * message stops counting once its handler has returned.
+	 * message stops counting when {@link #passed} is called for it, or when it is parked
+	 * again.
 	 */
 	private volatile int offered;
 

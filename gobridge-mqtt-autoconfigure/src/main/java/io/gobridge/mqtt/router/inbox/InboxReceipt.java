@@ -51,7 +51,8 @@ final class InboxReceipt implements Settlement {
 	/**
 	 * The recall by which {@link HeldKeys} has read the message back, after it had to
 	 * wait on disk because of a failure. It is {@code null} if the message was not
-	 * recalled, and again once the message is settled or its handler has returned.
+	 * recalled, and again once the message is settled, parked or withdrawn, or its
+	 * handler has returned without a failure.
 	 */
 	HeldKeys.@Nullable Recall recall;
 

@@ -65,8 +65,8 @@ import org.jspecify.annotations.Nullable;
  * Connects the routes of a session to its inbox, from a start to the next stop. Each
  * route reads its backlog through a {@link RouteFeed}. {@link #sort} reassigns the stored
  * messages that no route reads. It uses the {@link RouteHistory}, which records when each
- * route ran. The backlog of a missing route is first kept for the grace window, since the
- * route may still be registered, for example by a route provider.
+ * route ran. Routes that are registered at run time, for example by a route provider, get
+ * the grace window to appear and claim their backlogs.
  * <p>
  * Changes are made under the lock of the {@code InboundMessageDispatcher}. This object's
  * monitor, taken inside that lock, guards the inputs of a sort and the changes of the
@@ -147,8 +147,9 @@ public final class InboxRouting {
 	private @Nullable Map<List<String>, List<QueueKey>> leaving;
 
 	/**
-	 * Whether the grace window after the opening of the inbox has passed. Until then, any
-	 * missing route may still be registered at run time.
+	 * Whether the grace window after the opening of the inbox has passed. Until then, a
+	 * missing route that is registered at run time is still expected, unless it is in
+	 * {@link #unregistered}.
 	 */
 	private boolean complete;
 

@@ -62,7 +62,8 @@ final class KeyBacklog {
 
 	/**
 	 * The upper limit of {@link #underWay}. The limit starts at 1, so that few disk reads
-	 * are wasted if the key fails again. It grows with each message that finishes.
+	 * are wasted if the key fails again. It grows by one, up to a maximum, as each
+	 * message behind the failed message finishes.
 	 */
 	int credit = 1;
 

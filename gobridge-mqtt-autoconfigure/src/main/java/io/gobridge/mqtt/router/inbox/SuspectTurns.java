@@ -48,8 +48,7 @@ final class SuspectTurns {
 	}
 
 	/**
-	 * Waits until no other suspect is running, or until the running suspect's turn has
-	 * timed out.
+	 * Waits until no other suspect has the turn, or until that turn has timed out.
 	 * @param lost runs if this call's turn times out. It runs on the thread of the next
 	 * suspect
 	 * @throws CancellationException if the session stops or the message is withdrawn
