@@ -33,8 +33,8 @@ interface StagedHandler {
 	 *
 	 * @param method the handler method that gets the message, or {@code null} for a
 	 * lambda
-	 * @param payload the converted payload, if the handler
-	 * {@linkplain #takesPayload has a payload parameter}
+	 * @param payload the converted payload, if the handler {@linkplain #takesPayload has
+	 * a payload parameter}
 	 * @param element for a batch handler, the result of {@link BatchRouteHandler#read};
 	 * otherwise the {@link Call} that handles the message
 	 */

@@ -311,7 +311,8 @@ public final class FailoverBuffer implements FailoverMemory.Buffer {
 	}
 
 	/**
-	 * A message that the reopened inbox has to store, with the keys of the queues to which it belonged in the closed inbox.
+	 * A message that the reopened inbox has to store, with the keys of the queues to
+	 * which it belonged in the closed inbox.
 	 */
 	record Unstored(MqttDelivery message, int[] identifiers, List<QueueKey> keys, IntakeCallback intake) {
 	}

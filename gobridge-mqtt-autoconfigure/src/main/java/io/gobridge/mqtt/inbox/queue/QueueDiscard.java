@@ -99,7 +99,8 @@ final class QueueDiscard implements BacklogCursor.Visitor {
 	}
 
 	/**
-	 * Discards the next few records. Returns {@code STOPPED} at a record that can only be removed by rewriting its segment. The caller then has to call {@link #rewrite()}.
+	 * Discards the next few records. Returns {@code STOPPED} at a record that can only be
+	 * removed by rewriting its segment. The caller then has to call {@link #rewrite()}.
 	 */
 	BacklogCursor.Step advance() throws IOException {
 		BacklogCursor.Step step = this.cursor.advance(this.log, this.queues, this);

@@ -75,10 +75,10 @@ public final class ErasureGuard {
 	}
 
 	/**
-	 * Whether this replica may write the session's lease or {@link BrokerRow} now. If the lease has no
-	 * row, the providers must first confirm that the session still exists: another
-	 * replica may have led the session and then erased it, before this replica ever saw a
-	 * row.
+	 * Whether this replica may write the session's lease or {@link BrokerRow} now. If the
+	 * lease has no row, the providers must first confirm that the session still exists:
+	 * another replica may have led the session and then erased it, before this replica
+	 * ever saw a row.
 	 * @param wanted whether this replica is about to write. If not, an unused answer of
 	 * the providers is dropped
 	 */

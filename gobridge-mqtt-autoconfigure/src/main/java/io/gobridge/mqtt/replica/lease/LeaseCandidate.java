@@ -213,9 +213,9 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Repeats a poll until it yields {@code true} or fails, and then
-	 * {@link #close closes} this candidate. Each poll begins on one of the few threads
-	 * that the replica's sessions share.
+	 * Repeats a poll until it yields {@code true} or fails, and then {@link #close
+	 * closes} this candidate. Each poll begins on one of the few threads that the
+	 * replica's sessions share.
 	 */
 	public CompletableFuture<Void> pollUntil(Supplier<CompletableFuture<Boolean>> poll) {
 		CompletableFuture<Void> ended = new CompletableFuture<>();

@@ -9,6 +9,7 @@ public sealed interface FailureVerdict {
 
 	/**
 	 * The handler is called again after a delay.
+	 *
 	 * @param delay the delay by the route's settings
 	 * @param remaining the delay to use if the message waits on disk: {@code delay},
 	 * minus the time that the message has already waited behind other failed messages
@@ -22,6 +23,7 @@ public sealed interface FailureVerdict {
 
 	/**
 	 * The attempts of this delivery end.
+	 *
 	 * @param end what becomes of the message, such as a dead letter. Never
 	 * {@code DEFAULT} or {@code RETRY}
 	 */

@@ -20,6 +20,7 @@ import io.gobridge.mqtt.router.lane.Route;
  * dependency, so it guesses: the longer the common prefix of two {@link #pathOf paths},
  * the likelier it is that the two failures come from the same dependency. The tree
  * decides only the order of probes. Not thread-safe.
+ *
  * @param <T> the type of the waiters
  */
 final class CauseTree<T> {
@@ -64,8 +65,8 @@ final class CauseTree<T> {
 	}
 
 	/**
-	 * Whether a path belongs to a route whose lanes are
-	 * {@link Route#takesTurns() limited} by {@code LaneTurns}.
+	 * Whether a path belongs to a route whose lanes are {@link Route#takesTurns()
+	 * limited} by {@code LaneTurns}.
 	 */
 	static boolean isLimited(int[] path) {
 		return path[0] != UNLIMITED;

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The input of {@link FailureRules}: the facts about one failed handler call. This record
  * does not refer to the exception, since an exception's methods are the application's
  * code, which must not run under a lock.
+ *
  * @param number the number of the attempt, from 1
  * @param probes how many of the message's attempts were probes, made while it waited in
  * memory
@@ -41,6 +42,7 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 	/**
 	 * The data that is needed to compare an attempt with the attempts of other order
 	 * keys.
+	 *
 	 * @param name the order key, which is normally the topic
 	 * @param lane the index of the key's lane
 	 * @param arrival when the message arrived

@@ -83,6 +83,7 @@ final class FailureRuns {
 	/**
 	 * The messages of a key that were given up since its last success. A failure that no
 	 * dependency can have caused moves {@code end}, but does not add to {@code length}.
+	 *
 	 * @param spared the blamed cause for which a message of the run was given up instead
 	 * of waiting for an outage to end, or {@code null}
 	 */

@@ -133,6 +133,7 @@ public final class OutageReports {
 
 	/**
 	 * The report of one route.
+	 *
 	 * @param exception the class names of the exception and its causes
 	 * @param causeText the exceptions' messages, which may quote application data
 	 */

@@ -243,6 +243,7 @@ public final class ReplySender implements ReplyHandling {
 
 	/**
 	 * The handler call that has produced a reply.
+	 *
 	 * @param context the context of the handler's attempt
 	 * @param stored whether a request at QoS 0 has come through the inbox
 	 * @param lastCall whether it is known that the handler is not called again

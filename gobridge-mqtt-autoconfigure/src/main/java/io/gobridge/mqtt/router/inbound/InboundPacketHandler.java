@@ -73,8 +73,8 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 	/**
 	 * Accepts packets even beyond our Receive Maximum. HiveMQ CE exceeds the Receive
 	 * Maximum by a few messages under load, and several times over when it resumes a
-	 * session with a backlog. Acknowledging and dropping such packets would lose them.
-	 * In a durable session, packets beyond our limits on unacknowledged messages stay
+	 * session with a backlog. Acknowledging and dropping such packets would lose them. In
+	 * a durable session, packets beyond our limits on unacknowledged messages stay
 	 * unacknowledged, so that the broker redelivers them.
 	 */
 	@Override

@@ -94,7 +94,8 @@ final class MissedRetained {
 		this.granted.put(filter, wanted);
 		Set<String> served = Objects.requireNonNullElse(this.served.put(filter, Set.copyOf(ids)), Set.of());
 		Set<String> earlier = this.earlierRoutes.apply(filter);
-		// Nothing is logged if the filter had no known earlier route. Retained messages that arrived without a route may have been kept for this one.
+		// Nothing is logged if the filter had no known earlier route. Retained messages
+		// that arrived without a route may have been kept for this one.
 		if (!withoutRetained || (served.isEmpty() && earlier.isEmpty()) || wanted.filter().isShared()
 				|| wanted.retained() == RetainHandling.DO_NOT_SEND) {
 			return;

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.router.dispatch.RouteDispatch;
  * The routes that get a packet, given that overlapping subscriptions may bring several
  * copies of its message. If the packet has no recipient and does not wait, earlier copies
  * have served every route.
+ *
  * @param routes the registered routes that have not got another copy
  * @param awaited the inbox queues of the routes that a provider may yet register, except
  * the queues that have got another copy

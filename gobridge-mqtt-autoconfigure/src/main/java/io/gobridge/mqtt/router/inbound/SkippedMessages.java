@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * packets wait for the socket, which can happen with a large Receive Maximum. The message
  * stays in the session, and comes only on the next connection.
  * <p>
- * Such a message leaves a gap in the packet identifiers. So does a message that a full queue has dropped for good. Only a
- * reconnect shows whether the broker still has the message. See
- * docs/adr/0025-a-wide-window-takes-bursts.md.
+ * Such a message leaves a gap in the packet identifiers. So does a message that a full
+ * queue has dropped for good. Only a reconnect shows whether the broker still has the
+ * message. See docs/adr/0025-a-wide-window-takes-bursts.md.
  * <p>
  * A session has one instance, whose monitor also guards the state of its connections.
  */

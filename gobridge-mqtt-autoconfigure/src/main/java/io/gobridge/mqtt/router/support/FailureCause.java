@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies a kind of failure by its exception class and line of code. It omits the
  * exception's message, which may quote application data.
+ *
  * @param exceptionClass the full name of the class that the handler threw
  * @param line the stack frame of the application's code, or {@code null} if the stack
  * trace has none

@@ -5,6 +5,7 @@ import java.util.Map;
 /**
  * The state of a session's inbox, which stores received messages until they are handled.
  * The counts may include a handled message for up to half a second.
+ *
  * @param bytes the inbox's size on disk
  * @param maxBytes the size at which it takes no more messages
  * @param unrouted how many messages wait for a route, or to become dead letters

@@ -7,6 +7,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterCause;
 /**
  * An outage that a route assumes because most of its order keys (normally topics) fail,
  * although their exception is not known to mean an outage.
+ *
  * @param cause the cause for which most keys wait
  * @param causes one such exception with its causes, whose messages may quote application
  * data

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored messages in the inbox that one route has not finished with.
+ *
  * @param messages how many there are
  * @param oldest when the oldest was received
  * @param catchUp how long the route needs to finish them, at the speed of the last

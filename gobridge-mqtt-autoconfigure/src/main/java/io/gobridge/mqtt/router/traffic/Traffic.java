@@ -107,6 +107,7 @@ public final class Traffic {
 	/**
 	 * The state that the routes' records share from a start of the session to the next
 	 * stop.
+	 *
 	 * @param topicRoom the bytes that the routes' lists of topics may still take
 	 * @param ids supplies the ids of the routes' recent messages
 	 */
