@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.gobridge.mqtt.route.json.JsonPayloadFormat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -256,6 +258,13 @@ class MisreadPayloadTests {
 		}
 	}
 
+	@ParameterizedTest
+	@ValueSource(strings = { "{\"type\":\"dim\",\"level\":NaN}", "{\"level\":NaN,\"type\":\"dim\"}",
+			"{\"level\":-inf,\"type\":\"dim\"}" })
+	void nanDoesNotBecomeZeroBeforeOrAfterATypeId(String payload) {
+		assertThat(failure(advised, Command.class, payload)).contains("Declare a double");
+	}
+
 	@Test
 	void aWordThatOnlyBeginsWithInfIsNotReadAsInfinity() {
 		assertThat(failure(advised, Reading.class, "{\"t\":info}")).contains("text without quotes");
@@ -321,6 +330,15 @@ class MisreadPayloadTests {
 	}
 
 	record Reading(double t, String note) {
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+	@JsonSubTypes(@JsonSubTypes.Type(value = Dim.class, name = "dim"))
+	interface Command {
+
+	}
+
+	record Dim(int level) implements Command {
 	}
 
 }

@@ -85,7 +85,7 @@ final class WatchedContext extends DeserializationContextExt {
 		}
 		JsonParser parser = (this.scalar != null) ? this.scalar : getParser();
 		if (kind == LogicalType.Integer && shape == CoercionInputShape.Float) {
-			if (WatchedReader.of(this) != null && getParser().isNaN()) {
+			if (WatchedReader.of(this) != null && parser.isNaN()) {
 				return CoercionAction.Fail;
 			}
 			checkFraction(parser, type);
