@@ -16,8 +16,6 @@ import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteBacklog;
-import io.gobridge.mqtt.runtime.Remedies;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +71,7 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 			return Responses.notFound();
 		}
 		if (control == null) {
-			return Responses.conflict("The session has no inbox, so its backlog is at the broker. Set " + Remedies
-				.inbox(parts.session().keys().common(), parts.session().settings().mode() == SessionMode.EXCLUSIVE));
+			return Responses.conflict("The session has no inbox, so its backlog is at the broker. Set " + parts.session().keys().common() + parts.router().leaderMode().inboxAdvice());
 		}
 		return operation.apply(new BacklogTarget(parts, route, control, backlog));
 	}

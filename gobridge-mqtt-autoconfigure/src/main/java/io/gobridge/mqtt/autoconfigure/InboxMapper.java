@@ -7,7 +7,7 @@ import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.Remedies;
+import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
 
@@ -46,22 +46,28 @@ final class InboxMapper {
 			throw new InvalidSettingException("inbox.failover-buffer", "is set, but the inbox is not in a database",
 					"Set preset=replicated, or remove it.");
 		}
-		boolean exclusive = mode == SessionMode.EXCLUSIVE;
+		LeaderMode leaderMode = leaderMode(properties, mode);
 		if (!keys.inbox()) {
-			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set", exclusive);
-			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0", exclusive);
-			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true", exclusive);
-			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true", exclusive);
-			return RouterSettings.Inbox.off(maxSize, exclusive);
+			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set", leaderMode);
+			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0", leaderMode);
+			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true", leaderMode);
+			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true", leaderMode);
+			return RouterSettings.Inbox.off(maxSize, leaderMode);
 		}
-		if (exclusive) {
+		if (leaderMode == LeaderMode.LOCK) {
 			throw exclusive(!properties.getInbox().isEnabled());
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true)
 				: new RouterSettings.Inbox(true, maxSize, false, keys.minQos(), keys.isolateFailures(),
-						keys.keepReceiving(), replicas.isReplicated(),
-						Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow), false,
+						keys.keepReceiving(), leaderMode, Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
 						(failoverBuffer != null) ? failoverBuffer.toBytes() : null);
+	}
+
+	static LeaderMode leaderMode(ConnectionProperties properties, SessionMode mode) {
+		if (mode == SessionMode.EXCLUSIVE) {
+			return LeaderMode.LOCK;
+		}
+		return ReplicaKeys.of(properties).isReplicated() ? LeaderMode.LEASE : LeaderMode.NONE;
 	}
 
 	private static void checkReplicated(ConnectionProperties properties, PresetKeys keys, SessionMode mode) {
@@ -86,10 +92,10 @@ final class InboxMapper {
 		}
 	}
 
-	private static void refuseIf(boolean set, String key, String value, boolean exclusive) {
+	private static void refuseIf(boolean set, String key, String value, LeaderMode leaderMode) {
 		if (set) {
 			throw new InvalidSettingException(key, "is " + value + ", but the session has no inbox",
-					"Set " + Remedies.inbox("", exclusive) + ", or remove it.");
+					"Set " + leaderMode.inboxAdvice() + ", or remove it.");
 		}
 	}
 

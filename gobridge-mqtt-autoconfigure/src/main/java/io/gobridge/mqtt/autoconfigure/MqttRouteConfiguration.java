@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.autoconfigure.diagnostics.EditDistance;
+import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.EntryName;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
@@ -29,9 +30,7 @@ import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -175,12 +174,12 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			return null;
 		}
 		Integer minQos = Objects.requireNonNull(this.overrides.get(configured)).inboxMinQos();
-		if (minQos != null && minQos == 0 && !PresetKeys.of(this.properties.connectionOrCommon(session)).inbox()) {
+		ConnectionProperties connection = this.properties.connectionOrCommon(session);
+		if (minQos != null && minQos == 0 && !PresetKeys.of(connection).inbox()) {
 			String owner = this.properties.getSessions().containsKey(session) ? session : MqttSessionNames.DEFAULT;
 			throw new MqttConfigurationException(keys(configured) + ".inbox-min-qos",
 					"is 0, but the session '" + session + "' has no inbox",
-					"Set " + Remedies.inbox(SessionSettings.prefix(owner),
-							this.properties.connectionOrCommon(session).getSession().getMode() == SessionMode.EXCLUSIVE)
+					"Set " + SessionSettings.prefix(owner) + InboxMapper.leaderMode(connection, connection.getSession().getMode()).inboxAdvice()
 							+ ", or remove the key.");
 		}
 		return minQos;

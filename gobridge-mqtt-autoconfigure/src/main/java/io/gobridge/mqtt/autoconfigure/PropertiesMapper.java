@@ -54,7 +54,6 @@ import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.MemoryBudget;
-import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -391,8 +390,7 @@ final class PropertiesMapper {
 					"is 'retry-later', but dead-letter.store is '" + store.name().toLowerCase(Locale.ROOT)
 							+ "', where no message can wait",
 					"Set dead-letter.store to "
-							+ Remedies.stores(this.properties.getSession().getMode() == SessionMode.EXCLUSIVE
-									|| ReplicaKeys.of(this.properties).isReplicated())
+							+ InboxMapper.leaderMode(this.properties, this.properties.getSession().getMode()).storeAdvice()
 							+ ".");
 		}
 		return null;

@@ -16,9 +16,9 @@ import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.InvalidSettingException;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.BrokerName;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
@@ -133,8 +133,7 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 		return this.router.inbox().shared();
 	}
 
-	/** Whether instances take turns with the session, so it refuses embedded stores. */
-	public boolean takesTurns() {
-		return isReplicated() || this.session.mode() == SessionMode.EXCLUSIVE;
+	public LeaderMode leaderMode() {
+		return this.router.inbox().leaderMode();
 	}
 }

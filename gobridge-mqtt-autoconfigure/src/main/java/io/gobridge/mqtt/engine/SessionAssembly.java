@@ -43,7 +43,6 @@ import io.gobridge.mqtt.router.support.RouterPorts;
 import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.MemoryBudget;
-import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
@@ -199,7 +198,7 @@ final class SessionAssembly {
 		this.workProblems = this.handle.degradations().newOwner();
 		this.recovery = new RecoveryReconnect(this.loop, this.clock, this.handle::reconnect);
 		Losses losses = (shared != null) ? shared
-				: new Losses(name, election != null, this.clock, this.loop::scheduleAtLatestOnClose);
+				: new Losses(name, settings.leaderMode(), this.clock, this.loop::scheduleAtLatestOnClose);
 		LeaseCandidate lease = store.lease();
 		this.pauses = new OperatorPauses(name,
 				(lease != null) ? store.pauses().fencedBy(lease::isConfirmed) : store.pauses(),
@@ -357,7 +356,7 @@ final class SessionAssembly {
 		KeyPrefix keys = this.settings.origin().keys();
 		if (this.store.retries() == null) {
 			this.registry.limit(name, RouteLimit.withoutRetryLater(name, "Set " + keys.common()
-					+ "dead-letter.store to " + Remedies.stores(this.settings.takesTurns()) + "."));
+					+ "dead-letter.store to " + this.settings.leaderMode().storeAdvice() + "."));
 		}
 		if (this.publishing != null) {
 			this.registry.limit(name, RouteLimit.withoutNoLocal(keys.own() + "publish.own-connection"));

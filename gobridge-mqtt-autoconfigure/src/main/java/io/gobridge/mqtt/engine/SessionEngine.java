@@ -199,7 +199,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Whether instances take turns with it, or another one has its directory. */
 	public boolean mayRunElsewhere() {
-		return settings().takesTurns() || storeRefusal() != null;
+		return settings().leaderMode().hasLeader() || storeRefusal() != null;
 	}
 
 	EngineState state() {

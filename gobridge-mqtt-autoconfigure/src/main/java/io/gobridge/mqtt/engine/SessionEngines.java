@@ -137,13 +137,13 @@ public final class SessionEngines implements AutoCloseable {
 	 * Whether another instance may have the provided sessions, which this one would take.
 	 */
 	public boolean standsBy() {
-		return provided().filter((sessions) -> sessions.isRunning() && (sessions.blueprint().takesTurns()
+		return provided().filter((sessions) -> sessions.isRunning() && (sessions.blueprint().leaderMode().hasLeader()
 				? !leadsConfigured() : directory().map(ProvidedDirectory::refusal).isPresent()))
 			.isPresent();
 	}
 
 	private boolean leadsConfigured() {
-		return configured().anyMatch((engine) -> engine.settings().takesTurns() && engine.state() == EngineState.ACTIVE
+		return configured().anyMatch((engine) -> engine.settings().leaderMode().hasLeader() && engine.state() == EngineState.ACTIVE
 				&& !engine.waitsForAnother());
 	}
 

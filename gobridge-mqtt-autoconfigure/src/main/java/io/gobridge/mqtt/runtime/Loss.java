@@ -116,15 +116,15 @@ public enum Loss implements TagValue {
 	}
 
 	public String remedy() {
-		return remedy(false);
+		return remedy(LeaderMode.NONE);
 	}
 
 	/**
 	 * The remedy for one session. A session with {@code session.mode=exclusive} cannot
 	 * have an inbox, so its remedy recommends switching to the replicated preset.
 	 */
-	String remedy(boolean exclusive) {
-		return this.remedy.apply(exclusive ? Remedies.REPLICATED : Remedies.QOS0_INBOX);
+	String remedy(LeaderMode mode) {
+		return this.remedy.apply(mode.qos0Advice());
 	}
 
 }

@@ -53,19 +53,18 @@ public final class Losses {
 	/** When the last warning of each kind was written. */
 	private final Map<Loss, Long> warned = new EnumMap<>(Loss.class);
 
-	private final boolean exclusive;
+	private final LeaderMode mode;
 
 	public Losses(String session, SessionClock clock, LogLimit.Timer timer) {
-		this(session, false, clock, timer);
+		this(session, LeaderMode.NONE, clock, timer);
 	}
 
 	/**
 	 * Creates the empty counts of a session.
-	 * @param exclusive whether the session has {@code session.mode=exclusive}, and so
-	 * cannot follow remedies that need an inbox
+	 * @param mode decides which remedies the session can follow
 	 */
-	public Losses(String session, boolean exclusive, SessionClock clock, LogLimit.Timer timer) {
-		this.exclusive = exclusive;
+	public Losses(String session, LeaderMode mode, SessionClock clock, LogLimit.Timer timer) {
+		this.mode = mode;
 		this.session = session;
 		this.clock = clock;
 		this.timer = timer;
@@ -168,7 +167,7 @@ public final class Losses {
 
 	/** What to do about a kind of loss in this session. */
 	public String remedy(Loss kind) {
-		return kind.remedy(this.exclusive);
+		return kind.remedy(this.mode);
 	}
 
 	public long count(Loss kind) {

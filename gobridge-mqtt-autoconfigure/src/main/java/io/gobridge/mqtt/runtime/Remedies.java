@@ -1,9 +1,8 @@
 package io.gobridge.mqtt.runtime;
 
 /**
- * Phrases for the advice in error messages, which depends on the kind of session. The
- * instances of an exclusive or replicated session elect a leader, and cannot use a store
- * that only one instance can reach. An exclusive session cannot have an inbox either.
+ * Phrases for the advice in error messages. {@link LeaderMode} chooses among them, where
+ * the kind of session is known.
  */
 public final class Remedies {
 
@@ -25,29 +24,18 @@ public final class Remedies {
 
 	private static final String PRESETS = "preset=resilient or preset=replicated";
 
+	/** The settings that give a session an inbox, unless it is exclusive. */
+	public static final String INBOX = PRESETS + " (without inbox.enabled=false)";
+
 	/**
 	 * The settings that take QoS 0 messages through an inbox, unless the session is
 	 * exclusive.
 	 */
-	public static final String QOS0_INBOX = PRESETS + " (which set inbox.min-qos=0)";
+	static final String QOS0_INBOX = PRESETS + " (which set inbox.min-qos=0)";
 
 	private Remedies() {
 	}
 
-	/**
-	 * The setting that gives a session an inbox.
-	 * @param prefix the prefix of the session's properties, or empty
-	 */
-	public static String inbox(String prefix, boolean exclusive) {
-		return prefix + (exclusive ? REPLICATED : PRESETS + " (without inbox.enabled=false)");
-	}
-
-	/**
-	 * The stores that a session can keep records in.
-	 * @param shared whether the session is exclusive or replicated
-	 */
-	public static String stores(boolean shared) {
-		return shared ? "jdbc" : "embedded or jdbc";
-	}
+	
 
 }

@@ -15,6 +15,7 @@ import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OnLocked;
 import io.gobridge.mqtt.route.BatchRollback;
 import io.gobridge.mqtt.router.support.RouterSettings;
+import io.gobridge.mqtt.runtime.LeaderMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,7 +47,7 @@ class PresetTests {
 	void withoutAPresetTheDefaultsAreTheReleasedOnes() {
 		assertThat(PresetKeys.of(bind())).isEqualTo(RELEASED);
 		assertThat(map(bind("inbox.enabled=true")).router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, false, 192, false, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, LeaderMode.NONE, 192, null));
 	}
 
 	@Test
@@ -55,7 +56,7 @@ class PresetTests {
 		assertThat(PresetKeys.of(properties)).isEqualTo(RESILIENT);
 		EngineSettings settings = map(properties);
 		assertThat(settings.router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true, false, 192, false, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true, LeaderMode.NONE, 192, null));
 		assertThat(settings.router().outages().http()).isTrue();
 		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
 	}
@@ -126,7 +127,7 @@ class PresetTests {
 		assertThat(refused.key()).isEqualTo("gobridge.mqtt.preset");
 		assertThat(refused.action()).contains("inbox.enabled=false");
 		assertThat(map(bind("preset=resilient", "session.mode=exclusive", "inbox.enabled=false")).router().inbox())
-			.isEqualTo(RouterSettings.Inbox.off(1L << 30, true));
+			.isEqualTo(RouterSettings.Inbox.off(1L << 30, LeaderMode.LOCK));
 	}
 
 	@Test

@@ -8,6 +8,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -114,7 +115,7 @@ class ReplicaAdviceTests {
 	@ParameterizedTest
 	@EnumSource
 	void theRemedyOfALossAdvisesNoInboxToAnExclusiveSession(Loss loss) {
-		Losses losses = new Losses("default", true, SessionClock.SYSTEM, (task, delay) -> {
+		Losses losses = new Losses("default", LeaderMode.LOCK, SessionClock.SYSTEM, (task, delay) -> {
 		});
 
 		assertThat(losses.remedy(loss)).doesNotContain("inbox.enabled", "inbox.min-qos");

@@ -411,7 +411,7 @@ public final class SessionStores implements AutoCloseable {
 		private @Nullable RetryLater retries() {
 			RetryChoice choice = this.settings.retries();
 			boolean embedded = this.stores.deadLetters() == DeadLetterStorage.EMBEDDED;
-			if (choice == null || (embedded && this.settings.takesTurns())) {
+			if (choice == null || (embedded && this.settings.leaderMode().hasLeader())) {
 				return null;
 			}
 			// It opens nothing until there is something to store.
@@ -424,7 +424,7 @@ public final class SessionStores implements AutoCloseable {
 		 * The next leader would not find what this one has stored.
 		 */
 		private void refuseIfShared(String key, String others) {
-			if (this.settings.takesTurns()) {
+			if (this.settings.leaderMode().hasLeader()) {
 				throw new MqttConfigurationException(this.prefix + key,
 						"is 'embedded', a file of this instance, but the instances that take turns with "
 								+ (this.settings.isReplicated() ? "a replicated" : "an exclusive")

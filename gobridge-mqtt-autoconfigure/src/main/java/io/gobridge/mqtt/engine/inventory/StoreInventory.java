@@ -20,6 +20,7 @@ import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.replica.volume.InboxCatalog;
+import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -226,12 +227,8 @@ public final class StoreInventory {
 				: name;
 	}
 
-	/**
-	 * Whether the instances of a session elect a leader, and therefore cannot use the
-	 * embedded store.
-	 */
-	boolean takesTurns(String session) {
-		return assignment(session).settings().takesTurns();
+	LeaderMode leaderMode(String session) {
+		return assignment(session).settings().leaderMode();
 	}
 
 	boolean isShared(RecordStore store) {

@@ -15,7 +15,6 @@ import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
-import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -215,7 +214,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 				remedy.append("set ")
 					.append(prefix)
 					.append(type.property())
-					.append(" to " + Remedies.stores(this.inventory.takesTurns(session)) + ", ");
+					.append(" to " + this.inventory.leaderMode(session).storeAdvice() + ", ");
 			}
 		});
 		logger.warn("The {} holds records of '{}' that no session is configured for ({}). "

@@ -52,6 +52,7 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.router.traffic.Traffic;
+import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -147,7 +148,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.context = new RouterContext(settings, ports, new RouterStatistics(losses), loop, clock);
 		this.losses = losses;
 		this.countsBrokerDrops = countsBrokerDrops;
-		FailureLog log = new FailureLog(settings.session(), this.context.keys(), settings.inbox().exclusive(),
+		FailureLog log = new FailureLog(settings.session(), this.context.keys(), settings.inbox().leaderMode(),
 				new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
 		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)
@@ -292,6 +293,10 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		if (buffer != null) {
 			buffer.close();
 		}
+	}
+
+	public LeaderMode leaderMode() {
+		return this.context.settings().inbox().leaderMode();
 	}
 
 	public boolean isInboxEnabled() {

@@ -27,7 +27,6 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
-import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.RetriedWrite;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +106,7 @@ public final class MessageSkipper {
 		String prefix = this.context.keys().common();
 		if (routing == null && !this.context.settings().inbox().enabled()) {
 			throw new IllegalStateException("The session has no inbox, so there is no backlog to skip in. Set "
-					+ Remedies.inbox(prefix, this.context.settings().inbox().exclusive()));
+					+ prefix + this.context.settings().inbox().leaderMode().inboxAdvice());
 		}
 		if (routing == null || !routing.isOpen()) {
 			throw new IllegalStateException("The session is stopped. Start it first");
