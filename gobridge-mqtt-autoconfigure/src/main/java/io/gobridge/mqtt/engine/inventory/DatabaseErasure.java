@@ -11,10 +11,7 @@ import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
-import io.gobridge.mqtt.replica.lease.ArrivalTable;
-import io.gobridge.mqtt.replica.lease.ErasureLease;
 import io.gobridge.mqtt.runtime.Futures;
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcText;
 import io.gobridge.mqtt.store.StoreException;
@@ -23,24 +20,23 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Deletes the database rows of one removed session, while holding the leases of the
- * session and of its outbox. Deletes in small transactions, so that a large backlog
+ * Deletes the database rows of one removed session, while holding the lease of its outbox. Deletes in small transactions, so that a large backlog
  * causes no timeout. Methods block. For one thread at a time, which must not have
  * selected a tenant.
  */
-final class DatabaseErasure {
+class DatabaseErasure {
 
 	/** The number of messages that one transaction deletes. */
 	private static final int MESSAGES = 200;
 
-	private final JdbcRecordStore database;
+	final JdbcRecordStore database;
 
-	private final ReplicaIdentity identity;
+	final ReplicaIdentity identity;
 
 	/** The name under which the session's retries and its outbox are stored. */
 	private final String name;
 
-	private final @Nullable ErasureLease lease;
+	
 
 	private final boolean hasRetries;
 
@@ -50,12 +46,11 @@ final class DatabaseErasure {
 
 	private final @Nullable Outbox outbox;
 
-	DatabaseErasure(StoreInventory inventory, String session, SessionClock clock) {
+	DatabaseErasure(StoreInventory inventory, String session) {
 		StoreAssignment stores = inventory.provided();
 		this.database = inventory.databases().get(0);
 		this.identity = ReplicaIdentity.ofProvided(inventory.application(), session);
 		this.name = ImportNames.of(inventory.application(), session);
-		this.lease = stores.settings().isReplicated() ? new ErasureLease(this.identity, clock) : null;
 		this.hasRetries = inventory.storeOf(stores, RecordGroup.Type.RETRIES) == this.database;
 		this.hasDeadLetters = inventory.storeOf(stores, RecordGroup.Type.DEAD_LETTERS) == this.database;
 		RecordStore ofOutbox = inventory.storeOf(stores, RecordGroup.Type.OUTBOX);
@@ -69,7 +64,7 @@ final class DatabaseErasure {
 	 * them.
 	 */
 	boolean hold() {
-		return (this.lease == null || this.database.store().<Boolean>callHere(this.lease::hold)) && holdOutbox();
+		return holdOutbox();
 	}
 
 	private boolean holdOutbox() {
@@ -90,9 +85,14 @@ final class DatabaseErasure {
 			require(holdOutbox());
 		}
 		Futures.join(target.store().update((transaction) -> {
-			require(this.lease == null || target != this.database || this.lease.renew(transaction));
+			require(target != this.database || renewLease(transaction));
 			deletion.accept(transaction);
 		}));
+	}
+
+	/** Returns {@code false} if the session has a lease, and another instance has it. */
+	boolean renewLease(JdbcTemplate transaction) {
+		return true;
 	}
 
 	private void require(boolean held) {
@@ -102,13 +102,8 @@ final class DatabaseErasure {
 		}
 	}
 
-	/**
-	 * Deletes the inbox, the stored retries, the dead letters and the outbox's messages.
-	 */
+	/** Deletes the stored retries, the dead letters and the outbox's messages. */
 	void deleteMessages() {
-		if (this.lease != null) {
-			deleteInParts(this.database, "FILE_ID", 1, "GOBRIDGE_INBOX WHERE INBOX_ID = ?", this.identity.inbox());
-		}
 		if (this.hasRetries) {
 			deleteInParts(this.database, "ID", MESSAGES, "GOBRIDGE_RETRY WHERE OWNER = ?",
 					JdbcText.of("GOBRIDGE_RETRY", "OWNER", this.name));
@@ -144,7 +139,7 @@ final class DatabaseErasure {
 		return JdbcText.of("GOBRIDGE_OUTBOX", "OUTBOX", this.name);
 	}
 
-	private void deleteInParts(JdbcRecordStore target, String key, int limit, String rows, Object... arguments) {
+	void deleteInParts(JdbcRecordStore target, String key, int limit, String rows, Object... arguments) {
 		while (true) {
 			List<Object> keys = target.store()
 				.callHere((template) -> template.query("SELECT " + key + " FROM " + rows + " LIMIT " + limit,
@@ -172,29 +167,19 @@ final class DatabaseErasure {
 				JdbcSubscriptionLedger.retirementLease(history));
 	}
 
-	/**
-	 * Deletes the leases, and the operator requests, broker rows and recorded arrival
-	 * time that belong to them. This is the last step of the erasure.
-	 */
+	/** Deletes the leases, and the rows that belong to them, as the erasure's last step. */
 	void deleteLeases() {
-		if (this.lease != null) {
-			deleteOptional(this.database, "GOBRIDGE_OPERATOR_REQUEST", "INBOX_ID", this.identity.inbox());
-			deleteOptional(this.database, "GOBRIDGE_SESSION_BROKER", "INBOX_ID", this.identity.inbox());
-			deleteOptional(this.database, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX", ArrivalTable.key(this.identity));
-		}
 		if (this.outbox != null) {
 			deleteOptional(this.outboxDatabase, "GOBRIDGE_OUTBOX_BROKER", "OUTBOX", outboxName());
 			deleteOptional(this.outboxDatabase, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX", outboxName());
 		}
-		if (this.lease != null) {
-			Futures.join(this.database.store().update(this.lease::delete));
-		}
+		
 	}
 
 	/**
 	 * Deletes rows, unless their table is missing or the database user may not read it.
 	 */
-	private void deleteOptional(JdbcRecordStore target, String table, String column, Object key) {
+	void deleteOptional(JdbcRecordStore target, String table, String column, Object key) {
 		if (target.hasRows(table, column, key)) {
 			fenced(target,
 					(transaction) -> transaction.update("DELETE FROM " + table + " WHERE " + column + " = ?", key));

@@ -31,11 +31,20 @@ final class Erasure {
 
 	private static final int DEAD_LETTERS_PER_PAGE = 200;
 
+	/**
+	 * An erasure of a replicated session holds the session's lease for this many pauses
+	 * before it deletes anything. In that time the standbys notice the erasure, and stop
+	 * publishing to the outbox.
+	 */
+	private static final int NOTICE_PAUSES = 4;
+
 	private final StoreInventory inventory;
 
 	private final StoreAssignment stores;
 
 	private final String session;
+
+	private final boolean hasLocalInbox;
 
 	/**
 	 * Deletes the session's rows in a database; {@code null} if the provided sessions
@@ -47,11 +56,22 @@ final class Erasure {
 		this.inventory = inventory;
 		this.stores = inventory.provided();
 		this.session = session;
-		boolean shared = this.stores.settings().isReplicated() || inventory.isShared(inventory.providedLedgerStore())
+		this.hasLocalInbox = inventory.hasProvidedInboxes(inventory.providedDirectory());
+		boolean shared = inventory.isShared(inventory.providedLedgerStore())
 				|| Stream.of(RecordGroup.Type.values())
 					.flatMap((type) -> Stream.ofNullable(inventory.storeOf(this.stores, type)))
 					.anyMatch(inventory::isShared);
-		this.database = shared ? new DatabaseErasure(inventory, session, clock) : null;
+		if (this.hasLocalInbox) {
+			this.database = shared ? new DatabaseErasure(inventory, session) : null;
+		}
+		else {
+			this.database = new ReplicaErasure(inventory, session, clock);
+		}
+	}
+
+	/** How many {@link SessionEraser} pauses must pass between a hold and the deletion. */
+	int noticePauses() {
+		return this.hasLocalInbox ? 0 : NOTICE_PAUSES;
 	}
 
 	/**
@@ -59,13 +79,13 @@ final class Erasure {
 	 * another instance has one of these leases, or the lock of the store directory.
 	 */
 	boolean hold() {
-		return (this.stores.settings().isReplicated() || !this.inventory.providedDirectory().isAwaited())
+		return (!this.hasLocalInbox || !this.inventory.providedDirectory().isAwaited())
 				&& (this.database == null || this.database.hold());
 	}
 
 	/** Deletes all data of the session. Called after {@link #hold} has succeeded. */
 	void run(ProvidedOwners owners, UnreadDirectories directories) {
-		if (!this.stores.settings().isReplicated()) {
+		if (this.hasLocalInbox) {
 			deleteFromDirectory(directories);
 		}
 		if (this.database != null) {

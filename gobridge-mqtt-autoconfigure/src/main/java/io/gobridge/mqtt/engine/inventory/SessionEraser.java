@@ -35,12 +35,7 @@ final class SessionEraser implements AutoCloseable {
 
 	private static final Duration PAUSE = Lease.RENEWAL_INTERVAL;
 
-	/**
-	 * An erasure of a replicated session holds the session's lease for this many
-	 * {@link #PAUSE pauses} before it deletes anything. In that time the standbys notice
-	 * the erasure, and stop publishing to the outbox.
-	 */
-	private static final int NOTICE_PAUSES = 4;
+	
 
 	/**
 	 * The longest time that an erasure allows for other instances to ask their providers,
@@ -149,7 +144,7 @@ final class SessionEraser implements AutoCloseable {
 			}
 			try {
 				this.held = this.erasure.hold() ? this.held + 1 : 0;
-				if (this.held > (inventory.provided().settings().isReplicated() ? NOTICE_PAUSES : 0)) {
+				if (this.held > this.erasure.noticePauses()) {
 					SessionEraser.this.deletion.accept(this.erasure);
 					return true;
 				}

@@ -193,12 +193,22 @@ public final class StoreInventory {
 	List<InboxCatalog.Entry> unclaimedInboxes(JdbcRecordStore store) {
 		List<InboxCatalog.Entry> inboxes = store.listInboxes()
 			.stream()
-			.filter((inbox) -> !isHomeOfReplicas(store) || bySession().values()
+			.filter((inbox) -> bySession().values()
 				.stream()
-				.map(StoreAssignment::settings)
-				.noneMatch((own) -> own.isReplicated() && own.session().clientId().equals(inbox.identity().clientId())))
+				.noneMatch((own) -> inboxStore(own) == store
+						&& own.settings().session().clientId().equals(inbox.identity().clientId())))
 			.toList();
 		return (inboxes.isEmpty() || isAlias(store)) ? List.of() : inboxes;
+	}
+
+	/** The database or directory in which a session keeps its inbox. */
+	RecordStore inboxStore(StoreAssignment assignment) {
+		return Objects.requireNonNull(choose(assignment, assignment.settings().router().inbox().shared()));
+	}
+
+	/** Whether the provided sessions keep their inboxes in this store. */
+	boolean hasProvidedInboxes(RecordStore store) {
+		return hasProvider() && inboxStore(provided()) == store;
 	}
 
 	/** The embedded store in the directory of a session. */
@@ -211,11 +221,7 @@ public final class StoreInventory {
 	 * replicated session.
 	 */
 	List<StoreAssignment> localNeighboursOf(String session) {
-		Path directory = assignment(session).directory().path();
-		return bySession().values()
-			.stream()
-			.filter((other) -> !other.settings().isReplicated() && other.directory().path().equals(directory))
-			.toList();
+		return bySession().values().stream().filter((other) -> inboxStore(other) == directoryOf(session)).toList();
 	}
 
 	/**
@@ -223,7 +229,7 @@ public final class StoreInventory {
 	 * import the named records from a store.
 	 */
 	String importName(String session, RecordStore store, String name) {
-		return (isShared(store) && assignment(session).settings().isReplicated()) ? ImportNames.ONLY_DATABASE + name
+		return (isShared(store) && isShared(inboxStore(assignment(session)))) ? ImportNames.ONLY_DATABASE + name
 				: name;
 	}
 

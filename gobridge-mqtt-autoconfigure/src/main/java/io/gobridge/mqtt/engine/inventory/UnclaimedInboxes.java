@@ -56,7 +56,7 @@ public final class UnclaimedInboxes {
 		this.hasProvider = inventory.hasProvider();
 		// Sort replicated sessions last, so that an unclaimed inbox is reported by a
 		// session that keeps its own inbox in the directory.
-		this.engines = engines.stream().sorted(Comparator.comparing(UnclaimedInboxes::isReplica)).toList();
+		this.engines = engines.stream().sorted(Comparator.comparing(UnclaimedInboxes::hasInboxInDatabase)).toList();
 		this.all = all;
 		this.importFrom = importFrom;
 	}
@@ -69,7 +69,7 @@ public final class UnclaimedInboxes {
 			for (String name : engine.inboxLoss().markedSessions()) {
 				Path inbox = engine.settings().stores().inbox(name);
 				SessionEngine heir = importerOf(name).orElse(engine);
-				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !isReplica(heir) && !isForReplica(inbox)
+				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !hasInboxInDatabase(heir) && !isForReplica(inbox)
 						&& !isProvided(name) && heir.inboxLoss().reportIfGone(inbox)) {
 					unmark(inbox);
 				}
@@ -92,13 +92,13 @@ public final class UnclaimedInboxes {
 	}
 
 	private Optional<SessionEngine> importerOf(String name) {
-		return this.engines.stream().filter((engine) -> !isReplica(engine) && names(engine, name)).findFirst();
+		return this.engines.stream().filter((engine) -> !hasInboxInDatabase(engine) && names(engine, name)).findFirst();
 	}
 
 	private boolean isForReplica(Path inbox) {
 		String name = StoreSettings.sessionOf(inbox);
 		return this.all.stream()
-			.anyMatch((engine) -> isReplica(engine) && names(engine, name)
+			.anyMatch((engine) -> hasInboxInDatabase(engine) && names(engine, name)
 					&& EmbeddedStores.canonical(engine.settings().stores().inbox(name))
 						.equals(EmbeddedStores.canonical(inbox)));
 	}
@@ -107,8 +107,8 @@ public final class UnclaimedInboxes {
 		return new ImportNames(this.importFrom.apply(nameOf(engine))).namesInbox(session);
 	}
 
-	private static boolean isReplica(SessionEngine engine) {
-		return engine.leadership() != null;
+	private static boolean hasInboxInDatabase(SessionEngine engine) {
+		return engine.settings().router().inbox().shared();
 	}
 
 	private void unmark(Path inbox) {

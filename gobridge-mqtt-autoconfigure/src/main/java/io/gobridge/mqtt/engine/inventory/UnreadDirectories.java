@@ -92,7 +92,7 @@ final class UnreadDirectories {
 	 * a database.
 	 */
 	boolean isHome() {
-		return !this.provided.settings().isReplicated();
+		return !this.provided.settings().router().inbox().shared();
 	}
 
 	/** Returns the inboxes that may hold messages. */

@@ -74,8 +74,7 @@ final class UnreadLeases {
 
 	/** Whether the provided sessions keep their inboxes in this database. */
 	boolean isHome() {
-		return this.inventory.hasProvider() && this.inventory.provided().settings().isReplicated()
-				&& this.inventory.isHomeOfReplicas(this.database);
+		return this.inventory.hasProvidedInboxes(this.database);
 	}
 
 	/**
