@@ -3,11 +3,9 @@ package io.gobridge.mqtt.engine;
 import java.time.Duration;
 import java.util.List;
 
-import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.retire.RetiredSession;
-import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ReconnectSettings;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.topic.TopicFilter;
@@ -71,10 +69,10 @@ public final class EmptyingSettings {
 			List<TopicFilter> filters) {
 		SessionSettings session = connection.build();
 		StoreSettings stores = used.stores();
-		return used.derive(session, RouterSettings.Inbox.OFF, grace(used), PublishSettings.DEFAULT,
-				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"),
+		return new InternalSettings(used, session).emptying(grace(used)).replyTopic(
+				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0")).stores(
 				new StoreSettings(stores.path(), stores.ledger(), filters, UnknownHistory.FAIL, stores.deadLetters(),
-						stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId()));
+						stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId())).build();
 	}
 
 }

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.engine;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -11,9 +10,7 @@ import io.gobridge.mqtt.inbox.InboxSettings;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.ReplyTopic;
-import io.gobridge.mqtt.reconcile.BrokerType;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
-import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.LeaderMode;
@@ -80,37 +77,7 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 			.drainTimeout(used.drainTimeout());
 	}
 
-	/**
-	 * The settings of an engine that works for this one, and has no declared filters,
-	 * outbox, retries or election.
-	 * @param emptying the grace window of one that keeps every message as a dead letter;
-	 * {@code null} for others
-	 */
-	EngineSettings derive(SessionSettings session, RouterSettings.Inbox inbox, @Nullable Duration emptying,
-			PublishSettings publish, ReplyTopic replyTopic, StoreSettings stores) {
-		SessionOrigin origin = this.origin.derive(session);
-		RouterSettings router = this.router;
-		ReconcileSettings reconcile = this.reconcile;
-		boolean durable = session.mode().isDurable();
-		// The setting says nothing about a broker at another address.
-		BrokerType broker = this.session.addresses().containsAll(session.addresses()) ? reconcile.brokerType()
-				: BrokerType.AUTO;
-		if (broker == BrokerType.MOSQUITTO) {
-			// Only the session that has the key counts drops.
-			broker = BrokerType.OTHER;
-		}
-		return new EngineSettings(session, this.network,
-				new RouterSettings(session.name(), durable, session.receiveMaximum(), router.maxHeldBytes(),
-						router.ackOrder(), (emptying != null) ? OnFailure.DEAD_LETTER : OnFailure.DROP,
-						(emptying != null) ? emptying : router.unmatchedGrace(), router.retry(),
-						router.maxRedeliveries(), router.stuckAfter(), emptying != null, false, router.memory(), inbox,
-						router.outages()),
-				new ReconcileSettings(origin.keys(), durable, reconcile.timeout(), reconcile.maxFiltersPerPacket(),
-						reconcile.unmatchedGrace(), reconcile.orphanUnsubscribeTimeout(),
-						reconcile.qosRecheckInterval(), emptying != null, broker),
-				publish, replyTopic, false, this.lanes, List.of(), false, stores, OutboxChoice.NONE, null,
-				(emptying != null) ? null : this.needOfMqtt5, null, false, session.receiveMaximum(), origin);
-	}
+	
 
 	/** Opens and locks an inbox that no session is reading, with this session's limit. */
 	public ClosedInbox openInbox(Path directory) {

@@ -11,7 +11,6 @@ import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.publish.PublishStatistics;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.router.ReceiveObservations;
-import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.CustomerView;
@@ -75,10 +74,10 @@ final class PublishingAssembly {
 			.mode(SessionMode.EPHEMERAL)
 			.build();
 		PublishSettings publish = used.publish();
-		return used.derive(session, RouterSettings.Inbox.OFF, null,
+		return new InternalSettings(used, session).publish(
 				new PublishSettings(publish.timeout(), publish.bufferSize(), publish.onOverflow(), null,
-						publish.bufferMemory(), publish.rateLimit(), publish.ackTimeout()),
-				used.replyTopic().of(session.clientId(), instance), used.stores());
+						publish.bufferMemory(), publish.rateLimit(), publish.ackTimeout())).replyTopic(
+				used.replyTopic().of(session.clientId(), instance)).build();
 	}
 
 	/** Counts the publishes over both connections of a session. */

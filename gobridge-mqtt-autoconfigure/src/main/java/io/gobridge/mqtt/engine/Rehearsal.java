@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.reconcile.UnknownHistory;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.router.support.RouterSettings;
@@ -70,9 +69,9 @@ final class Rehearsal {
 		RouterSettings router = used.router();
 		RouterSettings.Inbox inbox = new RouterSettings.Inbox(true, INBOX_BYTES, false, router.inbox().minQos(),
 				router.inbox().isolateFailures(), false);
-		return used.derive(session, inbox, null, PublishSettings.DEFAULT, used.replyTopic(),
+		return new InternalSettings(used, session).inbox(inbox).stores(
 				new StoreSettings(directory, used.stores().ledger(), List.of(), UnknownHistory.FAIL,
-						DeadLetterStorage.NONE, used.stores().deadLetterTopic(), 1, null));
+						DeadLetterStorage.NONE, used.stores().deadLetterTopic(), 1, null)).build();
 	}
 
 }
