@@ -13,7 +13,7 @@ enum EngineState {
 
 	/**
 	 * The session accepts publishes, and waits for the directory lock or the lease that
-	 * allows it to run (see {@link Turn}).
+	 * allows it to run (see {@link GrantSource}).
 	 */
 	STANDING_BY,
 

@@ -38,11 +38,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Competes for the leadership of one replicated session. The leader is the replica that
- * holds the lease, a database row that it keeps renewing. This {@link Turn} polls the
+ * holds the lease, a database row that it keeps renewing. This {@link GrantSource} polls the
  * lease, takes it when it is free and this replica is fit to lead, and reports any
  * obstacle. Thread-safe.
  */
-public final class Leadership implements Turn, SessionLease, ReplicaStatus {
+public final class Leadership implements GrantSource, SessionLease, ReplicaStatus {
 
 	private static final Logger logger = LoggerFactory.getLogger(Leadership.class);
 
@@ -167,7 +167,7 @@ public final class Leadership implements Turn, SessionLease, ReplicaStatus {
 	}
 
 	private Executor newQueue() {
-		return new SerialQueue("gobridge-mqtt-" + this.name + "-standby", Turn.THREADS);
+		return new SerialQueue("gobridge-mqtt-" + this.name + "-standby", GrantSource.THREADS);
 	}
 
 	private synchronized void keep(Lease won) {

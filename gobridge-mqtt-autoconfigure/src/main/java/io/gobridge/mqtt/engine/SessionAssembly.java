@@ -160,7 +160,7 @@ final class SessionAssembly {
 	 * Decides when the session may run. Replaced before the start if the session waits
 	 * for the lock of its store directory.
 	 */
-	volatile Turn turn;
+	volatile GrantSource turn;
 
 	/** A callback that runs once, when the broker next accepts the session. */
 	final AtomicReference<@Nullable Runnable> onNextConnection = new AtomicReference<>();
@@ -179,11 +179,11 @@ final class SessionAssembly {
 				settings.origin().trusted(ports.customizers()), ports.threads()::start);
 		BrokerConnector dialler = Objects.requireNonNullElse(ports.connector(), this.connector);
 		this.coordinator = new ElectionCoordinator(settings.session(), settings.ownConnection() ? dialler : null,
-				new CoordinatorAdapter(this), this.clock);
+				new SessionControl(this), this.clock);
 		SecondConnection second = this.coordinator.secondConnection();
 		Leadership leadership = (store.lease() != null) ? new Leadership(this, name, store.lease()) : null;
 		this.leadership = leadership;
-		this.turn = (leadership != null) ? leadership : Turn.ALWAYS;
+		this.turn = (leadership != null) ? leadership : GrantSource.ALWAYS;
 		PacketIdentifiers identifiers = new PacketIdentifiers();
 		this.store = store;
 		this.registry = ports.registry();

@@ -130,7 +130,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.owner = owner;
 		if (shared != null) {
 			this.takeover = shared;
-			this.assembly.turn = shared.turn;
+			this.assembly.turn = shared.source;
 		}
 	}
 
@@ -333,8 +333,7 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Opens the store, activates the routes, then dials. All that waits while it is not
-	 * its {@link Turn}, and the session stands by. Does nothing if it is running.
+	 * Opens the store, activates the routes, then dials. All that waits until it has a {@link Grant}, and the session stands by. Does nothing if it is running.
 	 * @throws io.gobridge.mqtt.store.StoreException if a durable session cannot open its
 	 * embedded store, or a session its inbox
 	 * @throws io.gobridge.mqtt.transport.CustomizerFailedException if a customizer of the
@@ -487,7 +486,7 @@ public final class SessionEngine implements AutoCloseable {
 		releaseDurableWrites();
 	}
 
-	/** The session could not take over, and the turn has been given up. */
+	/** The session could not take over, and the lock or lease has been given up. */
 	void fail(Throwable failure) {
 		move(EngineState.STANDING_BY, EngineState.FAILED);
 		session().takenOver(failure);

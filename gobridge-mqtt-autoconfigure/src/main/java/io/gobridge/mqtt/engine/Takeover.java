@@ -26,14 +26,14 @@ import io.gobridge.mqtt.store.StoreOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the sessions that wait for the same {@link Turn}, such as the lock of a store
+ * Starts the sessions that wait for the same {@link GrantSource}, such as the lock of a store
  * directory or a replica's lease. If this process has that lock or lease, a session
  * starts at once. Otherwise the sessions stand by, and start together as soon as the
  * process gets it. Thread-safe.
  */
 public final class Takeover {
 
-	final Turn turn;
+	final GrantSource source;
 
 	private final List<SessionEngine> sessions;
 
@@ -59,11 +59,11 @@ public final class Takeover {
 	 */
 	private CompletableFuture<Grant> reservation = noReservation();
 
-	Takeover(Turn turn, List<SessionEngine> sessions, String threadName, Mutex lock) {
-		this.turn = turn;
+	Takeover(GrantSource source, List<SessionEngine> sessions, String threadName, Mutex lock) {
+		this.source = source;
 		this.sessions = List.copyOf(sessions);
 		this.threadName = threadName;
-		this.attempts = new SerialQueue(threadName, Turn.THREADS);
+		this.attempts = new SerialQueue(threadName, GrantSource.THREADS);
 		this.lock = lock;
 	}
 
@@ -86,8 +86,8 @@ public final class Takeover {
 			.filter((user) -> user.stores().onLocked() == OnLocked.WAIT)
 			.findFirst()
 			.filter((user) -> users.stream().anyMatch(Takeover::needsDirectory))
-			.map((user) -> turn(directory, owner, users, SessionSettings.prefix(user.session().name())))
-			.map((turn) -> new Takeover(turn, sessions, "gobridge-mqtt-standby", directory.takeovers()))
+			.map((user) -> directoryLock(directory, owner, users, SessionSettings.prefix(user.session().name())))
+			.map((source) -> new Takeover(source, sessions, "gobridge-mqtt-standby", directory.takeovers()))
 			.orElse(null);
 		sessions.forEach((engine) -> engine.join(owner, takeover));
 		List<SessionEngine> starting = sessions.stream().filter(automatic).toList();
@@ -104,10 +104,10 @@ public final class Takeover {
 		return takeover;
 	}
 
-	private static Turn turn(EmbeddedStores.Use directory, StoreOwner owner, List<EngineSettings> users, String keys) {
+	private static GrantSource directoryLock(EmbeddedStores.Use directory, StoreOwner owner, List<EngineSettings> users, String keys) {
 		Set<Path> inboxes = new HashSet<>();
 		users.forEach((user) -> inboxes.add(directory.path().resolve(user.stores().path().relativize(inboxOf(user)))));
-		return new DirectoryTurn(directory.store(), new DirectoryClaim(directory.store(), owner, inboxes, keys));
+		return new DirectoryLock(directory.store(), new DirectoryClaim(directory.store(), owner, inboxes, keys));
 	}
 
 	/**
@@ -127,7 +127,7 @@ public final class Takeover {
 
 	boolean claimEarly() {
 		try {
-			return this.lock.get(() -> this.turn.take() != null);
+			return this.lock.get(() -> this.source.take() != null);
 		}
 		catch (StoreException ex) {
 			// The session's start tries again, and reports the failure.
@@ -143,7 +143,7 @@ public final class Takeover {
 	 * @return whether the work was postponed
 	 */
 	public boolean defer(Consumer<List<SessionEngine>> work) {
-		return this.turn instanceof DirectoryTurn directory
+		return this.source instanceof DirectoryLock directory
 				&& this.lock.get(() -> directory.defer(() -> work.accept(this.sessions)));
 	}
 
@@ -161,7 +161,7 @@ public final class Takeover {
 				standBy(engine, EngineState.STOPPED);
 			}
 		});
-		if (engine.state() == EngineState.STANDING_BY && this.turn.isTakenByAnother()) {
+		if (engine.state() == EngineState.STANDING_BY && this.source.isTakenByAnother()) {
 			WarmUp.await(engine.settings());
 		}
 	}
@@ -179,7 +179,7 @@ public final class Takeover {
 			.map(SessionEngine::grant)
 			.filter(Objects::nonNull)
 			.findAny()
-			.orElseGet(this.turn::take);
+			.orElseGet(this.source::take);
 	}
 
 	private boolean isAwaited() {
@@ -192,7 +192,7 @@ public final class Takeover {
 
 	private void standBy(SessionEngine engine, EngineState from) {
 		if (engine.standBy(from)) {
-			this.turn.standBy(engine.session().name());
+			this.source.standBy(engine.session().name());
 			beginToWatch();
 		}
 	}
@@ -200,7 +200,7 @@ public final class Takeover {
 	private void beginToWatch() {
 		if (this.watch == null) {
 			CompletableFuture<Void> withdrawn = new CompletableFuture<>();
-			this.turn.nextChance(withdrawn)
+			this.source.nextChance(withdrawn)
 				.whenComplete((none, failure) -> this.attempts.execute(() -> this.lock.run(() -> attempt(failure))));
 			this.watch = withdrawn;
 		}
@@ -264,7 +264,7 @@ public final class Takeover {
 		this.lock.run(() -> {
 			leave.run();
 			if (!isAwaited()) {
-				this.turn.withdraw();
+				this.source.withdraw();
 				if (this.watch != null) {
 					this.watch.complete(null);
 				}
@@ -277,7 +277,7 @@ public final class Takeover {
 			if (failedWait != null) {
 				Futures.rethrow(Futures.unwrap(failedWait));
 			}
-			Grant grant = isAwaited() ? this.turn.take() : null;
+			Grant grant = isAwaited() ? this.source.take() : null;
 			if (grant != null) {
 				takeOver(waiting(), EngineState.STANDING_BY, grant);
 				if (!this.reservation.isDone()) {
@@ -286,7 +286,7 @@ public final class Takeover {
 			}
 		}
 		catch (Exception | Error ex) {
-			this.turn.giveUp(ex);
+			this.source.giveUp(ex);
 			this.reservation.completeExceptionally(ex);
 			waiting().forEach((engine) -> engine.fail(ex));
 		}

@@ -32,12 +32,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * Tests the state changes of two sessions that share a {@link Turn}, which decides when
+ * Tests the state changes of two sessions that share a {@link GrantSource}, which decides when
  * they may run. The test itself is the turn: it hands out and ends each {@link Grant},
  * the permission to run.
  */
 @Timeout(60)
-class SessionEngineTests implements Turn {
+class SessionEngineTests implements GrantSource {
 
 	private final Queue<Grant> grants = new ConcurrentLinkedQueue<>();
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Exposes a session's state and controls to the logic that coordinates its second
  * connection, an extra broker connection that is only for publishing.
  */
-record CoordinatorAdapter(SessionAssembly owner) implements SessionPort {
+record SessionControl(SessionAssembly owner) implements SessionPort {
 
 	@Override
 	public ReplicaRole role() {

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Turn} that lets sessions run once this process holds the lock of their store
+ * A {@link GrantSource} that lets sessions run once this process holds the lock of their store
  * directory. The same object serves as the resulting {@link Grant}.
  */
-final class DirectoryTurn implements Turn, Grant {
+final class DirectoryLock implements GrantSource, Grant {
 
 	private static final Logger logger = LoggerFactory.getLogger(Takeover.class);
 
@@ -34,7 +34,7 @@ final class DirectoryTurn implements Turn, Grant {
 
 	private boolean awaited;
 
-	DirectoryTurn(EmbeddedStore store, DirectoryClaim claim) {
+	DirectoryLock(EmbeddedStore store, DirectoryClaim claim) {
 		this.store = store;
 		this.claim = claim;
 	}

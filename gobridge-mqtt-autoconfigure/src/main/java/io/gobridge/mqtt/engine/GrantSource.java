@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * replicas' lease. An implementation never calls the engine. Unless a method says
  * otherwise, the {@link Takeover} calls the method while holding its own mutex.
  */
-interface Turn {
+interface GrantSource {
 
 	/**
 	 * The threads that run takeovers. Their number is not limited, since a takeover may
@@ -22,9 +22,9 @@ interface Turn {
 	 * sessions start when they connect.
 	 */
 	Executor THREADS = new ElasticPool(Duration.ofMillis(100)).executor("gobridge-mqtt-takeover-",
-			Turn.class.getClassLoader());
+			GrantSource.class.getClassLoader());
 
-	Turn ALWAYS = () -> Grant.PERMANENT;
+	GrantSource ALWAYS = () -> Grant.PERMANENT;
 
 	/**
 	 * Returns the right to run, or {@code null} while this process lacks the lock or
