@@ -9,7 +9,6 @@ import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.retire.Retirements;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.inbound.ScaleInDrain;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,14 +27,9 @@ record DrainOperation(MqttSessionParts parts, @Nullable Retirements retirements)
 	private static final String DRAINED = "DRAINED";
 
 	WebEndpointResponse<Object> begin(@Nullable String confirm, boolean lastReplica) {
-		if (this.parts.session().settings().mode() == SessionMode.EXCLUSIVE) {
-			return Responses.conflict("An exclusive session belongs to all instances, and the next leader continues "
-					+ "it. Stop this instance without draining it");
-		}
-		if (this.parts.replica() != null && !lastReplica) {
-			return Responses.conflict("The session belongs to all replicas, and the next leader would subscribe again. "
-					+ "To remove the whole service, stop all other replicas, and add \"lastReplica\": true to this "
-					+ "request. A replica needs no drain if others keep running");
+		String refusal = this.parts.leadership().drainRefusal(lastReplica);
+		if (refusal != null) {
+			return Responses.conflict(refusal);
 		}
 		return Responses.withStore(this.parts, () -> unsubscribe(confirm));
 	}

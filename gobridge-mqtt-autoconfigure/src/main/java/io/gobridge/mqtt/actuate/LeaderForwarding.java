@@ -71,11 +71,7 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 
 	@Override
 	public void afterSingletonsInstantiated() {
-		this.leaders.get().sessions().watch((entered) -> {
-			if (entered.replica() != null) {
-				entered.replica().answerWith(this::answer);
-			}
-		}, (left) -> {
+		this.leaders.get().sessions().watch((entered) -> entered.leadership().answerWith(this::answer), (left) -> {
 		});
 	}
 

@@ -123,9 +123,7 @@ final class LeaderView {
 	 */
 	LeaderAnswer of(MqttSessionParts parts, Object own) {
 		ObjectNode view = tree(own);
-		if (parts.replica() != null) {
-			replace(parts, view);
-		}
+		replace(parts, view);
 		return answer(view);
 	}
 
@@ -143,7 +141,7 @@ final class LeaderView {
 				+ (parts.isLedElsewhere() ? "its leader has changed or cannot renew its lease"
 						: "this replica leads, but cannot renew its lease in the database")
 				+ ". Try again";
-		if (Leaders.replica(parts).isConfirmed()) {
+		if (parts.leadership().isConfirmed()) {
 			return null;
 		}
 		LeaderRequest request = this.question;

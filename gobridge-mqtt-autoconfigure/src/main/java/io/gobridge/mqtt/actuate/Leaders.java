@@ -55,7 +55,7 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 	}
 
 	static String leaderName(MqttSessionParts parts) {
-		return Objects.requireNonNullElse(replica(parts).leader(), "");
+		return Objects.requireNonNullElse(parts.leadership().leader(), "");
 	}
 
 	/**

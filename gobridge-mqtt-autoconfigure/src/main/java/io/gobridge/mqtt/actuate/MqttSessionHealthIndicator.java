@@ -60,8 +60,9 @@ public final class MqttSessionHealthIndicator implements HealthIndicator {
 		if (ack != null) {
 			health.withDetail("protocol", ack.protocol().number());
 		}
-		if (this.parts.hasLeader()) {
-			health.withDetail("leader", snapshot.isLeader());
+		Boolean leader = this.parts.leadership().isLeader(snapshot);
+		if (leader != null) {
+			health.withDetail("leader", leader);
 		}
 		StoreException refusal = this.parts.storeRefusal().get();
 		if (refusal != null && snapshot.state() == SessionState.STANDBY) {

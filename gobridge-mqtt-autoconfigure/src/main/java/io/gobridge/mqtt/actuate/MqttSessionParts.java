@@ -22,7 +22,6 @@ import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProblemKind;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.StoreException;
@@ -46,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * it is no standby
  * @param losses what it has lost
  * @param pauses the pauses that operators ask for
- * @param replica who leads, or {@code null} unless replicas share the session
+ * @param leadership who leads
  * @param topology what came of asking the providers
  * @param provided whether the session comes from a provider
  */
@@ -54,16 +53,16 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 		PublishStatistics publish, RequestStatistics requests, DefaultMqttRouteRegistry registry,
 		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters,
 		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses,
-		@Nullable ReplicaStatus replica, TopologyReport topology, boolean provided) {
+		LeaderStatus leadership, TopologyReport topology, boolean provided) {
 
-	/** Whether instances elect the one that has the session. */
-	boolean hasLeader() {
-		return this.replica != null || this.session.settings().mode() == SessionMode.EXCLUSIVE;
+	/** Returns {@code null} unless replicas share the session. */
+	public @Nullable ReplicaStatus replica() {
+		return (this.leadership instanceof ReplicaStatus replica) ? replica : null;
 	}
 
 	/** Whether replicas share the session, and this one does not lead it. */
 	boolean isLedElsewhere() {
-		return this.replica != null && !this.replica.leads();
+		return !this.leadership.leads();
 	}
 
 	/**
@@ -72,7 +71,7 @@ public record MqttSessionParts(ManagedSession session, Router router, FilterReco
 	 * sessions.
 	 */
 	boolean isVacant() {
-		return this.provided && this.replica != null && this.replica.leader() == null
+		return this.provided && this.leadership.isVacant()
 				&& problems().stream().noneMatch((problem) -> problem.kind() == ProblemKind.LEASE_LAPSED);
 	}
 

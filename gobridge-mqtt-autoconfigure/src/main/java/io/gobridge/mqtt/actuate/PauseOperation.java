@@ -11,7 +11,6 @@ import java.util.concurrent.TimeoutException;
 import io.gobridge.mqtt.pause.OperatorPauses;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.session.SessionMode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +46,7 @@ record PauseOperation(MqttSessionParts parts, String id) {
 			if (problem != null && !stored) {
 				return notStored("paused", problem);
 			}
-			return mayBeDeposed(stored) ? notConfirmed() : describe();
+			return this.parts.leadership().mayBeDeposed(stored) ? notConfirmed() : describe();
 		});
 	}
 
@@ -74,24 +73,13 @@ record PauseOperation(MqttSessionParts parts, String id) {
 		}
 		// Ending a temporary pause needs no check of the lease, since that pause exists
 		// only in this process.
-		if ((status == null || persistent) && mayBeDeposed(this.parts.pauses().status(this.id) == null)) {
+		if ((status == null || persistent) && this.parts.leadership().mayBeDeposed(this.parts.pauses().status(this.id) == null)) {
 			return notConfirmed();
 		}
 		return (route() != null) ? describe() : new WebEndpointResponse<>(Map.of("id", this.id, "state", "STOPPED"));
 	}
 
-	/**
-	 * Whether another replica may have become the leader without learning of this
-	 * request. A replica notices a lost lease when it writes to the database, but some
-	 * requests write nothing. Without this check, a former leader would report success
-	 * for resuming a route that only the new leader has paused.
-	 * @param holds whether the requested pause or resume is still in effect on this
-	 * replica. It may have been undone if the replica has lost and regained the lease
-	 */
-	private boolean mayBeDeposed(boolean holds) {
-		ReplicaStatus replica = this.parts.replica();
-		return replica != null && !(replica.isConfirmed() && holds);
-	}
+	
 
 	private WebEndpointResponse<Object> notConfirmed() {
 		return LeaderAnswer
@@ -110,8 +98,7 @@ record PauseOperation(MqttSessionParts parts, String id) {
 	}
 
 	private boolean isFollower() {
-		return this.parts.session().settings().mode() == SessionMode.EXCLUSIVE
-				&& !this.parts.session().snapshot().isLeader();
+		return this.parts.leadership().awaitsElection(this.parts.session().snapshot());
 	}
 
 	private WebEndpointResponse<Object> askTheLeader() {

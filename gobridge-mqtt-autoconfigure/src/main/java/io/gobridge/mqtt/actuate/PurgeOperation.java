@@ -76,22 +76,17 @@ record PurgeOperation(MqttSessionParts parts, Retirements retirements) {
 
 	private @Nullable String objection(SessionMode mode, boolean discard) {
 		String prefix = this.parts.session().keys().common();
-		if (this.parts.provided() && this.parts.hasLeader()) {
-			return "Another instance would take the session over. Remove it from its provider, and see "
-					+ "docs/erasing-a-session.md";
+		String refusal = this.parts.leadership().purgeRefusal();
+		if (refusal != null) {
+			return this.parts.provided() ? "Another instance would take the session over. Remove it from its provider, "
+					+ "and see docs/erasing-a-session.md" : refusal;
 		}
-		if (this.parts.replica() != null) {
-			return "Another replica would take the session over. Let the inbox run empty, stop all replicas, and name "
-					+ "the client identifier in gobridge.mqtt.retired[0].client-id of an application that continues";
+		if (!mode.isDurable()) {
+			return "The broker ends an ephemeral session by itself when it disconnects: stop it";
 		}
-		return switch (mode) {
-			case EPHEMERAL -> "The broker ends an ephemeral session by itself when it disconnects: stop it";
-			case EXCLUSIVE -> "Another instance would take an exclusive session over. Stop all of them, and name its "
-					+ "client identifier in gobridge.mqtt.retired[0].client-id of an application that continues";
-			case PERSISTENT -> (this.parts.deadLetters() != null || discard) ? null : prefix
-					+ "dead-letter.store is none, so there is no place for the messages that wait in the session. Set "
-					+ "it, or say with \"discardMessages\": true that they may go";
-		};
+		return (this.parts.deadLetters() != null || discard) ? null : prefix
+				+ "dead-letter.store is none, so there is no place for the messages that wait in the session. Set "
+				+ "it, or say with \"discardMessages\": true that they may go";
 	}
 
 	/** What would be ended, for somebody who has not confirmed it. */

@@ -1,32 +1,18 @@
 package io.gobridge.mqtt.actuate;
 
 import java.io.InputStream;
-import java.util.function.Function;
 
 import io.gobridge.mqtt.store.UnansweredRequestException;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The view of a replicated session that health, meters and the endpoints use. The replica
+ * The {@link LeaderStatus} of a replicated session. The replica
  * that holds the session's lease in the database is its leader, and the other replicas
  * are standbys. Thread-safe.
  */
-public interface ReplicaStatus {
+public interface ReplicaStatus extends LeaderStatus {
 
-	/** The host name of the leader, as last seen, or {@code null} if there is none. */
-	@Nullable String leader();
-
-	/** Whether this replica has the lease, and has renewed it in time. */
-	boolean isConfirmed();
-
-	/** This replica's name, as {@link #leader} returns it while this replica leads. */
+	@Override
 	String name();
-
-	/**
-	 * Whether this replica believes that it leads: it has completed its takeover, and has
-	 * not learnt of a successor. The lease may have lapsed.
-	 */
-	boolean leads();
 
 	/**
 	 * Asks the leader to run a request, and blocks for the answer. The request runs at
@@ -37,10 +23,6 @@ public interface ReplicaStatus {
 	 */
 	InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException;
 
-	/**
-	 * Sets the function that answers the standbys' requests while this replica leads.
-	 * Called before the session starts.
-	 */
-	void answerWith(Function<byte[], InputStream> operations);
+	
 
 }

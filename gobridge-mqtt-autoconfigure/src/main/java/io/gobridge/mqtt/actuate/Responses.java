@@ -3,7 +3,7 @@ package io.gobridge.mqtt.actuate;
 import java.util.Map;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.session.SessionMode;
+import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -62,10 +62,8 @@ final class Responses {
 			if (refusal != null) {
 				return unavailable(refusal.getMessage());
 			}
-			// The standby of an exclusive session is not refused, because it already has
-			// its stores. It waits only to be elected.
-			if (parts.session().state() == SessionState.STANDBY
-					&& parts.session().settings().mode() != SessionMode.EXCLUSIVE) {
+			SessionSnapshot session = parts.session().fullSnapshot();
+			if (session.state() == SessionState.STANDBY && !parts.leadership().awaitsElection(session)) {
 				return unavailable("This instance is still taking over its store directory. Try again");
 			}
 			return operation.get();

@@ -62,8 +62,7 @@ final class StoreInventoryConfiguration {
 		// Replicated sessions keep database connections open outside the pool. Reuse
 		// these connections only if a replicated session is configured in the properties,
 		// since a provided session can be removed at any time.
-		boolean replica = engines.configured().anyMatch((engine) -> engine.leadership() != null);
-		DataSource shared = (stores != null && replica) ? stores.replicaConnections() : null;
+		DataSource shared = (stores != null && !engines.replicated().isEmpty()) ? stores.replicaConnections() : null;
 		// In a native image, looking the class up by name may fail although Spring JDBC
 		// is present. A DatabaseStores bean also proves that it is present.
 		boolean jdbc = stores != null || ClassUtils.isPresent("org.springframework.jdbc.core.simple.JdbcClient",
@@ -133,7 +132,7 @@ final class StoreInventoryConfiguration {
 			new UnclaimedInboxes(mqttStoreInventory, engines, configured, importFrom).importOrReport();
 			for (SessionEngine engine : engines) {
 				String session = engine.session().name();
-				if (engine.leadership() == null && !importFrom.apply(session).isEmpty()) {
+				if (!engine.settings().isReplicated() && !importFrom.apply(session).isEmpty()) {
 					new StoreImporter(mqttStoreInventory, session).importFrom(importFrom.apply(session));
 				}
 			}

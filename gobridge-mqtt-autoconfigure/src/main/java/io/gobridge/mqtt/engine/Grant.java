@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * of a leading replica can end. It ends when the replica loses or releases its lease.
  * Thread-safe.
  */
-interface Grant {
+public interface Grant {
 
 	Grant PERMANENT = new Grant() {
 	};
@@ -33,6 +33,11 @@ interface Grant {
 
 	/** Called when the routes are active, and the sessions are about to connect. */
 	default void activated() {
+	}
+
+	/** The number of the lease while this replica has it, otherwise 0. */
+	default long tenure() {
+		return 0;
 	}
 
 	default boolean isOver() {

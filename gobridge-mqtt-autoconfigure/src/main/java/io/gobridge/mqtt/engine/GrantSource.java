@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * replicas' lease. An implementation never calls the engine. Unless a method says
  * otherwise, the {@link Takeover} calls the method while holding its own mutex.
  */
-interface GrantSource {
+public interface GrantSource {
 
 	/**
 	 * The threads that run takeovers. Their number is not limited, since a takeover may
@@ -74,5 +74,12 @@ interface GrantSource {
 	default @Nullable StoreException refusal() {
 		return null;
 	}
+
+	/** Whether the {@link #refusal} also keeps the sessions from their other stores. May be called from any thread. */
+	default boolean blocksStores() {
+		return refusal() != null;
+	}
+
+	
 
 }

@@ -6,6 +6,7 @@ import java.util.Set;
 
 import io.gobridge.mqtt.inbox.ClosedInbox;
 import io.gobridge.mqtt.inbox.Inbox;
+import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.InboxSnapshot;
 
 /**
@@ -18,7 +19,9 @@ public final class InboxLossCheck {
 
 	private static final Duration DRAIN_CHECK_INTERVAL = Duration.ofMillis(500);
 
-	private final SessionAssembly assembly;
+	private final SessionBase base;
+
+	private final Router router;
 
 	private final String inboxName;
 
@@ -34,11 +37,12 @@ public final class InboxLossCheck {
 
 	private boolean open;
 
-	InboxLossCheck(SessionAssembly assembly) {
-		this.assembly = assembly;
-		this.inboxName = assembly.settings.origin().inbox();
-		this.stores = assembly.settings.stores();
-		this.marks = new InboxMarks(this.stores, assembly.store.embedded());
+	InboxLossCheck(SessionBase base, Router router) {
+		this.base = base;
+		this.router = router;
+		this.inboxName = base.settings.origin().inbox();
+		this.stores = base.settings.stores();
+		this.marks = new InboxMarks(this.stores, base.store.embedded());
 	}
 
 	/** The sessions in the same directory whose inboxes may hold messages. */
@@ -69,7 +73,7 @@ public final class InboxLossCheck {
 		if (!Inbox.isGone(inbox)) {
 			return false;
 		}
-		try (ClosedInbox own = this.assembly.settings.openInbox(this.stores.inbox(this.inboxName))) {
+		try (ClosedInbox own = this.base.settings.openInbox(this.stores.inbox(this.inboxName))) {
 			own.reportLossOf(inbox);
 		}
 		return true;
@@ -87,7 +91,7 @@ public final class InboxLossCheck {
 	void start(Runnable routerStart) {
 		boolean marked = checkOwn();
 		routerStart.run();
-		boolean opened = this.assembly.router.inbox() != null;
+		boolean opened = this.router.inbox() != null;
 		// An open inbox may not exist on disk yet: a full disk can keep a new inbox from
 		// writing its first checkpoint.
 		boolean exists = opened && !Inbox.isGone(this.stores.inbox(this.inboxName));
@@ -97,7 +101,7 @@ public final class InboxLossCheck {
 		synchronized (this) {
 			this.open = opened;
 			this.run++;
-			if (opened && !this.assembly.router.isInboxEnabled()) {
+			if (opened && !this.router.isInboxEnabled()) {
 				checkDrainedLater(this.run);
 			}
 		}
@@ -108,12 +112,12 @@ public final class InboxLossCheck {
 	 * empty. An operator may then delete the inbox, which must not be reported as a loss.
 	 */
 	private void checkDrainedLater(int run) {
-		this.assembly.loop.schedule(() -> this.assembly.inboxWork.execute(() -> checkDrained(run)),
+		this.base.loop.schedule(() -> this.base.inboxWork.execute(() -> checkDrained(run)),
 				DRAIN_CHECK_INTERVAL);
 	}
 
 	private synchronized void checkDrained(int run) {
-		InboxSnapshot inbox = this.assembly.router.inbox();
+		InboxSnapshot inbox = this.router.inbox();
 		if (!this.open || run != this.run || inbox == null) {
 			return;
 		}

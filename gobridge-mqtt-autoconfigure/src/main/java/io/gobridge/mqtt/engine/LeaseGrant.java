@@ -32,7 +32,7 @@ final class LeaseGrant implements Grant {
 
 	final RenewalReporter renewalReporter;
 
-	private final Leadership.Precondition precondition;
+	private final LeaseLeadership.Precondition precondition;
 
 	private final Function<BooleanSupplier, @Nullable Lease> nextTenure;
 
@@ -62,7 +62,7 @@ final class LeaseGrant implements Grant {
 	 * @param nextTenure takes the lease again for a recovery; its argument tells it when
 	 * to give up
 	 */
-	LeaseGrant(Lease lease, LeaseRow before, Leadership.Precondition precondition, RenewalReporter renewalReporter,
+	LeaseGrant(Lease lease, LeaseRow before, LeaseLeadership.Precondition precondition, RenewalReporter renewalReporter,
 			Function<BooleanSupplier, @Nullable Lease> nextTenure) {
 		this.before = before;
 		this.precondition = precondition;
@@ -141,6 +141,11 @@ final class LeaseGrant implements Grant {
 	@Override
 	public void activated() {
 		this.activation.complete(null);
+	}
+
+	@Override
+	public long tenure() {
+		return isOver() ? 0 : this.lease.number();
 	}
 
 	@Override

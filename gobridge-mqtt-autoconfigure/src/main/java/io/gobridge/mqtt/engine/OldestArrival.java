@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.inbox.Inbox;
@@ -69,13 +70,18 @@ public final class OldestArrival {
 		Map<SessionEngine, LeaseCandidate> replicated = new HashMap<>();
 		for (SessionEngine engine : engines.all()) {
 			String name = engine.session().name();
-			Reading reading = read(engine, engines.isAwaitingStart(engine));
-			readings.put(name, reading);
-			LeaseCandidate candidate = engine.assembly().store.lease();
-			if (candidate != null) {
-				replicated.put(engine, candidate);
+			boolean awaitingStart = engines.isAwaitingStart(engine);
+			LeaseCandidate candidate = engine.assembly().base.store.lease();
+			if (candidate == null) {
+				readings.put(name, read(engine, () -> holdOfLocal(engine, awaitingStart)));
+				known.add(name);
+				continue;
 			}
-			if (candidate == null || reading.continues(this.previous.get(name))) {
+			// If another replica leads, exchange() reads its backlog from the database.
+			Reading reading = read(engine, () -> standsBy(engine) ? Optional.empty() : hold(engine, awaitingStart));
+			readings.put(name, reading);
+			replicated.put(engine, candidate);
+			if (reading.continues(this.previous.get(name))) {
 				known.add(name);
 			}
 		}
@@ -142,33 +148,42 @@ public final class OldestArrival {
 		return holds;
 	}
 
-	private Reading read(SessionEngine engine, boolean awaitingStart) {
+	private Reading read(SessionEngine engine, Supplier<Optional<ExpiryHold>> backlog) {
 		// Take the time first, so that any message that arrives during the reading is
 		// newer than that time.
 		Instant now = this.clock.now();
 		long tenure = tenure(engine);
-		Optional<ExpiryHold> hold = hold(engine, awaitingStart);
+		Optional<ExpiryHold> hold = backlog.get();
 		return new Reading(now, (tenure == tenure(engine)) ? tenure : 0, hold);
 	}
 
 	private static long tenure(SessionEngine engine) {
-		return (engine.grant() instanceof LeaseGrant held && engine.state() == EngineState.ACTIVE && !held.isOver())
-				? held.lease().number() : 0;
+		Grant grant = engine.grant();
+		return (grant != null && engine.state() == EngineState.ACTIVE) ? grant.tenure() : 0;
+	}
+
+	private static boolean standsBy(SessionEngine engine) {
+		return engine.isStandingBy() || engine.storeRefusal() != null;
+	}
+
+	private static Optional<ExpiryHold> holdOfLocal(SessionEngine engine, boolean awaitingStart) {
+		if (engine.settings().provided()) {
+			// A failed provided session must not stop the expiry of all keys, unless its
+			// inbox has files on disk.
+			return hold(engine, false);
+		}
+		if (standsBy(engine)) {
+			// Another instance runs this session. Its backlog is unknown, so all
+			// de-duplication keys must be kept.
+			return Optional.of(ExpiryHold.ofAll("session '" + engine.session().name()
+					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
+		}
+		return hold(engine, awaitingStart);
 	}
 
 	private static Optional<ExpiryHold> hold(SessionEngine engine, boolean awaitingStart) {
 		String name = engine.session().name();
-		// A failed provided session must not stop the expiry of all keys, unless its
-		// inbox has files on disk.
-		boolean onlyForFiles = engine.settings().provided() && engine.leadership() == null;
-		if (!onlyForFiles && (engine.isStandingBy() || engine.storeRefusal() != null)) {
-			// Another instance runs this session, and may have a backlog. If that
-			// instance is a replica, exchange() reads its backlog from the database.
-			// Otherwise the backlog is unknown, and all de-duplication keys must be kept.
-			return (engine.leadership() != null) ? Optional.empty() : Optional.of(ExpiryHold.ofAll("session '" + name
-					+ "' stands by. See the log of the process that has its directory, and let one process run all sessions"));
-		}
-		if ((awaitingStart && !onlyForFiles)
+		if (awaitingStart
 				|| (engine.router().inbox() == null && Inbox.hasSegments(InboxName.directory(engine.settings())))) {
 			return Optional
 				.of(ExpiryHold.ofAll("session '" + name + "' may have a backlog, and does not run. Start it"));

@@ -72,7 +72,7 @@ public final class ProvidedSessions implements SessionTarget {
 
 	/**
 	 * For each session that restarts with changed settings, the {@link Leadership} of its
-	 * stopped engine. The new engine inherits the record of lease renewals from it.
+	 * stopped engine. The new engine inherits its record of lease renewals, if any.
 	 */
 	private final Map<String, Leadership> predecessors = new HashMap<>();
 
@@ -195,12 +195,7 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 		this.routes.addSession(name);
 		SessionEngine engine = this.factory.create(version.settings());
-		Leadership previous = this.predecessors.remove(name);
-		Leadership leadership = engine.leadership();
-		if (leadership != null) {
-			Optional.ofNullable(previous).ifPresent(leadership::continueFrom);
-			leadership.guard().askWith(() -> this.freshAnswer.get().thenApply((none) -> this.wanted.containsKey(name)));
-		}
+		engine.leadership().provided(this.predecessors.remove(name), () -> this.freshAnswer.get().thenApply((none) -> this.wanted.containsKey(name)));
 		this.engines.directory().ifPresent((directory) -> directory.admit(engine));
 		if (this.running) {
 			engine.openPublishing();
@@ -214,9 +209,7 @@ public final class ProvidedSessions implements SessionTarget {
 
 	private void discard(Slot slot) {
 		this.slots.remove(slot.name);
-		if (slot.engine.leadership() != null) {
-			this.predecessors.put(slot.name, slot.engine.leadership());
-		}
+		this.predecessors.put(slot.name, slot.engine.leadership());
 		slot.engine.close();
 		release(slot.engine.settings());
 	}
@@ -354,10 +347,10 @@ public final class ProvidedSessions implements SessionTarget {
 	boolean isUnproven() {
 		List<Slot> first = this.slots.values()
 			.stream()
-			.filter((slot) -> slot.first && slot.engine.leadership() != null)
+			.filter((slot) -> slot.first)
 			.toList();
 		return !first.isEmpty() && first.stream()
-			.allMatch((slot) -> slot.starting || Objects.requireNonNull(slot.engine.leadership()).isUnproven());
+			.allMatch((slot) -> slot.engine.leadership().isUnproven(slot.starting));
 	}
 
 	/** Creates the engines of all sessions. */
@@ -432,7 +425,7 @@ public final class ProvidedSessions implements SessionTarget {
 				this.work = CompletableFuture.allOf(this.work, this.engine.leave());
 				Version next = ProvidedSessions.this.wanted.get(this.name);
 				if (next == null || !SessionAdmission.isSameClient(next.settings(), this.engine.settings())) {
-					Optional.ofNullable(this.engine.leadership()).ifPresent(Leadership::expectNoSuccessor);
+					this.engine.leadership().expectNoSuccessor();
 					Optional.ofNullable(ProvidedSessions.this.accepted)
 						.ifPresent((store) -> store.release(this.name, BrokerClient.of(this.engine.settings())));
 				}

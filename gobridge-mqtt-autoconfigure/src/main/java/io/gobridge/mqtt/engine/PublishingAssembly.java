@@ -12,7 +12,6 @@ import io.gobridge.mqtt.publish.PublishStatistics;
 import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.router.ReceiveObservations;
 import io.gobridge.mqtt.runtime.LogText;
-import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.CustomerView;
 import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -32,10 +31,10 @@ final class PublishingAssembly {
 
 	/**
 	 * Assembles the publishing session, without opening or starting anything.
-	 * @param owner the main session, which is still being constructed: only its settings,
-	 * handle and coordinator need to exist
+	 * @param owner the first stage of the main session
 	 */
-	static SessionAssembly create(SessionAssembly owner, SecondConnection second, EnginePorts ports, Losses losses) {
+	static SessionAssembly create(SessionBase owner, SecondConnection second) {
+		EnginePorts ports = owner.ports;
 		EngineSettings settings = settings(owner.settings);
 		String name = settings.session().name();
 		Consumer<MqttSessionEvent> events = (event) -> {
@@ -46,9 +45,10 @@ final class PublishingAssembly {
 		EnginePorts own = new EnginePorts(new DefaultMqttRouteRegistry(List.of(name), name), ports.converter(),
 				ports.replyConverter(), List.of(), ReceiveObservations.NONE, ports.publishObservations(), events,
 				second.sequencer()::dialSecond, ports.clock(), ApplicationPools.NONE, ports.threads());
-		SessionAssembly assembly = new SessionAssembly(settings, SessionStore.of(null), null, own, losses);
+		SessionAssembly assembly = SessionAssembly.create(settings, SessionStore.of(null), null, own, owner.losses);
+		assembly.outbound.messages.refuseWhile(owner.leadership::mayBeErased);
 		String identifier = settings.session().clientId();
-		assembly.messages.adviseOnAccess("It was sent over the second connection, as "
+		assembly.outbound.messages.adviseOnAccess("It was sent over the second connection, as "
 				+ (identifier.isEmpty() ? "a client of its own" : "client '" + LogText.escaped(identifier) + "'")
 				+ ": if the broker grants topics by client identifier, allow any suffix, or set "
 				+ settings.origin().keys().own() + "publish.own-connection=false");
@@ -61,8 +61,8 @@ final class PublishingAssembly {
 			customer.allow(reason.message(), reason);
 			owner.coordinator.report((facts) -> facts.secondRoundFailed(reason, hopeless));
 		});
-		assembly.handle.shareSilentAddresses(owner.handle);
-		assembly.handle.dialAfter(second::permission);
+		assembly.base.handle.shareSilentAddresses(owner.handle);
+		assembly.base.handle.dialAfter(second::permission);
 		owner.handle.dialAfter(second.sequencer()::makeWayForSession);
 		return assembly;
 	}

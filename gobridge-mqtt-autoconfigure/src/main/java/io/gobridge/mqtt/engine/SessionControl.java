@@ -1,84 +1,70 @@
 package io.gobridge.mqtt.engine;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.engine.election.ReplicaRole;
 import io.gobridge.mqtt.engine.election.SessionPort;
-import io.gobridge.mqtt.replica.request.RequestRelay;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exposes a session's state and controls to the logic that coordinates its second
- * connection, an extra broker connection that is only for publishing.
+ * Exposes a session's state and controls to its election coordinator.
+ *
+ * @param owner supplies the session, which is assembled after the coordinator
  */
-record SessionControl(SessionAssembly owner) implements SessionPort {
+record SessionControl(Supplier<SessionAssembly> owner) implements SessionPort {
 
 	@Override
 	public ReplicaRole role() {
-		return (this.owner.leadership != null) ? this.owner.leadership.role() : ReplicaRole.LEADER;
+		return this.owner.get().base.leadership.role();
 	}
 
 	@Override
 	public boolean isProvided() {
-		return this.owner.settings.provided();
+		return this.owner.get().base.settings.provided();
 	}
 
 	@Override
 	public SessionSnapshot session() {
-		return this.owner.session.fullSnapshot();
+		return this.owner.get().session.fullSnapshot();
 	}
 
 	@Override
 	public Degradations degradations() {
-		return this.owner.handle.degradations();
+		return this.owner.get().base.handle.degradations();
 	}
 
 	@Override
 	public void explainStandby(@Nullable String cause, boolean superseded) {
-		this.owner.session.explainStandby(cause, superseded);
+		this.owner.get().session.explainStandby(cause, superseded);
 	}
 
 	@Override
 	public @Nullable String askLeaderForError() {
-		try (InputStream answer = Objects.requireNonNull(this.owner.leadership)
-			.askLeader(false, RequestRelay.errorRequest())) {
-			String error = RequestRelay.readError(answer);
-			if (error != null) {
-				// The customer may see this error, since the leader has already left out
-				// any text that is only for operators.
-				degradations().customerView().allow(error);
-			}
-			return error;
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException(ex);
-		}
+		return this.owner.get().base.leadership.askLeaderForError();
 	}
 
 	@Override
 	public boolean isSecondConnected() {
-		return this.owner.isSecondConnected();
+		return this.owner.get().outbound.isSecondConnected();
 	}
 
 	@Override
 	public void reconnectSession() {
-		this.owner.loop.execute(() -> {
+		this.owner.get().base.loop.execute(() -> {
 			if (session().state() == SessionState.RECONNECTING) {
-				this.owner.session.reconnect();
+				this.owner.get().session.reconnect();
 			}
 		});
 	}
 
 	@Override
 	public void reconnectSecond() {
-		second().loop.execute(() -> {
+		second().base.loop.execute(() -> {
 			if (!isSecondConnected()) {
 				second().session.reconnect();
 			}
@@ -87,16 +73,16 @@ record SessionControl(SessionAssembly owner) implements SessionPort {
 
 	@Override
 	public void divertPublishes(boolean toSession) {
-		second().replies.requests().divertTo(toSession ? this.owner.replies.requests() : null);
+		second().outbound.replies.requests().divertTo(toSession ? this.owner.get().outbound.replies.requests() : null);
 	}
 
 	@Override
 	public void schedule(Runnable task, Duration delay) {
-		second().loop.schedule(task, delay);
+		second().base.loop.schedule(task, delay);
 	}
 
 	private SessionAssembly second() {
-		return Objects.requireNonNull(this.owner.publishing);
+		return Objects.requireNonNull(this.owner.get().outbound.publishing);
 	}
 
 }

@@ -31,7 +31,6 @@ import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.store.ContainerLayer;
@@ -57,6 +56,14 @@ public final class SessionEngine implements AutoCloseable {
 	private final String name;
 
 	private final SessionAssembly assembly;
+
+	private final SessionBase base;
+
+	private final OutboundParts outbound;
+
+	private final InboundParts inbound;
+
+	private final MqttSessionParts parts;
 
 	private final InboxLossCheck inboxLoss;
 
@@ -93,21 +100,25 @@ public final class SessionEngine implements AutoCloseable {
 	 * @param election decides who uses an exclusive session; {@code null} for others
 	 */
 	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
-		this(new SessionAssembly(settings, store, election, ports, null), settings.router().emptying());
+		this(SessionAssembly.create(settings, store, election, ports, null), settings.router().emptying());
 		if (!this.auxiliary) {
 			settings.router().memory().enter();
 		}
 	}
 
 	private SessionEngine(SessionAssembly assembly, boolean auxiliary) {
-		this.name = assembly.settings.session().name();
+		this.name = assembly.base.name();
 		this.assembly = assembly;
+		this.base = assembly.base;
+		this.outbound = assembly.outbound;
+		this.inbound = assembly.inbound;
 		this.auxiliary = auxiliary;
-		this.inboxLoss = new InboxLossCheck(assembly);
-		this.publisher = (assembly.publishing != null) ? new SessionEngine(assembly.publishing, true) : null;
-		this.takeover = new Takeover(assembly.turn, List.of(this), "gobridge-mqtt-" + this.name + "-standby",
-				new Mutex());
-		assembly.parts.topology().standsByWhile(this::waitsForAnother);
+		this.inboxLoss = new InboxLossCheck(this.base, this.inbound.router);
+		this.publisher = (this.outbound.publishing != null) ? new SessionEngine(this.outbound.publishing, true) : null;
+		this.takeover = new Takeover(this.base.leadership.grants(), List.of(this),
+				"gobridge-mqtt-" + this.name + "-standby", new Mutex());
+		this.parts = assembly.createParts(() -> this.takeover.source);
+		this.parts.topology().standsByWhile(this::waitsForAnother);
 		assembly.session.controlledBy(() -> inOrder(() -> {
 			if (this.leaving) {
 				throw new IllegalStateException("The session '" + this.name + "' has been changed or removed by its "
@@ -121,8 +132,8 @@ public final class SessionEngine implements AutoCloseable {
 	/** On a thread of its own, since a start may wait for a store. */
 	private synchronized CompletableFuture<Void> inOrder(Supplier<CompletableFuture<Void>> request) {
 		this.requested = this.requested.exceptionally((failure) -> null)
-			.thenComposeAsync((none) -> request.get(), this.assembly.callers);
-		return Futures.completingOn(this.assembly.callers, this.requested);
+			.thenComposeAsync((none) -> request.get(), this.base.callers);
+		return Futures.completingOn(this.base.callers, this.requested);
 	}
 
 	/** Called before the start, for a session that is no replica. */
@@ -130,7 +141,6 @@ public final class SessionEngine implements AutoCloseable {
 		this.owner = owner;
 		if (shared != null) {
 			this.takeover = shared;
-			this.assembly.turn = shared.source;
 		}
 	}
 
@@ -157,8 +167,8 @@ public final class SessionEngine implements AutoCloseable {
 	public void onUse(Supplier<CompletableFuture<?>> opened, Runnable accepted) {
 		this.opened = () -> {
 			CompletableFuture<?> owned = opened.get();
-			if (this.assembly.history != null) {
-				this.assembly.history.beginAfter(owned);
+			if (this.inbound.history != null) {
+				this.inbound.history.beginAfter(owned);
 			}
 			this.assembly.onNextConnection.set(accepted);
 			if (session().fullSnapshot().connAck() != null) {
@@ -173,15 +183,14 @@ public final class SessionEngine implements AutoCloseable {
 		return this.takeover;
 	}
 
-	/** Returns {@code null} unless it is a replica. */
-	public @Nullable Leadership leadership() {
-		return this.assembly.leadership;
+	public Leadership leadership() {
+		return this.base.leadership;
 	}
 
 	/** Whether it could not take over from the instance that it is to replace. */
 	boolean isUnproven() {
-		return !this.assembly.coordinator.isReady() || parts().topology().unready() != null
-				|| (this.assembly.leadership != null && this.assembly.leadership.isUnproven());
+		return !this.base.coordinator.isReady() || parts().topology().unready() != null
+				|| leadership().isUnproven(false);
 	}
 
 	SessionAssembly assembly() {
@@ -194,7 +203,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Why its store directory or inbox cannot be used yet, or {@code null}. */
 	public @Nullable StoreException storeRefusal() {
-		return this.assembly.turn.refusal();
+		return this.takeover.source.refusal();
 	}
 
 	/** Whether instances take turns with it, or another one has its directory. */
@@ -218,23 +227,22 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Whether it waits for a directory, a lease or an election. */
 	boolean waitsForAnother() {
-		return isStandingBy() || (state() == EngineState.ACTIVE && settings().session().mode() == SessionMode.EXCLUSIVE
-				&& !this.assembly.handle.isOurs());
+		return isStandingBy() || (state() == EngineState.ACTIVE && !this.base.handle.hasTenure());
 	}
 
 	Stream<RequestReplies> replies() {
-		return Stream.concat(Stream.of(this), publisher()).map((engine) -> engine.assembly.replies);
+		return Stream.concat(Stream.of(this), publisher()).map((engine) -> engine.outbound.replies);
 	}
 
 	public EngineSettings settings() {
-		return this.assembly.settings;
+		return this.base.settings;
 	}
 
 	/**
 	 * The parts that health, meters and the endpoint observe.
 	 */
 	public MqttSessionParts parts() {
-		return this.assembly.parts;
+		return this.parts;
 	}
 
 	/**
@@ -258,7 +266,7 @@ public final class SessionEngine implements AutoCloseable {
 	 */
 	public boolean isConsuming() {
 		return (wasStarted() || isStandingBy()) && (!settings().declared().isEmpty()
-				|| parts().topology().status() != null || !this.assembly.registry.routes(this.name).isEmpty());
+				|| parts().topology().status() != null || !this.base.registry.routes(this.name).isEmpty());
 	}
 
 	boolean wasStarted() {
@@ -271,7 +279,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** The owner of the problems that end with its stop. */
 	public Degradations degradations() {
-		return this.assembly.handle.degradations();
+		return this.base.handle.degradations();
 	}
 
 	public InboxLossCheck inboxLoss() {
@@ -279,15 +287,15 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	public MqttTemplate template() {
-		return this.assembly.template;
+		return this.outbound.template;
 	}
 
 	public Router router() {
-		return this.assembly.router;
+		return this.inbound.router;
 	}
 
 	public FilterReconciler reconciler() {
-		return this.assembly.reconciler;
+		return this.inbound.reconciler;
 	}
 
 	/**
@@ -306,7 +314,7 @@ public final class SessionEngine implements AutoCloseable {
 	 * Refuses publishes until it is started, since it is unknown when that will be.
 	 */
 	public void refusePublishing() {
-		this.assembly.messages.stop();
+		this.outbound.messages.stop();
 		publisher().forEach(SessionEngine::refusePublishing);
 	}
 
@@ -320,15 +328,15 @@ public final class SessionEngine implements AutoCloseable {
 
 	private void openSessionPublishing() {
 		// Their timeouts run on it.
-		this.assembly.loop.open();
+		this.base.loop.open();
 		if (storeRefusal() != null) {
 			holdDurableWrites();
 		}
-		if (this.assembly.outbox != null) {
-			this.assembly.outbox.start();
+		if (this.outbound.outbox != null) {
+			this.outbound.outbox.start();
 		}
 		else {
-			this.assembly.messages.start();
+			this.outbound.messages.start();
 		}
 	}
 
@@ -357,13 +365,13 @@ public final class SessionEngine implements AutoCloseable {
 		}
 		degradations().start();
 		SessionSettings dialled = settings().session();
-		this.assembly.connector.tryCustomizers(
+		this.base.connector.tryCustomizers(
 				() -> ConnectRequest.of(dialled, dialled.addresses().get(0), ProtocolVersion.MQTT_5, false));
 		if (!this.auxiliary) {
-			RouteStartLog.write(this.name, this.assembly.registry.routes(this.name));
+			RouteStartLog.write(this.name, this.base.registry.routes(this.name));
 		}
 		try {
-			SecondConnection second = this.assembly.coordinator.secondConnection();
+			SecondConnection second = this.base.coordinator.secondConnection();
 			if (second != null && this.publisher != null && !this.publisher.session().isRunning()) {
 				second.start(this.publisher::start);
 			}
@@ -394,7 +402,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Waits for what readiness depends on, or for a stop. */
 	void awaitBroker() {
-		SecondConnection second = this.assembly.coordinator.secondConnection();
+		SecondConnection second = this.base.coordinator.secondConnection();
 		if (second != null) {
 			second.awaitAnswer();
 		}
@@ -416,7 +424,7 @@ public final class SessionEngine implements AutoCloseable {
 		if (from == EngineState.REVOKED) {
 			// Backlog, routes and pauses are the next leader's, so none is shown or kept.
 			router().start();
-			this.assembly.pauses.abandonUnstored();
+			this.base.pauses.abandonUnstored();
 		}
 		openSessionPublishing();
 		session().begin(true);
@@ -502,11 +510,11 @@ public final class SessionEngine implements AutoCloseable {
 		try {
 			await(router().suspendInbox());
 			grant.prepare();
-			await(router().reopenInbox(grant.inbox(InboxName.directory(settings())), this.assembly.inboxWork));
+			await(router().reopenInbox(grant.inbox(InboxName.directory(settings())), this.base.inboxWork));
 			this.opened.run();
 			reconciler().recordAgain();
 			// A stop must not hand over without them.
-			CompletableFuture.anyOf(this.assembly.pauses.storeAgain(), grant.interrupted()).join();
+			CompletableFuture.anyOf(this.base.pauses.storeAgain(), grant.interrupted()).join();
 		}
 		catch (IOException | RuntimeException | Error ex) {
 			if (grant.interrupted().isDone()) {
@@ -534,33 +542,45 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Durable publishes wait for the embedded outbox. */
 	void holdDurableWrites() {
-		if (this.assembly.outbox != null && settings().outbox().isEmbedded()) {
-			this.assembly.outbox.holdWrites();
+		if (this.outbound.outbox != null && settings().outbox().isEmbedded()) {
+			this.outbound.outbox.holdWrites();
 		}
 	}
 
 	/** The store takes the durable publishes that have waited, or refuses them. */
 	private void releaseDurableWrites() {
-		if (this.assembly.outbox != null) {
-			this.assembly.outbox.releaseWrites();
+		if (this.outbound.outbox != null) {
+			this.outbound.outbox.releaseWrites();
 		}
 	}
 
 	/** Opens the stores and the inbox. No handler runs yet. */
 	private void open(Grant grant) {
-		this.assembly.workProblems.start();
-		this.assembly.store.open();
+		this.base.workProblems.start();
+		this.base.store.open();
 		this.opened.run();
 		warnIfDeadLettersAreDropped();
-		if (this.assembly.history != null) {
-			this.assembly.history.renew();
+		if (this.inbound.history != null) {
+			this.inbound.history.renew();
 		}
-		this.assembly.recovery.started();
+		this.inbound.recovery.started();
 		openSessionPublishing();
-		startRouter(grant.inbox(InboxName.directory(settings())));
-		this.assembly.pauses.open(router().inbox() != null && !settings().isReplicated());
+		Path inbox = grant.inbox(InboxName.directory(settings()));
+		if (settings().router().inbox().shared()) {
+			openSharedInbox(inbox, grant);
+		}
+		else {
+			startRouter(inbox);
+			this.base.pauses.open(router().inbox() != null);
+		}
+	}
+
+	private void openSharedInbox(Path inbox, Grant grant) {
+		await(router().closeInbox());
+		router().start(inbox, this.base.inboxWork);
+		this.base.pauses.open(false);
 		// A paused route must not begin with its backlog.
-		while (settings().isReplicated() && !grant.isOver() && !arePausesRead(grant)) {
+		while ( !grant.isOver() && !arePausesRead(grant)) {
 			grant.ended()
 				.copy()
 				.completeOnTimeout(null, LeaseCandidate.LOOK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
@@ -570,7 +590,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	private boolean arePausesRead(Grant grant) {
 		try {
-			Futures.join(CompletableFuture.anyOf(this.assembly.pauses.load(), grant.ended()));
+			Futures.join(CompletableFuture.anyOf(this.base.pauses.load(), grant.ended()));
 			return true;
 		}
 		catch (StoreException ex) {
@@ -592,10 +612,10 @@ public final class SessionEngine implements AutoCloseable {
 
 	private void undoOpening() {
 		router().lag().stop();
-		this.assembly.registry.detach(this.name);
+		this.base.registry.detach(this.name);
 		await(router().closeInbox());
 		this.inboxLoss.stopped();
-		this.assembly.workProblems.stop();
+		this.base.workProblems.stop();
 	}
 
 	/**
@@ -605,7 +625,7 @@ public final class SessionEngine implements AutoCloseable {
 	private void beginStop() {
 		boolean opening = this.state.getAndSet(EngineState.STOPPING) == EngineState.OPENING;
 		if (this.publisher != null) {
-			this.assembly.coordinator.report(ElectionFacts::startEnded);
+			this.base.coordinator.report(ElectionFacts::startEnded);
 		}
 		Grant held = this.grant;
 		if (opening && held != null) {
@@ -622,11 +642,7 @@ public final class SessionEngine implements AutoCloseable {
 			return;
 		}
 		await(router().closeInbox());
-		if (settings().isReplicated()) {
-			router().start(inbox, this.assembly.inboxWork);
-			return;
-		}
-		this.inboxLoss.start(() -> router().start(inbox, this.assembly.inboxWork));
+		this.inboxLoss.start(() -> router().start(inbox, this.base.inboxWork));
 		StoreOwner owner = this.owner;
 		if (owner != null && router().inbox() != null) {
 			InboxOwnership.assume(settings().origin().keys(), inbox, router().backlog(), owner);
@@ -637,10 +653,10 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	private void warnIfDeadLettersAreDropped() {
-		if (this.assembly.deadLetters != null) {
+		if (this.inbound.deadLetters != null) {
 			return;
 		}
-		if (settings().router().onFailure() == OnFailure.DEAD_LETTER || this.assembly.registry.routes(this.name)
+		if (settings().router().onFailure() == OnFailure.DEAD_LETTER || this.base.registry.routes(this.name)
 			.stream()
 			.anyMatch((route) -> route.definition().onFailure() == OnFailure.DEAD_LETTER)) {
 			logger.warn("Session '{}': {}dead-letter.store is none, so a message that no handler could handle is "
@@ -658,12 +674,12 @@ public final class SessionEngine implements AutoCloseable {
 
 	private void plan() {
 		// New for every start: omits routes that were unregistered since the last one.
-		RoutePlanner planner = new RoutePlanner(this.assembly.router, this.assembly.loop, this::apply,
-				this.assembly.callers, settings().declared(), settings().noLocal());
-		planner.onSubscribing(this.assembly.messages::sendAfter);
+		RoutePlanner planner = new RoutePlanner(this.inbound.router, this.base.loop, this::apply,
+				this.base.callers, settings().declared(), settings().noLocal());
+		planner.onSubscribing(this.outbound.messages::sendAfter);
 		this.planner = planner;
-		this.assembly.replies.subscribeThrough(planner);
-		this.assembly.registry.attach(this.name, planner);
+		this.outbound.replies.subscribeThrough(planner);
+		this.base.registry.attach(this.name, planner);
 		planner.start();
 	}
 
@@ -675,7 +691,7 @@ public final class SessionEngine implements AutoCloseable {
 	CompletableFuture<Void> quiesce() {
 		beginStop();
 		CompletableFuture<Void> handled = new CompletableFuture<>();
-		this.assembly.registry.detach(this.name);
+		this.base.registry.detach(this.name);
 		session().quiesce(() -> handled.complete(null));
 		router().lag().stop();
 		return handled;
@@ -700,14 +716,13 @@ public final class SessionEngine implements AutoCloseable {
 	/** Stops all but the connection for publishing. */
 	private CompletableFuture<Void> stopSession() {
 		CompletableFuture<Void> stopped = new CompletableFuture<>();
-		this.assembly.registry.detach(this.name);
+		this.base.registry.detach(this.name);
 		session().stop(() -> {
 			router().lag().stop();
-			if (this.assembly.leadership != null) {
-				this.assembly.leadership.stopped();
-			}
+			leadership().stopped();
+			router().endTenure();
 			// Also for a session that was never started.
-			this.assembly.replies.requests().stop();
+			this.outbound.replies.requests().stop();
 			releaseDurableWrites();
 			reconciler().stopped();
 			RoutePlanner planner = this.planner;
@@ -724,7 +739,7 @@ public final class SessionEngine implements AutoCloseable {
 										+ "for {} s. The next start may repeat finished work. Check the volume",
 								this.name, INBOX_CLOSE_SECONDS);
 					}
-					this.assembly.workProblems.stop();
+					this.base.workProblems.stop();
 					this.grant = null;
 					stopped.complete(null);
 				});
@@ -751,12 +766,10 @@ public final class SessionEngine implements AutoCloseable {
 	@Override
 	public void close() {
 		publisher().forEach(SessionEngine::close);
-		this.assembly.pauses.close();
-		this.assembly.connector.close();
-		this.assembly.loop.close();
-		if (this.assembly.leadership != null) {
-			this.assembly.leadership.close();
-		}
+		this.base.pauses.close();
+		this.base.connector.close();
+		this.base.loop.close();
+		leadership().close();
 		if (!this.auxiliary) {
 			settings().router().memory().leave();
 		}

@@ -113,6 +113,11 @@ public final class SessionEngines implements AutoCloseable {
 		return this.configured.stream();
 	}
 
+	/** The configured sessions that replicas share. */
+	public List<SessionEngine> replicated() {
+		return configured().filter((engine) -> engine.settings().isReplicated()).toList();
+	}
+
 	/**
 	 * The settings that all provided sessions inherit, including their stores. No session
 	 * is built from them.

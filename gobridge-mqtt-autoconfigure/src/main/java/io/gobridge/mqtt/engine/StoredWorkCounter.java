@@ -35,25 +35,25 @@ record StoredWorkCounter(SessionAssembly session) {
 	}
 
 	private CompletableFuture<Long> countRetries() {
-		RetryLater retries = this.session.store.retries();
+		RetryLater retries = this.session.base.store.retries();
 		if (retries == null) {
 			return CompletableFuture.completedFuture(0L);
 		}
 		// With a limit of 0, take() returns no retries, but still counts them.
-		Instant now = this.session.clock.now();
+		Instant now = this.session.base.clock.now();
 		return retries.store().take(now, now, now, 0).thenApply(RetryStore.Taken::records);
 	}
 
 	private CompletableFuture<Long> countOutbox() {
-		Outbox outbox = this.session.store.outbox();
+		Outbox outbox = this.session.base.store.outbox();
 		return (outbox != null) ? outbox.size().thenApply(Outbox.Size::records) : CompletableFuture.completedFuture(0L);
 	}
 
 	private @Nullable Long countInbox() {
-		if (this.session.router.inbox() != null) {
-			return this.session.router.backlog();
+		if (this.session.inbound.router.inbox() != null) {
+			return this.session.inbound.router.backlog();
 		}
-		if (Inbox.hasSegments(InboxName.directory(this.session.settings))) {
+		if (Inbox.hasSegments(InboxName.directory(this.session.base.settings))) {
 			// The count is unknown: opening the closed inbox would lock it, and fail a
 			// concurrent start of the session.
 			return null;

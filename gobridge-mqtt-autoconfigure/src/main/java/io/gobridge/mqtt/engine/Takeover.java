@@ -99,7 +99,7 @@ public final class Takeover {
 			starting.forEach((engine) -> WarmUp.begin(engine.settings()));
 		}
 		else {
-			starting.forEach((engine) -> engine.assembly().store.beginToOpen());
+			starting.forEach((engine) -> engine.assembly().base.store.beginToOpen());
 		}
 		return takeover;
 	}
@@ -143,8 +143,7 @@ public final class Takeover {
 	 * @return whether the work was postponed
 	 */
 	public boolean defer(Consumer<List<SessionEngine>> work) {
-		return this.source instanceof DirectoryLock directory
-				&& this.lock.get(() -> directory.defer(() -> work.accept(this.sessions)));
+		return this.source instanceof DirectoryLock directory && this.lock.get(() -> directory.defer(() -> work.accept(this.sessions)));
 	}
 
 	/** Starts a session, or lets it stand by. */

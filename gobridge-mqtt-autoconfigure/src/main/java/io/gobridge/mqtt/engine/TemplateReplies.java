@@ -72,7 +72,7 @@ public final class TemplateReplies implements ReplyPublisher {
 
 	private MqttTemplate template(MqttDelivery request) {
 		// A message from a retired session is named "<session>/<client>".
-		return this.engines.get().get(request.session().split("/")[0]).assembly().sessionTemplate;
+		return this.engines.get().get(request.session().split("/")[0]).assembly().outbound.sessionTemplate;
 	}
 
 }

@@ -1,5 +1,7 @@
 package io.gobridge.mqtt.session;
 
+import java.util.concurrent.CompletableFuture;
+
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +132,11 @@ public interface InboundFlow {
 	 */
 	@RunsOn(RunsOn.Kind.SESSION)
 	default void finishStop() {
+	}
+
+	/** Completes when the inbox, if there is one, has stored its progress and is closed. */
+	default CompletableFuture<Void> closeInbox() {
+		return CompletableFuture.completedFuture(null);
 	}
 
 }

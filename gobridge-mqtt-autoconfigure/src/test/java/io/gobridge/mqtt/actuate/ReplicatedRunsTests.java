@@ -4,7 +4,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,9 +88,7 @@ class ReplicatedRunsTests {
 			return false;
 		}
 
-		@Override
-		public void answerWith(Function<byte[], InputStream> operations) {
-		}
+		
 
 	}
 

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
  * Tests the state changes of two sessions that share a {@link GrantSource}, which decides when
- * they may run. The test itself is the turn: it hands out and ends each {@link Grant},
+ * they may run. The test itself is that source: it hands out and ends each {@link Grant},
  * the permission to run.
  */
 @Timeout(60)
@@ -162,7 +162,7 @@ class SessionEngineTests implements GrantSource {
 		// Block the session's thread, so that the session stays REVOKED until stop() is
 		// called.
 		CompletableFuture<Void> held = new CompletableFuture<>();
-		this.first.assembly().loop.execute(held::join);
+		this.first.assembly().base.loop.execute(held::join);
 		grant.release();
 		soon().until(() -> this.first.state() == EngineState.REVOKED);
 		CompletableFuture<Void> stopped = this.first.stop();

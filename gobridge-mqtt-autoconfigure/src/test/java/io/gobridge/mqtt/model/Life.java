@@ -183,7 +183,7 @@ final class Life implements ReconcileListener, InboundFlow {
 		if (this.world.inbox != null) {
 			this.world.inbox.killed();
 			this.world.files.freeze();
-			closeInbox();
+			releaseInbox();
 		}
 	}
 
@@ -195,7 +195,7 @@ final class Life implements ReconcileListener, InboundFlow {
 		return this.session.stop();
 	}
 
-	void closeInbox() {
+	void releaseInbox() {
 		this.router.closeInbox();
 		runDisk();
 	}

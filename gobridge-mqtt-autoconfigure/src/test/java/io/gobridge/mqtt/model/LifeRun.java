@@ -69,7 +69,7 @@ final class LifeRun {
 		try (files) {
 			run.play(steps);
 			if (run.life != null) {
-				run.life.closeInbox();
+				run.life.releaseInbox();
 			}
 		}
 		catch (RuntimeException | Error ex) {
@@ -221,7 +221,7 @@ final class LifeRun {
 		}
 		this.violations.unless(stopped.isDone(), "The stop does not end");
 		this.world.letters.requests.good = good;
-		current.closeInbox();
+		current.releaseInbox();
 	}
 
 	private void lanesOrDisk(Life current, int which) {

@@ -31,9 +31,11 @@ import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.TestEpochs;
@@ -63,7 +65,7 @@ class DurableOutboxTests {
 
 	private final DeadLetters deadLetters = new DeadLetters();
 
-	private final SessionHandle handle = new SessionHandle("s", this.clock, null, null);
+	private final SessionHandle handle = new SessionHandle(new Degradations("s", this.clock).newOwner(), SessionLeadership.NONE);
 
 	private final OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT,
 			new PacketIdentifiers(), this.loop, this.clock, Runnable::run);

@@ -20,7 +20,9 @@ import io.gobridge.mqtt.publish.OverflowPolicy;
 import io.gobridge.mqtt.publish.PublishObservations;
 import io.gobridge.mqtt.publish.PublishSettings;
 import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.PacketIdentifiers;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
@@ -171,7 +173,7 @@ class OutboxMemoryTests {
 		DurableOutbox durable = new DurableOutbox("s", store,
 				new OutboxSettings(false, Duration.ofSeconds(30), MemoryBudget.fixed(LIMIT), policy,
 						MemoryBudget.fixed(LIMIT), false),
-				messages, new NoDeadLetters(), this.loop, this.clock, new SessionHandle("s", this.clock, null, null),
+				messages, new NoDeadLetters(), this.loop, this.clock, new SessionHandle(new Degradations("s", this.clock).newOwner(), SessionLeadership.NONE),
 				executor);
 		return new MqttTemplate(messages, null, new StringMessageConverter(),
 				PublishObservations.observing(this.registry, null), durable);

@@ -18,9 +18,11 @@ import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.Degradation;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.TestEpochs;
@@ -66,7 +68,7 @@ final class SimulatedSender implements UnsentMessages {
 		this.clock = clock;
 		this.loop = loop;
 		this.startedAt = clock.nanoTime();
-		this.handle = new SessionHandle("s", clock, null, null);
+		this.handle = new SessionHandle(new Degradations("s", clock).newOwner(), SessionLeadership.NONE);
 		OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT, new PacketIdentifiers(), loop,
 				clock, Runnable::run);
 		OutboxSettings settings = new OutboxSettings(false, Duration.ofSeconds(30),

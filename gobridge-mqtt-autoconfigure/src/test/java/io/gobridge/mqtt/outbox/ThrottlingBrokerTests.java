@@ -18,9 +18,11 @@ import io.gobridge.mqtt.session.BareConnection;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.ProtocolVersion;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.session.SteppedLoop;
 import io.gobridge.mqtt.session.TestEpochs;
@@ -43,7 +45,7 @@ class ThrottlingBrokerTests {
 
 	private final SteppedLoop loop = new SteppedLoop(this.clock);
 
-	private final SessionHandle handle = new SessionHandle("s", this.clock, null, null);
+	private final SessionHandle handle = new SessionHandle(new Degradations("s", this.clock).newOwner(), SessionLeadership.NONE);
 
 	private final MemoryOutbox store = new MemoryOutbox();
 

@@ -61,8 +61,8 @@ class LossesTests {
 
 	@Test
 	void theRemedyForALossAtAStopDoesNotPromiseThatAnInboxPreventsIt() {
-		assertThat(Loss.CLOSING.remedy(false)).contains("Use QoS 1", "even with an inbox");
-		assertThat(Loss.CLOSING.remedy(true)).contains("even with an inbox", "preset=replicated")
+		assertThat(Loss.CLOSING.remedy(LeaderMode.NONE)).contains("Use QoS 1", "even with an inbox");
+		assertThat(Loss.CLOSING.remedy(LeaderMode.LOCK)).contains("even with an inbox", "preset=replicated")
 			.doesNotContain("inbox.enabled");
 	}
 

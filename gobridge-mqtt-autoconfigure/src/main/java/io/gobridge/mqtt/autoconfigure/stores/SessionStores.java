@@ -112,7 +112,7 @@ public final class SessionStores implements AutoCloseable {
 	 */
 	public void share(SessionEngines engines, Function<List<SessionEngine>, StoreOwner> owners) {
 		Map<Path, List<SessionEngine>> byDirectory = SessionEngines
-			.byDirectory(engines.all().stream().filter((engine) -> engine.leadership() == null).toList());
+			.byDirectory(engines.all().stream().filter((engine) -> !engine.settings().isReplicated()).toList());
 		EngineSettings blueprint = engines.blueprint();
 		this.lock.lock();
 		try {

@@ -16,6 +16,7 @@ import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +124,11 @@ public final class ElectionCoordinator {
 	 */
 	public void report(UnaryOperator<ElectionFacts> event) {
 		enqueue(() -> apply(event));
+	}
+
+	/** Makes each failed round of the session's connection attempts an event. */
+	public void followFailures(ManagedSession session) {
+		session.onFailedRound((reason, hopeless) -> report(ElectionFacts::sessionFailed));
 	}
 
 	private void enqueue(Runnable event) {

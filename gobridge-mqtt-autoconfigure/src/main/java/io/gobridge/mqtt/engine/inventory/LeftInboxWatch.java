@@ -68,7 +68,7 @@ public final class LeftInboxWatch {
 	public LeftInboxWatch(StoreInventory inventory, SessionEngines engines, Degradations problems, SessionClock clock) {
 		this.inventory = inventory;
 		this.engines = engines;
-		this.replicas = engines.configured().filter((engine) -> engine.leadership() != null).toList();
+		this.replicas = engines.replicated();
 		this.problems = problems;
 		this.directories = inventory.hasProvider() ? new UnreadDirectories(inventory, engines.set()) : null;
 		for (JdbcRecordStore database : inventory.databases()) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.gobridge.mqtt.deadletter.WriteFailure;
-import io.gobridge.mqtt.engine.Leadership;
+import io.gobridge.mqtt.engine.LeaseLeadership;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.replica.lease.LeaseRow;
 import io.gobridge.mqtt.replica.volume.FormerInbox;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * and at each later takeover this replica imports any records that are left. Used by the
  * thread that polls the lease.
  */
-final class ReplicaImport implements Leadership.Precondition, AutoCloseable {
+final class ReplicaImport implements LeaseLeadership.Precondition, AutoCloseable {
 
 	private static final Logger logger = LoggerFactory.getLogger(ReplicaImport.class);
 

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 
-import io.gobridge.mqtt.engine.Leadership;
+import io.gobridge.mqtt.engine.LeaseLeadership;
 import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.runtime.SessionClock;
 
@@ -21,9 +21,8 @@ public final class ReplicaImports implements AutoCloseable {
 	public ReplicaImports(StoreInventory inventory, Collection<SessionEngine> engines,
 			Function<String, List<String>> importFrom, SessionClock clock) {
 		for (SessionEngine engine : engines) {
-			Leadership leadership = engine.leadership();
 			List<String> names = importFrom.apply(engine.session().name());
-			if (leadership != null && !names.isEmpty()) {
+			if (engine.leadership() instanceof LeaseLeadership leadership && !names.isEmpty()) {
 				ReplicaImport required = new ReplicaImport(inventory, engine, names, clock);
 				leadership.require(required);
 				this.imports.add(required);

@@ -356,6 +356,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 	 * Completes when the progress is stored, the files are released, and a stop has
 	 * logged its backlog. The process may end right afterwards.
 	 */
+	@Override
 	public CompletableFuture<Void> closeInbox() {
 		if (this.deadLetters != null) {
 			this.deadLetters.stop();

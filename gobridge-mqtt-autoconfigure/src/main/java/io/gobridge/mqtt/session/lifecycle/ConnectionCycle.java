@@ -214,7 +214,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		if (!this.handle.isOurs()) {
 			return;
 		}
-		if (this.handle.isUnconfirmed()) {
+		if (!this.handle.leadership().isConfirmed()) {
 			this.timer.set(this::dial, LEASE_CHECK);
 			return;
 		}
@@ -255,7 +255,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	@Override
 	public boolean mayDial() {
-		return !this.handle.isUnconfirmed();
+		return this.handle.leadership().isConfirmed();
 	}
 
 	@Override
@@ -318,8 +318,8 @@ final class ConnectionCycle implements Attempt.Handlers {
 
 	/** Mosquitto 2.0 closes the old connection of a session without a DISCONNECT. */
 	private Disconnection explained(Disconnection reason) {
-		boolean handedOver = ReconnectPolicy.isTakeover(reason) ? this.handle.isUnconfirmed()
-				: reason.kind() == Disconnection.Kind.LOST && this.handle.lacksLease();
+		boolean handedOver = ReconnectPolicy.isTakeover(reason) ? !this.handle.leadership().isConfirmed()
+				: reason.kind() == Disconnection.Kind.LOST && !this.handle.leadership().isHeld();
 		return handedOver ? new Disconnection(Disconnection.Kind.CLOSED, -1, "another replica has the session", null)
 				: reason;
 	}
@@ -475,7 +475,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		if (!wanted.getAsBoolean()) {
 			return;
 		}
-		if (this.handle.isUnconfirmed()) {
+		if (!this.handle.leadership().isConfirmed()) {
 			this.loop.schedule(() -> whenConfirmed(wanted, step), LEASE_CHECK);
 		}
 		else {

@@ -11,7 +11,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ContinuedIntake;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.OutboundFlow;
-import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.session.SessionLeadership;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +59,7 @@ final class GracefulStop {
 	/** Each further session adds this to that wait, up to twice its length. */
 	private static final Duration PER_FURTHER_SESSION = Duration.ofMillis(50);
 
-	private final @Nullable SessionLease lease;
+	private final SessionLeadership leadership;
 
 	private final @Nullable ContinuedIntake intake;
 
@@ -105,13 +105,13 @@ final class GracefulStop {
 	 * @param whenEnded run when everything has ended, which has to be requested with
 	 * {@link #end()}
 	 */
-	GracefulStop(Duration drainTimeout, @Nullable SessionLease lease, InboundFlow inbound, OutboundFlow outbound,
+	GracefulStop(Duration drainTimeout, SessionLeadership leadership, InboundFlow inbound, OutboundFlow outbound,
 			SessionClock clock, SessionLoop loop, ConnectionCycle cycle, SessionStatus status, UserCallbacks callbacks,
 			Runnable whenHandled, Runnable whenEnded) {
 		this.left = drainTimeout;
 		ContinuedIntake intake = continuedIntake(inbound);
 		this.intake = intake;
-		this.lease = lease;
+		this.leadership = leadership;
 		this.handlers = (intake != null)
 				? Drain.ofHandlers(inbound, orDeposed(intake::areHandlersIdle),
 						"stay in the inbox unless they finish before the session ends", clock, loop)
@@ -131,7 +131,7 @@ final class GracefulStop {
 
 	/** What a replica finishes after its tenure, the next leader does again. */
 	private BooleanSupplier orDeposed(BooleanSupplier idle) {
-		return () -> (this.lease != null && !this.lease.isHeld()) || idle.getAsBoolean();
+		return () -> !this.leadership.isHeld() || idle.getAsBoolean();
 	}
 
 	private static @Nullable ContinuedIntake continuedIntake(InboundFlow inbound) {
@@ -139,17 +139,17 @@ final class GracefulStop {
 	}
 
 	/** What a stop may take beyond the drain timeout. */
-	static Duration overhead(InboundFlow inbound, @Nullable SessionLease lease) {
+	static Duration overhead(InboundFlow inbound, SessionLeadership leadership) {
 		Duration closing = (continuedIntake(inbound) != null) ? INTERRUPT_BOUND.plus(HANDOVER_BOUND.multipliedBy(2))
 				: Attempt.CLOSE_BOUND;
-		Duration handover = (lease != null) ? HANDOVER_BOUND.multipliedBy(2).plus(successorBound(lease))
+		Duration handover = leadership.handsOver() ? HANDOVER_BOUND.multipliedBy(2).plus(successorBound(leadership))
 				: Duration.ZERO;
 		return closing.plus(handover).plus(ConnectionCycle.LATENESS).plus(STORE_BOUND).plus(FLUSH);
 	}
 
-	private static Duration successorBound(SessionLease lease) {
+	private static Duration successorBound(SessionLeadership leadership) {
 		return SUCCESSOR_BOUND
-			.plusMillis(Math.min(SUCCESSOR_BOUND.toMillis(), PER_FURTHER_SESSION.toMillis() * (lease.sessions() - 1)));
+			.plusMillis(Math.min(SUCCESSOR_BOUND.toMillis(), PER_FURTHER_SESSION.toMillis() * (leadership.sessions() - 1)));
 	}
 
 	void begin() {
@@ -246,23 +246,22 @@ final class GracefulStop {
 	}
 
 	private void leave(Duration bound) {
-		SessionLease held = this.lease;
-		if (held == null) {
+		if (!this.leadership.handsOver()) {
 			close(bound, () -> finish(this::flush));
 			return;
 		}
 		this.phase = Phase.ACKNOWLEDGING;
 		// Or the successor's connection would overtake them, and get the messages again.
 		await(orDeposed(this.cycle.flushAcknowledgements()::isDone), HANDOVER_BOUND,
-				() -> finish(() -> handOver(held)));
+				() -> finish(this::handOver));
 	}
 
-	private void handOver(SessionLease held) {
+	private void handOver() {
 		this.phase = Phase.HANDING_OVER;
-		CompletableFuture<Boolean> successor = held.handOver();
+		CompletableFuture<Boolean> successor = this.leadership.handOver(this.inbound);
 		BooleanSupplier over = () -> !this.cycle.isConnecting() || !successor.getNow(true);
 		await(successor::isDone, HANDOVER_BOUND,
-				() -> await(over, successorBound(held), () -> close(Attempt.CLOSE_BOUND, this::flush)));
+				() -> await(over, successorBound(this.leadership), () -> close(Attempt.CLOSE_BOUND, this::flush)));
 	}
 
 	private void close(Duration bound, Runnable next) {
@@ -274,7 +273,7 @@ final class GracefulStop {
 	}
 
 	private void await(BooleanSupplier idle, Duration bound, Runnable next) {
-		boolean amongOthers = this.lease != null && this.lease.sessions() > 1;
+		boolean amongOthers = this.leadership.sessions() > 1;
 		new Drain(idle, (late) -> {
 		}, this.clock, this.loop).slowing(amongOthers).begin(bound, () -> true, next);
 	}

@@ -19,6 +19,7 @@ import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
+import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
@@ -29,7 +30,7 @@ import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProblemList;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionHistory;
-import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
@@ -71,7 +72,7 @@ public final class ManagedSession implements MqttSession {
 
 	private final Degradations degradations;
 
-	private final @Nullable SessionLease lease;
+	private final SessionLeadership leadership;
 
 	private final InboundFlow inbound;
 
@@ -143,7 +144,7 @@ public final class ManagedSession implements MqttSession {
 			Executor listeners, Executor callers, DoubleSupplier random) {
 		this.settings = settings;
 		this.degradations = handle.degradations();
-		this.lease = handle.lease();
+		this.leadership = handle.leadership();
 		this.inbound = inbound;
 		this.outbound = outbound;
 		this.clock = clock;
@@ -155,7 +156,10 @@ public final class ManagedSession implements MqttSession {
 		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.status::reconciled);
 		this.cycle = new ConnectionCycle(handle, settings, connector, identifiers, inbound, outbound, history, clock,
 				loop, this.requests, this.runs, this.status, random);
-		this.candidacy = new Candidacy(handle, settings, history, inbound, loop, this.cycle, this.status);
+		Election election = this.leadership.election();
+		this.candidacy = (election != null)
+				? new LockCandidacy(election, handle, settings, history, inbound, clock, loop, this.cycle, this.status)
+				: new Candidacy(handle, this.cycle, this.status);
 		handle.attach(this);
 	}
 
@@ -399,7 +403,7 @@ public final class ManagedSession implements MqttSession {
 			}
 		});
 		// If the session thread is blocked, the stop that follows reports it.
-		Duration bound = this.settings.drainTimeout().plus(GracefulStop.overhead(this.inbound, this.lease));
+		Duration bound = this.settings.drainTimeout().plus(GracefulStop.overhead(this.inbound, this.leadership));
 		return result.completeOnTimeout(null, bound.toMillis(), TimeUnit.MILLISECONDS);
 	}
 
@@ -421,7 +425,7 @@ public final class ManagedSession implements MqttSession {
 		finally {
 			this.lifeLock.unlock();
 		}
-		whenDone(result, GracefulStop.overhead(this.inbound, this.lease).plusSeconds(2), this::ended, callback);
+		whenDone(result, GracefulStop.overhead(this.inbound, this.leadership).plusSeconds(2), this::ended, callback);
 	}
 
 	public ProblemList problems() {
@@ -438,7 +442,7 @@ public final class ManagedSession implements MqttSession {
 			this.life = Life.STOPPING;
 			this.degradations.stopping(true);
 			CompletableFuture<Void> quiesced = this.quiesced;
-			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.lease, this.inbound, this.outbound,
+			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.leadership, this.inbound, this.outbound,
 					this.clock, this.loop, this.cycle, this.status, this.callbacks, () -> quiesced.complete(null),
 					() -> this.candidacy.end(this::ended));
 			this.stop = stop;

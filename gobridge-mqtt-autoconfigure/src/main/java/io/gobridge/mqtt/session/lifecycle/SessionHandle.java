@@ -7,14 +7,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.ProtocolVersion;
-import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.event.MqttSessionDegradedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionEvent;
 import org.jspecify.annotations.Nullable;
@@ -28,15 +26,13 @@ public final class SessionHandle {
 
 	private final Degradations degradations;
 
-	private final @Nullable Election election;
-
-	private final @Nullable SessionLease lease;
+	private final SessionLeadership leadership;
 
 	private final Set<String> silentAddresses = ConcurrentHashMap.newKeySet();
 
 	private volatile Set<String> silentAddressesOfOther = ConcurrentHashMap.newKeySet();
 
-	private volatile Tenure tenure;
+	private volatile Tenure tenure = Tenure.UNBOUNDED;
 
 	private volatile @Nullable ManagedSession session;
 
@@ -46,20 +42,9 @@ public final class SessionHandle {
 
 	private volatile Supplier<CompletableFuture<Void>> permission = () -> CompletableFuture.completedFuture(null);
 
-	/**
-	 * Creates the handle of a session that replicas may share.
-	 * @param session the name of the session
-	 * @param clock the time
-	 * @param election decides who uses an exclusive session, {@code null} for others
-	 * @param lease that of a replica, {@code null} for others
-	 */
-	public SessionHandle(String session, SessionClock clock, @Nullable Election election,
-			@Nullable SessionLease lease) {
-		this.lease = lease;
-		this.degradations = new Degradations(session, clock).newOwner();
-		this.election = election;
-		this.tenure = (election != null) ? new Tenure(clock::nanoTime, Duration.ZERO, clock.nanoTime())
-				: Tenure.UNBOUNDED;
+	public SessionHandle(Degradations degradations, SessionLeadership leadership) {
+		this.degradations = degradations;
+		this.leadership = leadership;
 	}
 
 	void attach(ManagedSession session) {
@@ -68,22 +53,8 @@ public final class SessionHandle {
 			.publish(new MqttSessionDegradedEvent(session, session.name(), degradation, over)));
 	}
 
-	@Nullable Election election() {
-		return this.election;
-	}
-
-	@Nullable SessionLease lease() {
-		return this.lease;
-	}
-
-	/** Whether this is a replica that may not, or no longer, be the leader. */
-	boolean isUnconfirmed() {
-		return this.lease != null && !this.lease.isConfirmed();
-	}
-
-	/** Whether this is a replica that is not the leader. */
-	boolean lacksLease() {
-		return this.lease != null && !this.lease.isHeld();
+	SessionLeadership leadership() {
+		return this.leadership;
 	}
 
 	Tenure tenure() {
@@ -101,7 +72,12 @@ public final class SessionHandle {
 	 * @return whether the session is ours
 	 */
 	public boolean isOurs() {
-		return this.tenure.isValid() && !lacksLease();
+		return this.tenure.isValid() && this.leadership.isHeld();
+	}
+
+	/** Returns {@code false} while an exclusive session waits for its election. */
+	public boolean hasTenure() {
+		return this.tenure.isValid();
 	}
 
 	/**

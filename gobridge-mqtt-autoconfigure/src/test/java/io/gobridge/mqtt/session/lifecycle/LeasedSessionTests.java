@@ -3,7 +3,8 @@ package io.gobridge.mqtt.session.lifecycle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.session.InboundFlow;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ class LeasedSessionTests {
 
 	private final Lease lease = new Lease();
 
-	private final SessionFixture fixture = new SessionFixture((settings) -> settings, null, this.lease);
+	private final SessionFixture fixture = new SessionFixture((settings) -> settings, this.lease);
 
 	@Test
 	void aConnectThatALapseWithholdsIsRepeatedAfterTheRenewalAndIsNoFailure() {
@@ -45,12 +46,12 @@ class LeasedSessionTests {
 		assertThat(this.fixture.state()).isEqualTo(SessionState.STOPPED);
 	}
 
-	private static final class Lease implements SessionLease {
+	private static final class Lease implements SessionLeadership {
 
 		private boolean confirmed = true;
 
 		@Override
-		public boolean isHeld() {
+		public boolean handsOver() {
 			return true;
 		}
 
@@ -60,7 +61,7 @@ class LeasedSessionTests {
 		}
 
 		@Override
-		public CompletableFuture<Boolean> handOver() {
+		public CompletableFuture<Boolean> handOver(InboundFlow inbound) {
 			return CompletableFuture.completedFuture(true);
 		}
 

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InboundFlow;
@@ -22,7 +23,7 @@ import io.gobridge.mqtt.session.PoisonMessage;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionHistory;
-import io.gobridge.mqtt.session.SessionLease;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.SteppedClock;
@@ -74,17 +75,23 @@ final class SessionFixture {
 	Executor callers = Runnable::run;
 
 	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer) {
-		this(customizer, null);
+		this(customizer, SessionLeadership.NONE);
 	}
 
-	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, @Nullable Election election) {
-		this(customizer, election, null);
+	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, Election election) {
+		this(customizer, new SessionLeadership() {
+
+			@Override
+			public Election election() {
+				return election;
+			}
+
+		});
 	}
 
-	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, @Nullable Election election,
-			@Nullable SessionLease lease) {
+	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, SessionLeadership leadership) {
 		SessionSettings settings = customizer.apply(SessionSettings.builder("default").clientId("me")).build();
-		this.handle = new SessionHandle(settings.name(), this.clock, election, lease);
+		this.handle = new SessionHandle(new Degradations(settings.name(), this.clock).newOwner(), leadership);
 		this.handle.needOfMqtt5(() -> this.needOfMqtt5);
 		this.session = new ManagedSession(this.handle, settings, this.connector, this.identifiers, this.inbound,
 				this.outbound, this.history, this.reconciler, this.clock, this.loop, this.events::add, Runnable::run,

@@ -17,11 +17,13 @@ import java.util.stream.IntStream;
 import io.gobridge.mqtt.runtime.ApplicationThreads;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionHistory;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
@@ -189,7 +191,7 @@ class SessionStormTests {
 		});
 		OutboundFlow outbound = mock(OutboundFlow.class);
 		given(outbound.isIdle()).willReturn(true);
-		return new ManagedSession(new SessionHandle(settings.name(), SessionClock.SYSTEM, null, null), settings,
+		return new ManagedSession(new SessionHandle(new Degradations(settings.name(), SessionClock.SYSTEM).newOwner(), SessionLeadership.NONE), settings,
 				this.connector, this.identifiers, inbound, outbound, SessionHistory.NONE,
 				(epoch) -> CompletableFuture.completedFuture(Reconciler.Outcome.CONVERGED), SessionClock.SYSTEM,
 				SessionLoop.pooled(settings.name()), listener,

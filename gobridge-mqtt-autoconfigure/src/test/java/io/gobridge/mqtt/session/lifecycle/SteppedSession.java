@@ -7,11 +7,13 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener;
+import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.OutboundFlow;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.Reconciler;
 import io.gobridge.mqtt.session.SessionHistory;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +56,7 @@ public final class SteppedSession {
 	public static ManagedSession of(SessionSettings settings, BrokerConnector connector, InboundFlow inbound,
 			SessionHistory history, Reconciler reconciler, SessionClock clock, SessionLoop loop,
 			DoubleSupplier random) {
-		return new ManagedSession(new SessionHandle(settings.name(), clock, null, null), settings, connector,
+		return new ManagedSession(new SessionHandle(new Degradations(settings.name(), clock).newOwner(), SessionLeadership.NONE), settings, connector,
 				new PacketIdentifiers(), inbound, new NoPublishes(), history, reconciler, clock, loop, (event) -> {
 				}, Runnable::run, Runnable::run, random);
 	}
