@@ -301,7 +301,7 @@ final class RouteSet {
 			return false;
 		}
 		dispatch.route().pauseLanes();
-		withInbox(InboxRouting::pause, dispatch);
+		withInbox((inbox, route) -> inbox.pause(), dispatch);
 		return true;
 	}
 

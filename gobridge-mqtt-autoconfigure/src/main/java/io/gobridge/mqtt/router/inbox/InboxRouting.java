@@ -367,7 +367,7 @@ public final class InboxRouting {
 	 * the next handler call flushes the journal, but a paused route makes no further
 	 * call.
 	 */
-	public void pause(RouteDispatch route) {
+	public void pause() {
 		this.inbox.flushJournalSoon();
 	}
 
