@@ -14,7 +14,7 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
  * Records the handler calls of a route in the journal of the inbox. After a crash, the
  * messages that were in a handler are suspects, and run one at a time.
  */
-final class JournalRecorder implements CallRecorder {
+class JournalRecorder implements CallRecorder {
 
 	/**
 	 * A suspect is given up after this many crashes are counted against it. One crash is
@@ -23,15 +23,12 @@ final class JournalRecorder implements CallRecorder {
 	 */
 	private static final int MAX_CRASHES = 2;
 
-	private final ProgressJournal journal;
+	final ProgressJournal journal;
 
-	private final SuspectTurns turns;
+	final BooleanSupplier stopped;
 
-	private final BooleanSupplier stopped;
-
-	JournalRecorder(ProgressJournal journal, SuspectTurns turns, BooleanSupplier stopped) {
+	JournalRecorder(ProgressJournal journal, BooleanSupplier stopped) {
 		this.journal = journal;
-		this.turns = turns;
 		this.stopped = stopped;
 	}
 
@@ -89,7 +86,7 @@ final class JournalRecorder implements CallRecorder {
 			// Flush first, so that the journal shows the end of the previous handler
 			// call. The wait for other suspects may be long.
 			this.journal.flush();
-			this.turns.take(receipt, () -> lostTurn(receipt.entry),
+			SuspectTurns.OF_PROCESS.take(receipt, () -> lostTurn(receipt.entry),
 					() -> this.stopped.getAsBoolean() || receipt.state == InboxReceipt.State.WITHDRAWN);
 		}
 		receipt.runsAlone = suspect;
@@ -112,7 +109,7 @@ final class JournalRecorder implements CallRecorder {
 
 	private void returned(InboxReceipt receipt) {
 		if (receipt.runsAlone) {
-			this.turns.giveBack(receipt, () -> {
+			SuspectTurns.OF_PROCESS.giveBack(receipt, () -> {
 				this.journal.returned(receipt.entry);
 				this.journal.flush();
 			});

@@ -22,15 +22,9 @@ import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
  * each new leader starts closer to that message, so some leader eventually records its
  * call.
  */
-final class ReplicaRecorder implements CallRecorder {
+final class ReplicaRecorder extends JournalRecorder {
 
 	private static final int RECORDED_AFTER_CRASH = 1000;
-
-	private final ProgressJournal journal;
-
-	private final CallRecorder recorder;
-
-	private final BooleanSupplier stopped;
 
 	/**
 	 * How many more calls have to wait until the database has recorded them. This counts
@@ -38,19 +32,16 @@ final class ReplicaRecorder implements CallRecorder {
 	 */
 	private final AtomicInteger careful = new AtomicInteger(RECORDED_AFTER_CRASH);
 
-	private ReplicaRecorder(ProgressJournal journal, CallRecorder recorder, BooleanSupplier stopped) {
-		this.journal = journal;
-		this.recorder = recorder;
-		this.stopped = stopped;
+	private ReplicaRecorder(ProgressJournal journal, BooleanSupplier stopped) {
+		super(journal, stopped);
 	}
 
 	/**
-	 * Creates the recorder of a route: a {@link JournalRecorder}, which is wrapped in
-	 * this class if the journal is in a database.
+	 * Creates the recorder of a route: this class if the journal is in a database, and
+	 * otherwise a plain {@link JournalRecorder}.
 	 */
 	static CallRecorder of(ProgressJournal journal, BooleanSupplier stopped) {
-		CallRecorder recorder = new JournalRecorder(journal, SuspectTurns.OF_PROCESS, stopped);
-		return journal.isShared() ? new ReplicaRecorder(journal, recorder, stopped) : recorder;
+		return journal.isShared() ? new ReplicaRecorder(journal, stopped) : new JournalRecorder(journal, stopped);
 	}
 
 	@Override
@@ -65,9 +56,9 @@ final class ReplicaRecorder implements CallRecorder {
 		// Waits before the call is recorded, so that a crash during the wait is not
 		// blamed on the message.
 		admit();
-		this.recorder.called(deliveries);
+		super.called(deliveries);
 		if (mustBeRecorded(deliveries) && !this.journal.awaitStored(this.stopped)) {
-			this.recorder.returned(deliveries);
+			returned(deliveries);
 			throw cancelled();
 		}
 	}
@@ -97,33 +88,8 @@ final class ReplicaRecorder implements CallRecorder {
 	 */
 	@Override
 	public void threw() {
-		this.recorder.threw();
+		super.threw();
 		this.journal.awaitRecent(this.stopped);
-	}
-
-	@Override
-	public boolean isSuspect(RoutedDelivery delivery) {
-		return this.recorder.isSuspect(delivery);
-	}
-
-	@Override
-	public boolean waitsForSuspects(RoutedDelivery delivery) {
-		return this.recorder.waitsForSuspects(delivery);
-	}
-
-	@Override
-	public boolean crashesProcess(RoutedDelivery delivery) {
-		return this.recorder.crashesProcess(delivery);
-	}
-
-	@Override
-	public void returned(List<RoutedDelivery> deliveries) {
-		this.recorder.returned(deliveries);
-	}
-
-	@Override
-	public void flush() {
-		this.recorder.flush();
 	}
 
 }
