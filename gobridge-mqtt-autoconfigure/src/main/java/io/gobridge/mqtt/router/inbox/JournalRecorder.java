@@ -3,8 +3,6 @@ package io.gobridge.mqtt.router.inbox;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-import org.jspecify.annotations.Nullable;
-
 import io.gobridge.mqtt.inbox.queue.InboxEntry;
 import io.gobridge.mqtt.inbox.queue.ProgressJournal;
 import io.gobridge.mqtt.router.dispatch.CallRecorder;
@@ -32,14 +30,6 @@ class JournalRecorder implements CallRecorder {
 		this.stopped = stopped;
 	}
 
-	/**
-	 * The inbox entry of a delivery, or {@code null} if the message has bypassed the
-	 * inbox.
-	 */
-	private static @Nullable InboxEntry entry(RoutedDelivery delivery) {
-		return (delivery.settlement() instanceof InboxReceipt receipt) ? receipt.entry : null;
-	}
-
 	@Override
 	public boolean isSuspect(RoutedDelivery delivery) {
 		// Suspects are kept out of batches. A message that failure handling has made wait
@@ -51,14 +41,14 @@ class JournalRecorder implements CallRecorder {
 
 	@Override
 	public boolean waitsForSuspects(RoutedDelivery delivery) {
-		InboxEntry entry = entry(delivery);
-		return entry != null && this.journal.isSuspect(entry) && delivery.runningProbe() == 0;
+		return delivery.settlement() instanceof InboxReceipt receipt && this.journal.isSuspect(receipt.entry)
+				&& delivery.runningProbe() == 0;
 	}
 
 	@Override
 	public boolean crashesProcess(RoutedDelivery delivery) {
-		InboxEntry entry = entry(delivery);
-		return entry != null && this.journal.crashes(entry) >= MAX_CRASHES;
+		return delivery.settlement() instanceof InboxReceipt receipt
+				&& this.journal.crashes(receipt.entry) >= MAX_CRASHES;
 	}
 
 	@Override
