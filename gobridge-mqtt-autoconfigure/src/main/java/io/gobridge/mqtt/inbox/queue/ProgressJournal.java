@@ -90,6 +90,11 @@ public final class ProgressJournal {
 		this.writing.run(this::beginFile);
 	}
 
+	/** Whether the last process crashed. */
+	public boolean followsCrash() {
+		return this.firstAfterCrash > 0;
+	}
+
 	/**
 	 * Whether the last process crashed while this message was in its inbox. Only such a
 	 * message can have caused the crash, since a handler gets a message only after it is

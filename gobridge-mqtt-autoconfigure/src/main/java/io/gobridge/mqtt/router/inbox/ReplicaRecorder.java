@@ -30,10 +30,11 @@ final class ReplicaRecorder extends JournalRecorder {
 	 * How many more calls have to wait until the database has recorded them. This counts
 	 * only calls for messages that were stored before a crash.
 	 */
-	private final AtomicInteger careful = new AtomicInteger(RECORDED_AFTER_CRASH);
+	private final AtomicInteger careful;
 
 	private ReplicaRecorder(ProgressJournal journal, BooleanSupplier stopped) {
 		super(journal, stopped);
+		this.careful = new AtomicInteger(journal.followsCrash() ? RECORDED_AFTER_CRASH : 0);
 	}
 
 	/**
