@@ -197,7 +197,7 @@ final class SteppedInbox {
 		}
 
 		@Override
-		public List<QueueKey> sort(QueueKey key, MqttDelivery message) {
+		public List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {
 			QueueKey route = this.routes.get(message.topic());
 			return (route != null) ? List.of(route) : null;
 		}

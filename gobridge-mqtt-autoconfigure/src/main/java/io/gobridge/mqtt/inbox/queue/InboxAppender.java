@@ -332,7 +332,8 @@ public final class InboxAppender {
 				giveToHeirs(append, sorter);
 				continue;
 			}
-			List<QueueKey> keys = sorter.sort(append.keys.get(0), append.message);
+			QueueKey key = append.keys.get(0);
+			List<QueueKey> keys = sorter.sort(key, append.message, List.of(key));
 			if (keys != null) {
 				append.reassign(keys);
 				if (keys.isEmpty()) {

@@ -22,20 +22,13 @@ public interface RecordSorter {
 	boolean concerns(QueueKey key);
 
 	/**
-	 * Decides to which keys a record belongs.
+	 * Decides to which keys a record belongs. The record may be stored under several keys
+	 * that all have no reader.
+	 * @param waiting all keys for which the record is being sorted
 	 * @return the record's new keys, an empty list to drop it, or {@code null} to leave
 	 * it unchanged
 	 */
-	@Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message);
-
-	/**
-	 * Like {@link #sort(QueueKey, MqttDelivery)}, for a record that may be stored under
-	 * several keys that all have no reader.
-	 * @param waiting all keys for which the record is being sorted
-	 */
-	default @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {
-		return sort(key, message);
-	}
+	@Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting);
 
 	/** Called when a record is dropped. */
 	void dropped(MqttDelivery message);

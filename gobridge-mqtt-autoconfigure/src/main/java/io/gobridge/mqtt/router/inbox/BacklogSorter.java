@@ -201,11 +201,6 @@ final class BacklogSorter implements RecordSorter {
 	}
 
 	@Override
-	public @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message) {
-		return sort(key, message, List.of(key));
-	}
-
-	@Override
 	public @Nullable List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {
 		return switch (key.kind()) {
 			case ROUTE -> plan(key).sort(message.topic(), waiting);

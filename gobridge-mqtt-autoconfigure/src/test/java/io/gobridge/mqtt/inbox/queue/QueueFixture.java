@@ -155,7 +155,7 @@ final class QueueFixture implements AutoCloseable {
 		}
 
 		@Override
-		public List<QueueKey> sort(QueueKey key, MqttDelivery message) {
+		public List<QueueKey> sort(QueueKey key, MqttDelivery message, List<QueueKey> waiting) {
 			return this.byTopic.get(message.topic());
 		}
 
