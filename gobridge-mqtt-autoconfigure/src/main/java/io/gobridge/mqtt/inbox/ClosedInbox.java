@@ -47,7 +47,8 @@ public final class ClosedInbox implements AutoCloseable {
 		this.directory.readErrors().waitWith(settings.sleeper());
 		Degradations problems = new Degradations(settings.session(), SessionClock.SYSTEM);
 		problems.useKeys(keys);
-		this.health = new InboxHealth(settings.session(), settings.maxSize(), this.directory, problems);
+		this.health = new InboxHealth(settings.session(), settings.maxSize(), this.directory, problems,
+				settings.damage());
 		this.log = LogRecovery.open(this.directory, settings.maxSize(), this.queues, this.health);
 		JournalReplay.apply(this.log, this.queues, settings.session());
 	}

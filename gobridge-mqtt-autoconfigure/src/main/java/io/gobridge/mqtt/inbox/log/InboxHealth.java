@@ -72,13 +72,8 @@ public final class InboxHealth {
 	 */
 	private @Nullable Throwable lastLogged;
 
-	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations) {
-		this(session, maxSize, directory, degradations, (evidence) -> {
-		});
-	}
-
 	/**
-	 * Creates the health reporting of a running session's inbox.
+	 * Creates the health reporting of an inbox.
 	 * @param damage receives the names of all evidence files
 	 */
 	public InboxHealth(String session, long maxSize, StoreDirectory directory, Degradations degradations,

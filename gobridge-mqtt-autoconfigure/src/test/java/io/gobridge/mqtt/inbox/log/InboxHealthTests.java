@@ -32,7 +32,8 @@ class InboxHealthTests {
 	@BeforeEach
 	void lock() {
 		this.directory = StoreDirectory.lock(this.path, "gobridge.mqtt.");
-		this.health = new InboxHealth("test", 1000, this.directory, this.degradations);
+		this.health = new InboxHealth("test", 1000, this.directory, this.degradations, (evidence) -> {
+		});
 	}
 
 	@AfterEach

@@ -37,7 +37,8 @@ final class LogFixture implements OwnerTable<LogFixture.Owner>, AutoCloseable {
 		StoreDirectory directory = StoreDirectory.lock(path, "gobridge.mqtt.");
 		long maxSize = 16L * SEGMENT_SIZE;
 		this.log = LogRecovery.open(directory, maxSize, this,
-				new InboxHealth("test", maxSize, directory, this.degradations));
+				new InboxHealth("test", maxSize, directory, this.degradations, (evidence) -> {
+				}));
 	}
 
 	Owner owner(long number) {

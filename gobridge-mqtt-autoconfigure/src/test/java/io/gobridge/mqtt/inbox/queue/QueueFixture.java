@@ -60,7 +60,8 @@ final class QueueFixture implements AutoCloseable {
 
 	QueueFixture(Path path, long maxSize) {
 		StoreDirectory directory = StoreDirectory.lock(path, "gobridge.mqtt.");
-		InboxHealth health = new InboxHealth("test", maxSize, directory, this.degradations);
+		InboxHealth health = new InboxHealth("test", maxSize, directory, this.degradations, (evidence) -> {
+		});
 		this.log = LogRecovery.open(directory, maxSize, this.queues, health);
 		this.scheduler = new InboxReadScheduler(this.log, this.queues, health, "test");
 		this.appender = new InboxAppender(this.log, this.queues, this.scheduler, this.linger, null,
