@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,6 +14,7 @@ import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.route.result.ReturnValues;
+import io.gobridge.mqtt.runtime.Futures;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,16 +108,13 @@ final class Interception {
 			}
 		}
 		Throwable outcome = after(entered, thrown);
-		if (outcome == null) {
-			return stage;
-		}
-		if (stage != null) {
+		if (outcome != null && stage != null) {
 			return failWhenDone(stage, outcome);
 		}
-		if (outcome instanceof Error error) {
-			throw error;
+		if (outcome != null) {
+			Futures.rethrow(outcome);
 		}
-		throw (outcome instanceof Exception exception) ? exception : new CompletionException(outcome);
+		return stage;
 	}
 
 	/**

@@ -700,7 +700,7 @@ public final class InboxRouting {
 	private void resumeDeadLetters() {
 		for (BacklogOrder order : this.inbox.operator().running(BacklogOrder.Action.DEAD_LETTER)) {
 			String route = order.route();
-			if (isStopping() || this.deadLetterFeeds.stream().anyMatch((feed) -> feed.route().equals(route))) {
+			if (isStopping() || isGivingUp(route)) {
 				continue;
 			}
 			try {
