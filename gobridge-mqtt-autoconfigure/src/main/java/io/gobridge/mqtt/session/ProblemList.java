@@ -5,7 +5,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -13,6 +12,7 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.ProblemKind.Effect;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ public final class ProblemList {
 	 * Guards changes of the list, so that the listener gets them in the order in which
 	 * they happened.
 	 */
-	private final ReentrantLock lock = new ReentrantLock();
+	private final Mutex lock = new Mutex();
 
 	/** Who has reported each current problem. Guarded by the lock. */
 	private final Map<Problem, Degradations> owners = new IdentityHashMap<>();
@@ -213,18 +213,14 @@ public final class ProblemList {
 
 	/** Ends the problems that were reported by components that have since stopped. */
 	void endOwnerless() {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			for (Problem known : this.reported) {
 				Degradations owner = this.owners.get(known);
 				if (owner != null && !owner.isRunning()) {
 					end(known.kind(), known.subject());
 				}
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	void end(ProblemKind kind, String subject) {

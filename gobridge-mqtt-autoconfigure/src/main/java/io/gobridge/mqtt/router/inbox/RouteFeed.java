@@ -441,13 +441,11 @@ final class RouteFeed {
 
 	/** Delivers again, in order, all unsettled messages that no handler is working on. */
 	private void nextRound() {
-		long begun;
-		this.lock.lock();
-		try {
+		long begun = this.lock.get(() -> {
 			this.heldBack.clear();
 			this.held.nextRound();
-			begun = this.round + 1;
-			this.round = begun;
+			long next = this.round + 1;
+			this.round = next;
 			List<InboxReceipt> receipts = new ArrayList<>(this.unsettled.values());
 			// Restores the inbox's order, since recalled messages were added after newer
 			// messages.
@@ -460,10 +458,8 @@ final class RouteFeed {
 					offer(new InboxReceipt(this, receipt.entry, progress, receipt.recall));
 				}
 			}
-		}
-		finally {
-			this.lock.unlock();
-		}
+			return next;
+		});
 		this.dispatch.purge();
 		pump();
 		this.context.loop().schedule(() -> resetBackoffIfIdle(begun), AcknowledgmentTracker.REDELIVERY_SPACING);

@@ -55,8 +55,7 @@ final class SuspectTurns {
 	 * first
 	 */
 	void take(Object call, Runnable lost, BooleanSupplier stopped) {
-		this.lock.lock();
-		try {
+		this.lock.run(() -> {
 			while (this.current != null && this.clock.nanoTime() - this.current.since < this.length) {
 				if (stopped.getAsBoolean()) {
 					throw new CancellationException("The session stopped before the handler was called");
@@ -67,10 +66,7 @@ final class SuspectTurns {
 				this.current.lost.run();
 			}
 			this.current = new Turn(call, lost, this.clock.nanoTime());
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	private void awaitChange() {
