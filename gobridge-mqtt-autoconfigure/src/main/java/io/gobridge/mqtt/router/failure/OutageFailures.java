@@ -18,16 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The exceptions that mean that a dependency is unavailable, anywhere in a chain of
  * causes.
  */
-final class OutageFailures {
-
-	private final List<Class<? extends Throwable>> configured;
-
-	private final boolean http;
-
-	OutageFailures(List<Class<? extends Throwable>> configured, boolean http) {
-		this.configured = configured;
-		this.http = http;
-	}
+record OutageFailures(List<Class<? extends Throwable>> configured, boolean http) {
 
 	boolean contains(Throwable failure) {
 		// The classes that the user has configured are not matched against a converter's
