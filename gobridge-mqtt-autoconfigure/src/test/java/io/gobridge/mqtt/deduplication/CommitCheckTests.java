@@ -68,7 +68,7 @@ class CommitCheckTests {
 				(session) -> DeduplicationKeys.DIGEST, (session) -> Duration.ZERO, (connection) -> true,
 				SessionClock.SYSTEM, () -> null)) {
 			byte[] digest = Key.digest(new byte[1]);
-			deduplication.open("default", null).transact(List.of(new Key(digest, digest)), false, (verdicts) -> {
+			deduplication.open("default", null).transact(List.of(TestKeys.of(digest, digest)), false, (verdicts) -> {
 				handler.run((ConnectionHolder) TransactionSynchronizationManager.getResource(this.database));
 				return true;
 			});

@@ -93,7 +93,7 @@ class EarlyCommitTests {
 	private static List<Key> keys(int first, int last) {
 		return IntStream.rangeClosed(first, last)
 			.mapToObj((number) -> Key.digest(ByteBuffer.allocate(Integer.BYTES).putInt(number).array()))
-			.map((digest) -> new Key(digest, digest))
+			.map((digest) -> TestKeys.of(digest, digest))
 			.toList();
 	}
 

@@ -147,7 +147,7 @@ class IdleTimeoutTests {
 		DataSource database = DatabaseKind.POSTGRESQL.createEmpty();
 		JdbcTemplate jdbc = new JdbcTemplate(database);
 		List<MessageKeys.Key> keys = Stream.of(new byte[] { 1 }, new byte[] { 2 })
-			.map((value) -> new MessageKeys.Key(MessageKeys.Key.digest(value), MessageKeys.Key.digest(value)))
+			.map((value) -> TestKeys.of(MessageKeys.Key.digest(value), MessageKeys.Key.digest(value)))
 			.toList();
 		try (JdbcDeduplication deduplication = new JdbcDeduplication(
 				new StaticListableBeanFactory(Map.of("manager", new JdbcTransactionManager(database))), "counter",

@@ -144,7 +144,7 @@ class JdbcMessageKeysTests {
 		MessageKeys keys = instance("app");
 		assertThat(record(keys, keys(0, 1200))).containsOnly(Verdict.NEW);
 		this.clock.advance(RETENTION.minusMillis(1));
-		List<Key> reused = List.of(new Key(keys(0, 1).get(0).value(), Key.digest(new byte[1])));
+		List<Key> reused = List.of(TestKeys.of(keys(0, 1).get(0).value(), Key.digest(new byte[1])));
 		assertThat(keys.<List<Verdict>>transact(reused, true, (verdicts) -> verdicts)).containsExactly(Verdict.NEW);
 		this.instances.get(0).deleteExpired();
 		assertThat(record(keys, keys(0, 1200))).containsOnly(Verdict.DUPLICATE);
@@ -196,7 +196,7 @@ class JdbcMessageKeysTests {
 
 	private static List<Key> keys(int from, int count) {
 		return IntStream.range(from, from + count)
-			.mapToObj((number) -> new Key(Key.digest(Integer.toString(number).getBytes(StandardCharsets.UTF_8)),
+			.mapToObj((number) -> TestKeys.of(Key.digest(Integer.toString(number).getBytes(StandardCharsets.UTF_8)),
 					Key.digest()))
 			.collect(Collectors.toCollection(ArrayList::new));
 	}

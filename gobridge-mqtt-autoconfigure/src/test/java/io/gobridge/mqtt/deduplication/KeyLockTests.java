@@ -70,7 +70,7 @@ class KeyLockTests {
 	private static List<Key> keys(int from, int count) {
 		return IntStream.range(from, from + count)
 			.mapToObj((number) -> Key.digest(ByteBuffer.allocate(Integer.BYTES).putInt(number).array()))
-			.map((digest) -> new Key(digest, digest))
+			.map((digest) -> TestKeys.of(digest, digest))
 			.toList();
 	}
 

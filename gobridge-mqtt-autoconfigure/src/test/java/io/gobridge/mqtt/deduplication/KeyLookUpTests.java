@@ -128,7 +128,7 @@ class KeyLookUpTests {
 	private static void lookUpAndFail(MessageKeys store) {
 		List<MessageKeys.Key> keys = IntStream.range(0, 100)
 			.mapToObj((id) -> MessageKeys.Key.digest(new byte[id]))
-			.map((digest) -> new MessageKeys.Key(digest, digest))
+			.map((digest) -> TestKeys.of(digest, digest))
 			.toList();
 		assertThatThrownBy(() -> store.transactShared(keys, (verdicts) -> {
 			throw new IllegalStateException("no key is written");

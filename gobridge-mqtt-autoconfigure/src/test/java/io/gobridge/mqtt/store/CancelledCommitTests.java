@@ -22,6 +22,7 @@ import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcRetryStore;
 import io.gobridge.mqtt.deadletter.TestDeadLetters;
 import io.gobridge.mqtt.deduplication.JdbcDeduplication;
+import io.gobridge.mqtt.deduplication.TestKeys;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
@@ -123,7 +124,7 @@ class CancelledCommitTests {
 				(session) -> Duration.ofDays(1), (session) -> DeduplicationKeys.DIGEST, (session) -> Duration.ZERO,
 				(connection) -> true, SessionClock.SYSTEM, () -> null)) {
 			MessageKeys keys = deduplication.open("default", null);
-			List<MessageKeys.Key> key = List.of(new MessageKeys.Key(
+			List<MessageKeys.Key> key = List.of(TestKeys.of(
 					MessageKeys.Key.digest((shared + " " + tracked + user).getBytes(StandardCharsets.UTF_8)),
 					MessageKeys.Key.digest()));
 			assertThat(assertFailsAndRetryWaits(

@@ -59,10 +59,6 @@ public interface MessageKeys {
 	 */
 	record Key(byte[] value, byte[] payload, int series, String text, List<Alias> aliases) {
 
-		public Key(byte[] value, byte[] payload) {
-			this(value, payload, 0, "", List.of());
-		}
-
 		/**
 		 * Computes the SHA-256 digest of fields. Each field is prefixed with its length,
 		 * so that "ab", "c" differs from "a", "bc". This is a stored format: after a
