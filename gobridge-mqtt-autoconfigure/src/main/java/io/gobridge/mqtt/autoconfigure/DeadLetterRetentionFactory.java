@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.autoconfigure;
 
 import java.time.Duration;
-import java.util.List;
 
 import io.gobridge.mqtt.autoconfigure.stores.SessionStores;
 import io.gobridge.mqtt.deadletter.DeadLetterRetention;
@@ -27,7 +26,7 @@ final class DeadLetterRetentionFactory {
 
 	static DeadLetterRetention create(SessionEngines engines, SessionStores stores,
 			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
-		DeadLetterRetention rules = new DeadLetterRetention(stores.deadLetters(), List.of(), deadLetters, clock);
+		DeadLetterRetention rules = new DeadLetterRetention(stores.deadLetters(), deadLetters, clock);
 		engines.set().watch((engine) -> addRule(engine, rules), (engine) -> rules.remove(engine.session().name()));
 		return rules;
 	}

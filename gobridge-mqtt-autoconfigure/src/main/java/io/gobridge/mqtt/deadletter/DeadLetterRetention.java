@@ -67,17 +67,15 @@ public final class DeadLetterRetention implements SmartLifecycle {
 	/**
 	 * Creates the retention without accessing any store.
 	 * @param stores the dead-letter stores that can be read, without duplicates
-	 * @param rules one rule for each session that has a retention
 	 * @param deadLetters tells which dead letters are being redriven; if it is
 	 * {@code null}, none are
 	 */
-	public DeadLetterRetention(Collection<DeadLetterStore> stores, Collection<Rule> rules,
-			@Nullable StoredDeadLetters deadLetters, SessionClock clock) {
+	public DeadLetterRetention(Collection<DeadLetterStore> stores, @Nullable StoredDeadLetters deadLetters,
+			SessionClock clock) {
 		this.stores = List.copyOf(stores);
 		this.beingRedriven = (deadLetters != null) ? deadLetters::isBeingRedriven : (id) -> false;
 		this.clock = clock;
 		this.steps = new ClockSteps(clock);
-		rules.forEach(this::add);
 	}
 
 	/** Begins to apply the retention of a session that was added. */

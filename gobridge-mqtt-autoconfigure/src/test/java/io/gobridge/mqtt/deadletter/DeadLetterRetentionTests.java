@@ -113,11 +113,11 @@ class DeadLetterRetentionTests {
 	}
 
 	private DeadLetterRetention retention(DeadLetterStore... stores) {
-		return new DeadLetterRetention(List.of(stores),
-				List.of(new Rule("short", DAY, () -> this.active, Losses.unobserved()),
-						new Rule("long", DAY.multipliedBy(7), () -> true, Losses.unobserved()),
-						new Rule("unlimited", Duration.ofSeconds(Long.MAX_VALUE), () -> true, Losses.unobserved())),
-				this.letters, this.clock);
+		DeadLetterRetention retention = new DeadLetterRetention(List.of(stores), this.letters, this.clock);
+		retention.add(new Rule("short", DAY, () -> this.active, Losses.unobserved()));
+		retention.add(new Rule("long", DAY.multipliedBy(7), () -> true, Losses.unobserved()));
+		retention.add(new Rule("unlimited", Duration.ofSeconds(Long.MAX_VALUE), () -> true, Losses.unobserved()));
+		return retention;
 	}
 
 	private void sweepAfter(DeadLetterRetention retention, Duration time) {

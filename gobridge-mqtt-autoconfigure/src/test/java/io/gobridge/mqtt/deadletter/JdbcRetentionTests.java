@@ -71,8 +71,9 @@ class JdbcRetentionTests {
 	}
 
 	private DeadLetterRetention retention(DeadLetterStore store) {
-		return new DeadLetterRetention(List.of(store), List.of(new Rule("plant", DAY, () -> true, Losses.unobserved())),
-				null, this.clock);
+		DeadLetterRetention retention = new DeadLetterRetention(List.of(store), null, this.clock);
+		retention.add(new Rule("plant", DAY, () -> true, Losses.unobserved()));
+		return retention;
 	}
 
 	private String write(DeadLetterStore store, String session) {

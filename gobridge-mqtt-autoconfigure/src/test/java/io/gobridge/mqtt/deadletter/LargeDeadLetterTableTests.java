@@ -132,8 +132,9 @@ class LargeDeadLetterTableTests {
 	}
 
 	private DeadLetterRetention retention(String session, SessionClock time) {
-		return new DeadLetterRetention(List.of(this.store),
-				List.of(new DeadLetterRetention.Rule(session, RETENTION, () -> true, Losses.unobserved())), null, time);
+		DeadLetterRetention retention = new DeadLetterRetention(List.of(this.store), null, time);
+		retention.add(new DeadLetterRetention.Rule(session, RETENTION, () -> true, Losses.unobserved()));
+		return retention;
 	}
 
 	private void fill(DatabaseKind kind) throws SQLException {
