@@ -49,7 +49,7 @@ final class EnumWatch extends ValueWatch {
 
 	private void check(Enum<?> constant, @Nullable WatchedReader reader) {
 		if (reader != null && reader.warnings().isNew(Guess.ENUM_POSITION, reader.place(this.property))
-				&& !this.codes.isPosition(constant)) {
+				&& !this.codes.mapsOrdinal(constant)) {
 			reader.warnings()
 				.announce(Guess.ENUM_POSITION, reader.place(this.property),
 						"a number was read as the position of a constant in " + constant.getDeclaringClass().getName()
@@ -75,7 +75,7 @@ final class EnumWatch extends ValueWatch {
 
 		private final ObjectMapper mapper;
 
-		private final Map<Enum<?>, Boolean> positions = new ConcurrentHashMap<>();
+		private final Map<Enum<?>, Boolean> mapped = new ConcurrentHashMap<>();
 
 		Codes(ObjectMapper mapper) {
 			this.mapper = mapper;
@@ -85,8 +85,8 @@ final class EnumWatch extends ValueWatch {
 		 * Whether the constant's ordinal is also its explicit name, code or alias, in
 		 * which case no warning is needed.
 		 */
-		boolean isPosition(Enum<?> constant) {
-			return this.positions.computeIfAbsent(constant, (key) -> {
+		boolean mapsOrdinal(Enum<?> constant) {
+			return this.mapped.computeIfAbsent(constant, (key) -> {
 				try {
 					return constant == this.mapper.readerFor(constant.getDeclaringClass())
 						.with(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
