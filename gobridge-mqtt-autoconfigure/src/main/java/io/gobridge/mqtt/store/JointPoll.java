@@ -11,6 +11,8 @@ import java.util.function.LongSupplier;
 
 import org.jspecify.annotations.Nullable;
 
+import io.gobridge.mqtt.runtime.Futures;
+
 /**
  * Lets several members, such as the outboxes of different sessions, poll a database with
  * one shared statement. A member gets the result of the last poll if that result is
@@ -68,12 +70,7 @@ public final class JointPoll<M, A> {
 			synchronized (this) {
 				this.answeredAt = this.nanoTime.getAsLong();
 			}
-			if (failure != null) {
-				answer.completeExceptionally(failure);
-			}
-			else {
-				answer.complete(result);
-			}
+			Futures.complete(answer, result, failure);
 		});
 		return answer;
 	}

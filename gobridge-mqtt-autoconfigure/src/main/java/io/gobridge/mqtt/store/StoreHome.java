@@ -156,7 +156,7 @@ public final class StoreHome {
 		// home after the caller's own check.
 		if (this.bypass == null || (this.bypass.isDone() && onServerOf(caller) == null)) {
 			this.bypass = CompletableFuture.runAsync(this::logIn,
-					(task) -> Threads.start(Threads.detached("gobridge-mqtt-jdbc-call", null, task)));
+					(task) -> Threads.start("gobridge-mqtt-jdbc-call", null, task));
 		}
 		return this.bypass;
 	}

@@ -259,8 +259,7 @@ public final class ProviderPoll implements AutoCloseable {
 	 * {@code null} if it may wait.
 	 */
 	@Nullable String deadlock() {
-		this.lock.lock();
-		try {
+		return this.lock.<@Nullable String>get(() -> {
 			if (Thread.currentThread() == this.starter) {
 				return "The providers are first asked when the context has started, so its start cannot wait "
 						+ "for refresh() or erase(). Wait in an ApplicationRunner, or not at all";
@@ -268,10 +267,7 @@ public final class ProviderPoll implements AutoCloseable {
 			return (this.run != null && Thread.currentThread() == this.run.thread)
 					? "A provider cannot use refresh() or erase(), which would call it again. Call them where the data changes"
 					: null;
-		}
-		finally {
-			this.lock.unlock();
-		}
+		});
 	}
 
 	void refuse(CompletableFuture<Void> refresh, String reason) {
