@@ -15,20 +15,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes a failure that a full disk has caused. Java gives no error code, only a
  * message in the language of the operating system.
+ *
+ * @param fullDevice a device that refuses every write as a full disk does. Linux has one
  */
-final class FullDisk {
+record FullDisk(Path fullDevice) {
 
 	static final FullDisk SYSTEM = new FullDisk(Path.of("/dev/full"));
 
 	private static final List<String> ENGLISH_TEXTS = List.of("no space left", "quota exceeded", "not enough space",
 			"file too large");
-
-	/** A device that refuses every write as a full disk does. Linux has one. */
-	private final Path fullDevice;
-
-	FullDisk(Path fullDevice) {
-		this.fullDevice = fullDevice;
-	}
 
 	boolean explains(IOException failure, Path directory) {
 		String text = String.valueOf(failure.getMessage());

@@ -14,18 +14,11 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
 /**
  * The read-write transaction that a bean's proxy puts around a method, whether it is
  * declared with {@code @Transactional} or in another way.
+ *
+ * @param rollbackOn whether an exception rolls the transaction back
+ * @param rules the exception name patterns of the rollback and no-rollback rules
  */
-public final class DeclaredTransaction {
-
-	private final Predicate<Throwable> rollbackOn;
-
-	/** The exception name patterns of the rollback and no-rollback rules. */
-	private final List<String> rules;
-
-	private DeclaredTransaction(Predicate<Throwable> rollbackOn, List<String> rules) {
-		this.rollbackOn = rollbackOn;
-		this.rules = rules;
-	}
+public record DeclaredTransaction(Predicate<Throwable> rollbackOn, List<String> rules) {
 
 	/**
 	 * Asks the interceptors of a bean for the transaction of a method.

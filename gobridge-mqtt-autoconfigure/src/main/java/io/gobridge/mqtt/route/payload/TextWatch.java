@@ -25,30 +25,18 @@ import org.springframework.util.StringUtils;
  * Warns if Spring's own converters have had to guess the meaning of a text, such as the
  * zone of a time. An instance checks one topic variable, user property or plain-text
  * payload, and changes no value. Thread-safe.
+ *
+ * @param service the service that converts the text
+ * @param warnings the warnings of the route
+ * @param place where the text is in a message
  */
-public final class TextWatch {
+public record TextWatch(ConversionService service, RouteWarnings warnings, Place place) {
 
 	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
 
 	private static final Pattern DAY_OR_MONTH_FIRST = Pattern.compile("\\d\\d?[./-] ?\\d\\d?[./-]");
 
 	private static final Pattern SUFFIXED = Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?[fFdD]");
-
-	private final ConversionService service;
-
-	private final RouteWarnings warnings;
-
-	private final Place place;
-
-	/**
-	 * Creates a check for the text in one place of a message.
-	 * @param service the service that converts the text
-	 */
-	public TextWatch(ConversionService service, RouteWarnings warnings, Place place) {
-		this.service = service;
-		this.warnings = warnings;
-		this.place = place;
-	}
 
 	/**
 	 * Checks the conversion of a header. Both the header and the converted value may have
