@@ -57,8 +57,6 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 
 	private static final String SINGLE_VALUE = "must have a single value";
 
-	private static final int CONTENT_TOO_LARGE = 413;
-
 	private final EndpointId endpoint;
 
 	public EndpointArgumentValidator(String endpoint) {
@@ -164,7 +162,7 @@ public final class EndpointArgumentValidator implements OperationInvokerAdvisor 
 			List<OperationParameter> known) {
 		Map<String, Object> arguments = context.getArguments();
 		if (arguments.get(EndpointBodyReader.TOO_LARGE) instanceof String message) {
-			return new WebEndpointResponse<>(Map.of("message", message), CONTENT_TOO_LARGE);
+			return Responses.message(Responses.CONTENT_TOO_LARGE, message);
 		}
 		if (arguments.get(EndpointBodyReader.INVALID) instanceof String message) {
 			return Responses.badRequest(message);

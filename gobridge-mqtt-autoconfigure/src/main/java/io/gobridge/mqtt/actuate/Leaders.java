@@ -23,8 +23,6 @@ import org.springframework.boot.actuate.endpoint.OperationType;
  */
 record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 
-	private static final int CONTENT_TOO_LARGE = 413;
-
 	List<MqttSessionParts> replicated() {
 		return this.sessions.all().stream().filter((parts) -> parts.replica() != null).toList();
 	}
@@ -76,7 +74,7 @@ record Leaders(SessionSet<MqttSessionParts> sessions, JsonMapper mapper) {
 			return LeaderAnswer.unavailable(why + (write ? "Nothing was done; try again" : "Try again"), false);
 		}
 		catch (IllegalArgumentException ex) {
-			return LeaderAnswer.of(CONTENT_TOO_LARGE,
+			return LeaderAnswer.of(Responses.CONTENT_TOO_LARGE,
 					JsonMapper.shared().valueToTree(Map.of("message", String.valueOf(ex.getMessage()))));
 		}
 	}

@@ -48,7 +48,7 @@ final class ReactiveOriginGuard {
 	}
 
 	static Mono<Void> refuse(ServerHttpResponse response) {
-		response.setStatusCode(HttpStatusCode.valueOf(WriteRequest.FORBIDDEN));
+		response.setStatusCode(HttpStatusCode.valueOf(Responses.FORBIDDEN));
 		response.getHeaders().setContentType(MediaType.APPLICATION_JSON);
 		byte[] body = ("{\"message\":\"" + WriteRequest.REFUSAL + "\"}").getBytes(StandardCharsets.UTF_8);
 		return response.writeWith(Mono.fromSupplier(() -> response.bufferFactory().wrap(body)));

@@ -17,7 +17,11 @@ final class Responses {
 
 	static final int ACCEPTED = 202;
 
+	static final int FORBIDDEN = 403;
+
 	static final int CONFLICT = 409;
+
+	static final int CONTENT_TOO_LARGE = 413;
 
 	private Responses() {
 	}
@@ -70,7 +74,7 @@ final class Responses {
 		});
 	}
 
-	private static WebEndpointResponse<Object> message(int status, @Nullable String message) {
+	static WebEndpointResponse<Object> message(int status, @Nullable String message) {
 		return new WebEndpointResponse<>(Map.of("message", String.valueOf(message)), status);
 	}
 

@@ -1,7 +1,6 @@
 package io.gobridge.mqtt.actuate;
 
 import java.util.Collections;
-import java.util.Map;
 
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletRequestWrapper;
@@ -13,7 +12,6 @@ import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvoker;
 import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.http.HttpHeaders;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
@@ -30,8 +28,7 @@ public final class ServletOriginGuard implements OperationInvokerAdvisor {
 		if (type == OperationType.READ || !ExposedEndpoints.OPERATED.contains(id.toLowerCaseString())) {
 			return invoker;
 		}
-		return (context) -> isRefused()
-				? new WebEndpointResponse<>(Map.of("message", WriteRequest.REFUSAL), WriteRequest.FORBIDDEN)
+		return (context) -> isRefused() ? Responses.message(Responses.FORBIDDEN, WriteRequest.REFUSAL)
 				: invoker.invoke(context);
 	}
 

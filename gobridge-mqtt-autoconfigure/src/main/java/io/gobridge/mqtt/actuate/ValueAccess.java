@@ -18,8 +18,6 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  */
 final class ValueAccess {
 
-	private static final int FORBIDDEN = 403;
-
 	private final String prefix;
 
 	private final Show show;
@@ -99,7 +97,8 @@ final class ValueAccess {
 	}
 
 	static WebEndpointResponse<Object> forbidden(String problem, String remedy) {
-		return new WebEndpointResponse<>(Map.of("message", problem + ". " + remedy, "remedy", remedy), FORBIDDEN);
+		return new WebEndpointResponse<>(Map.of("message", problem + ". " + remedy, "remedy", remedy),
+				Responses.FORBIDDEN);
 	}
 
 }

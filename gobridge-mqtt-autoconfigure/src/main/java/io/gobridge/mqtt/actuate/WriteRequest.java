@@ -25,8 +25,6 @@ import org.springframework.http.HttpHeaders;
  */
 record WriteRequest(String method, HttpHeaders headers, String authority, @Nullable String allowedOrigin) {
 
-	static final int FORBIDDEN = 403;
-
 	static final String REFUSAL = "A page of another origin sent this request. Add that origin to "
 			+ "management.endpoints.web.cors.allowed-origins, and POST to allowed-methods. If the page is your own, "
 			+ "or CORS is handled elsewhere, let it send the header X-Requested-With: XMLHttpRequest";
