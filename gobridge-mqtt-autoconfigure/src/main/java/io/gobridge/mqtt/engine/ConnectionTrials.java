@@ -94,14 +94,9 @@ public final class ConnectionTrials implements AutoCloseable {
 		CompletableFuture<Void> result = new CompletableFuture<>();
 		// Complete the result on a new thread, so that a callback that blocks does not
 		// delay other tests.
-		enqueue(keys, check(keys)).whenCompleteAsync((none, failure) -> {
-			if (failure != null) {
-				result.completeExceptionally(Futures.unwrap(failure));
-			}
-			else {
-				result.complete(null);
-			}
-		}, CallerThreads.SINGLE_USE);
+		enqueue(keys, check(keys)).whenCompleteAsync(
+				(none, failure) -> Futures.complete(result, null, (failure != null) ? Futures.unwrap(failure) : null),
+				CallerThreads.SINGLE_USE);
 		return result;
 	}
 

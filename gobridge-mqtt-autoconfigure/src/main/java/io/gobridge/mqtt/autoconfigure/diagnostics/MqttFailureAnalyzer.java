@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.util.StringUtils;
 
 /**
  * Explains the starter's own exceptions when they fail the start of an application.
@@ -135,8 +136,7 @@ final class MqttFailureAnalyzer implements FailureAnalyzer {
 	}
 
 	private static String sentence(List<String> actions) {
-		String text = String.join("; or ", actions);
-		return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
+		return StringUtils.capitalize(String.join("; or ", actions)) + ".";
 	}
 
 	private static FailureAnalysis storeFailed(StoreException cause) {
