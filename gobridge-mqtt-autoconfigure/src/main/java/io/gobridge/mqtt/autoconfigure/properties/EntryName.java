@@ -28,10 +28,6 @@ public record EntryName(String text, boolean bracketed, String plain) {
 
 	private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]+");
 
-	public EntryName(String text, boolean bracketed) {
-		this(text, bracketed, plain(text));
-	}
-
 	static EntryName in(ConfigurationPropertyName key, int words) {
 		return in(key, INDEX, words);
 	}
@@ -44,7 +40,7 @@ public record EntryName(String text, boolean bracketed, String plain) {
 		String text = IntStream.range(from, from + words)
 			.mapToObj((i) -> key.getElement(i, Form.ORIGINAL))
 			.collect(Collectors.joining("-"));
-		return new EntryName(text, words == 1 && key.chop(from + 1).isLastElementIndexed());
+		return new EntryName(text, words == 1 && key.chop(from + 1).isLastElementIndexed(), plain(text));
 	}
 
 	/**

@@ -239,7 +239,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 						store, history.owner().session(), StoreInventory.shown(history.content().filters()));
 			}
 			else if (history.owner() != null) {
-				reportHistory(this.inventory.application(), store, history.owner().session(), history);
+				reportHistory(store, history.owner().session(), history);
 			}
 			else {
 				// Skip entries without a subscription identifier: this application has
@@ -276,7 +276,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		return this.inventory.sessions().isEmpty() ? provided : provided + "For a configured one, to " + configured;
 	}
 
-	private void reportHistory(String application, RecordStore store, String session, StoreInventory.History history) {
+	private void reportHistory(RecordStore store, String session, StoreInventory.History history) {
 		String prefix = SessionSettings.prefix(session);
 		LedgerHistory current = history.currentLedger().read(history.identity()).join().orElse(null);
 		if (current == null) {
@@ -284,7 +284,8 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 					"The {} holds a ledger with {} subscription(s) of session '{}', which now uses another store. "
 							+ "To move it, add '{}' to {}store.import-from and restart",
 					store, history.content().entries().size(), session,
-					this.inventory.importName(session, store, ImportNames.of(application, session)), prefix);
+					this.inventory.importName(session, store, ImportNames.of(this.inventory.application(), session)),
+					prefix);
 		}
 		else if (!history.missingFrom(current).isEmpty()) {
 			logger.warn(
