@@ -478,7 +478,7 @@ public final class ManagedSession implements MqttSession {
 				return;
 			}
 			this.loop.close();
-			unanswered = this.requests.close(stoppedException());
+			unanswered = this.requests.close(new ConnectionClosedException(stoppedMessage()));
 			this.life = Life.STOPPED;
 			quiesced = this.quiesced;
 			result = this.stopped;
@@ -488,11 +488,11 @@ public final class ManagedSession implements MqttSession {
 		}
 		quiesced.complete(null);
 		result.complete(null);
-		unanswered.forEach((request) -> this.requests.fail(request, "Session '" + name() + "' was stopped"));
+		unanswered.forEach((request) -> this.requests.fail(request, stoppedMessage()));
 	}
 
-	private ConnectionClosedException stoppedException() {
-		return new ConnectionClosedException("Session '" + name() + "' was stopped");
+	private String stoppedMessage() {
+		return "Session '" + name() + "' was stopped";
 	}
 
 	@Override
