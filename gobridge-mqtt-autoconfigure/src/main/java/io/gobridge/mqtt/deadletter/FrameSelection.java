@@ -53,7 +53,7 @@ final class FrameSelection {
 	 * each round, the cause nearest the root comes first.
 	 */
 	private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::rank)
-		.thenComparingInt(Candidate::turn)
+		.thenComparingInt(Candidate::position)
 		.thenComparing(Candidate::cause, Comparator.reverseOrder());
 
 	private FrameSelection() {
@@ -121,7 +121,7 @@ final class FrameSelection {
 		// of each owner, even if the enclosing exception's stack has the same frame.
 		boolean root = cause == stacks.size() - 1;
 		List<Candidate> candidates = new ArrayList<>();
-		int[] turns = new int[Rank.values().length];
+		int[] counts = new int[Rank.values().length];
 		Set<String> seen = new HashSet<>();
 		String above = null;
 		for (int depth = 0; depth < stack.size(); depth++) {
@@ -137,8 +137,8 @@ final class FrameSelection {
 			else if (depth < Math.min(unshared, TOP_FRAMES)) {
 				rank = Rank.TOP;
 			}
-			if (rank != null && turns[rank.ordinal()] < TOP_FRAMES) {
-				candidates.add(new Candidate(rank, turns[rank.ordinal()]++, cause, depth));
+			if (rank != null && counts[rank.ordinal()] < TOP_FRAMES) {
+				candidates.add(new Candidate(rank, counts[rank.ordinal()]++, cause, depth));
 			}
 			above = owner;
 		}
@@ -213,7 +213,7 @@ final class FrameSelection {
 
 	}
 
-	private record Candidate(Rank rank, int turn, int cause, int depth) {
+	private record Candidate(Rank rank, int position, int cause, int depth) {
 	}
 
 }

@@ -138,11 +138,11 @@ final class TopicBypass {
 	 * {@link #pageRead}.
 	 */
 	List<Listed> nextPage(int limit) {
-		List<Listed> page = nextTurn(limit);
-		return page.isEmpty() ? nextTurn(limit) : page;
+		List<Listed> page = nextFromOtherSource(limit);
+		return page.isEmpty() ? nextFromOtherSource(limit) : page;
 	}
 
-	private List<Listed> nextTurn(int limit) {
+	private List<Listed> nextFromOtherSource(int limit) {
 		this.retries = !this.retries;
 		List<Listed> page = new ArrayList<>();
 		while (page.size() < limit) {

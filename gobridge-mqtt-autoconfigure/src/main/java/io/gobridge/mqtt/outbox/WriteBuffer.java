@@ -35,16 +35,16 @@ final class WriteBuffer {
 	 * @return whether there was room in time
 	 */
 	boolean reserve(long bytes, Duration maxWait) {
-		Condition turn = this.lock.newCondition();
+		Condition caller = this.lock.newCondition();
 		this.lock.lock();
 		try {
-			this.callers.add(turn);
+			this.callers.add(caller);
 			long nanos = TimeUnit.NANOSECONDS.convert(maxWait);
-			while (this.callers.peek() != turn || (this.memory.held() > 0 && this.memory.free() < bytes)) {
+			while (this.callers.peek() != caller || (this.memory.held() > 0 && this.memory.free() < bytes)) {
 				if (nanos <= 0) {
 					return false;
 				}
-				nanos = turn.awaitNanos(nanos);
+				nanos = caller.awaitNanos(nanos);
 			}
 			this.memory.add(bytes);
 			return true;
@@ -54,7 +54,7 @@ final class WriteBuffer {
 			return false;
 		}
 		finally {
-			this.callers.remove(turn);
+			this.callers.remove(caller);
 			wakeFirst();
 			this.lock.unlock();
 		}

@@ -29,9 +29,9 @@ public final class SerialQueue implements Executor {
 	 */
 	private final Queue<Runnable> tasks = new LinkedList<>();
 
-	private final Runnable turn = this::takeTurn;
+	private final Runnable drainer = this::drain;
 
-	/** Whether {@link #turn} has been submitted to the pool, and has not ended yet. */
+	/** Whether {@link #drainer} has been submitted to the pool, and has not ended yet. */
 	private boolean submitted;
 
 	private volatile @Nullable Thread worker;
@@ -62,7 +62,7 @@ public final class SerialQueue implements Executor {
 			this.submitted = true;
 		}
 		try {
-			this.pool.execute(this.turn);
+			this.pool.execute(this.drainer);
 		}
 		catch (RuntimeException | Error ex) {
 			synchronized (this) {
@@ -72,11 +72,11 @@ public final class SerialQueue implements Executor {
 		}
 	}
 
-	private void takeTurn() {
+	private void drain() {
 		Thread thread = Thread.currentThread();
 		String ownName = thread.getName();
 		ClassLoader ownLoader = thread.getContextClassLoader();
-		if (!beginTurn(thread)) {
+		if (!beginDrain(thread)) {
 			return;
 		}
 		thread.setName(this.threadName);
@@ -87,7 +87,7 @@ public final class SerialQueue implements Executor {
 		}
 		thread.setContextClassLoader(ownLoader);
 		thread.setName(ownName);
-		endTurn();
+		endDrain();
 		while (!trySubmit()) {
 			ThreadStarter.awaitMemory();
 		}
@@ -95,10 +95,10 @@ public final class SerialQueue implements Executor {
 
 	/**
 	 * Makes a thread the queue's worker, unless the queue has a worker already. Two
-	 * threads can get here at once: if the pool's {@code execute} throws, {@link #turn}
+	 * threads can get here at once: if the pool's {@code execute} throws, {@link #drainer}
 	 * is submitted again later, but the pool may have queued it the first time too.
 	 */
-	private synchronized boolean beginTurn(Thread thread) {
+	private synchronized boolean beginDrain(Thread thread) {
 		if (this.worker != null) {
 			return false;
 		}
@@ -115,7 +115,7 @@ public final class SerialQueue implements Executor {
 				|| (pool instanceof StorePool store && (store.hasWaiting() || isNeededByOthers(store.threads)));
 	}
 
-	private synchronized void endTurn() {
+	private synchronized void endDrain() {
 		this.worker = null;
 		this.submitted = false;
 	}

@@ -74,7 +74,7 @@ public final class BacklogScanner {
 		if (this.scans.isEmpty()) {
 			return false;
 		}
-		for (int turns = this.scans.size(); turns > 0; turns--) {
+		for (int untried = this.scans.size(); untried > 0; untried--) {
 			Scan<?> scan = this.scans.poll();
 			if (scan != null && !scan.result.isDone()) {
 				boolean advanced = scan.advance();

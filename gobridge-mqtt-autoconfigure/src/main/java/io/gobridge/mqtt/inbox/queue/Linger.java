@@ -24,27 +24,27 @@ public final class Linger {
 	 * The length of one wait. After each wait, the inbox checks whether a route will soon
 	 * need the messages.
 	 */
-	private static final Duration TURN = Duration.ofMillis(1);
+	private static final Duration ONE_WAIT = Duration.ofMillis(1);
 
-	static final int MAX_TURNS = 20;
+	static final int MAX_WAITS = 20;
 
 	/**
 	 * The estimate of the broker's window: the largest number of QoS 1 and 2 messages in
-	 * one batch. The estimate starts over whenever a sync has waited {@link #MAX_TURNS}
+	 * one batch. The estimate starts over whenever a sync has waited {@link #MAX_WAITS}
 	 * times without getting enough messages.
 	 */
 	private volatile int widest;
 
 	private volatile @Nullable Thread waiting;
 
-	private int turns;
+	private int waits;
 
 	/**
 	 * Whether the sync should wait once more, given the number of unacknowledged
 	 * messages.
 	 */
 	boolean wantsMore(int unacknowledged) {
-		return this.turns < MAX_TURNS && !isEnough(unacknowledged);
+		return this.waits < MAX_WAITS && !isEnough(unacknowledged);
 	}
 
 	private boolean isEnough(int unacknowledged) {
@@ -56,10 +56,10 @@ public final class Linger {
 	 * @param unacknowledged counts the messages that wait for the sync
 	 */
 	public void await(IntSupplier unacknowledged) {
-		this.turns++;
+		this.waits++;
 		this.waiting = Thread.currentThread();
 		if (!isEnough(unacknowledged.getAsInt())) {
-			LockSupport.parkNanos(TURN.toNanos());
+			LockSupport.parkNanos(ONE_WAIT.toNanos());
 		}
 		this.waiting = null;
 	}
@@ -80,8 +80,8 @@ public final class Linger {
 	 * synced.
 	 */
 	void ended(int unacknowledged) {
-		this.widest = (this.turns < MAX_TURNS) ? Math.max(this.widest, unacknowledged) : unacknowledged;
-		this.turns = 0;
+		this.widest = (this.waits < MAX_WAITS) ? Math.max(this.widest, unacknowledged) : unacknowledged;
+		this.waits = 0;
 	}
 
 }

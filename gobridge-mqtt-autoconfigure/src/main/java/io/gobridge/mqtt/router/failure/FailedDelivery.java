@@ -79,7 +79,7 @@ final class FailedDelivery {
 	 * asynchronous failure, since the message may first queue at the gate behind other
 	 * failed messages.
 	 */
-	private boolean awaitsTurn;
+	private boolean defersTimeout;
 
 	/**
 	 * The outage timeout and the probe delays. After an asynchronous failure they start
@@ -110,7 +110,7 @@ final class FailedDelivery {
 	void begin(boolean onLane) {
 		// After an asynchronous failure, the message may queue behind other failed
 		// messages. That time must not count towards its outage timeout.
-		this.awaitsTurn = !onLane && this.history.attempts == 0;
+		this.defersTimeout = !onLane && this.history.attempts == 0;
 		this.blockedLane = onLane;
 		proceed(false, (outcome) -> {
 			if (outcome == Outcome.WAITS) {
@@ -128,7 +128,7 @@ final class FailedDelivery {
 		proceed(true, then);
 	}
 
-	private void proceed(boolean hasTurn, Consumer<Outcome> then) {
+	private void proceed(boolean resumed, Consumer<Outcome> then) {
 		this.outcome = Outcome.ENDED;
 		// A worker runs its steps last in, first out. This step therefore runs after the
 		// steps of all retries, whatever their outcome.
@@ -140,19 +140,19 @@ final class FailedDelivery {
 				then.accept(this.outcome);
 			}
 		});
-		step(() -> decideFirst(hasTurn));
+		step(() -> decideFirst(resumed));
 	}
 
 	private void step(Runnable step) {
 		Worker.then(() -> RoutedDelivery.abortOnError(List.of(this.delivery), step));
 	}
 
-	private void decideFirst(boolean hasTurn) {
+	private void decideFirst(boolean resumed) {
 		if (this.delivery.isWithdrawn()) {
 			return;
 		}
 		if (this.wait != null) {
-			awaitOutage(hasTurn);
+			awaitOutage(resumed);
 		}
 		else if (this.delivery.isSettled()) {
 			failedAfterSettling();
@@ -161,7 +161,7 @@ final class FailedDelivery {
 			// When the gate first resumes a message after an asynchronous failure, the
 			// message is treated as waiting for an outage. The message thus gets a probe.
 			// The outage may have ended while the message was queued at the gate.
-			decide(this.policy.stoppedInProbe, hasTurn);
+			decide(this.policy.stoppedInProbe, resumed);
 		}
 	}
 
@@ -170,8 +170,8 @@ final class FailedDelivery {
 	 * @param stoppedInProbe whether a stop began during a probe, and so may have
 	 * interrupted the probe
 	 */
-	private void decide(boolean stoppedInProbe, boolean hasTurn) {
-		boolean inOutage = !stoppedInProbe && (hasTurn || outage().excuses(this.failure));
+	private void decide(boolean stoppedInProbe, boolean resumed) {
+		boolean inOutage = !stoppedInProbe && (resumed || outage().excuses(this.failure));
 		this.policy.life.clearInterrupt();
 		FailureVerdict verdict = this.delivery.context()
 			.call(() -> this.policy.judge(
@@ -179,7 +179,7 @@ final class FailedDelivery {
 					this.history, this.blockedLane ? this.delivery.lane() : null));
 		this.policy.noteFailure(this.delivery, verdict);
 		if (verdict instanceof FailureVerdict.AwaitOutage) {
-			awaitOutage(hasTurn);
+			awaitOutage(resumed);
 			return;
 		}
 		if (verdict instanceof FailureVerdict.Leave && stoppedInProbe) {
@@ -227,13 +227,13 @@ final class FailedDelivery {
 	/**
 	 * Calls the handler as a probe, unless {@link #insteadOfProbe} decides otherwise.
 	 */
-	private void awaitOutage(boolean hasTurn) {
+	private void awaitOutage(boolean resumed) {
 		this.delivery.waits();
-		Outcome instead = insteadOfProbe(hasTurn);
+		Outcome instead = insteadOfProbe(resumed);
 		if (instead != null) {
 			this.outcome = instead;
 		}
-		else if (!Worker.postponesForTurn(() -> step(() -> awaitOutage(hasTurn)))) {
+		else if (!Worker.postponesForTurn(() -> step(() -> awaitOutage(resumed)))) {
 			this.delivery.beginProbe();
 			this.delivery.callAgain(new ProbeInterrupt(this.policy.life, this.delivery::endProbe),
 					(none, failure) -> called(true, failure));
@@ -281,7 +281,7 @@ final class FailedDelivery {
 	private Outages.Wait outage() {
 		if (this.wait == null) {
 			this.wait = this.policy.outages.failed(this.delivery, this.history);
-			if (this.awaitsTurn) {
+			if (this.defersTimeout) {
 				this.history.restartTimeout();
 			}
 		}

@@ -161,7 +161,7 @@ public final class FailurePolicy implements FailureHandling {
 			}
 			// A handler that settles by hand may take until it has more messages.
 			if (this.route.definition().ackMode() == AckMode.MANUAL) {
-				this.scheduler.passTurn(delivery);
+				this.scheduler.releasePermit(delivery);
 			}
 		});
 	}

@@ -48,7 +48,7 @@ final class KeyProbeOrder {
 	private static final int PAUSE_FACTOR = 10;
 
 	/**
-	 * If {@link #turns} has more branches than this, the map is cleared to bound the
+	 * If {@link #lastFailures} has more branches than this, the map is cleared to bound the
 	 * memory.
 	 */
 	private static final int MAX_BRANCHES = 16_384;
@@ -68,9 +68,9 @@ final class KeyProbeOrder {
 
 	/**
 	 * The sequence number of the last failure in each branch, unless a success has
-	 * followed. {@link #compareTurns} prefers the branch with the lower number.
+	 * followed. {@link #compareLastFailures} prefers the branch with the lower number.
 	 */
-	private final Map<Integer, Long> turns = new HashMap<>();
+	private final Map<Integer, Long> lastFailures = new HashMap<>();
 
 	private long failures;
 
@@ -122,7 +122,7 @@ final class KeyProbeOrder {
 		this.probeLength = 0;
 		this.lastSuccess = null;
 		this.probedEarly = false;
-		this.turns.clear();
+		this.lastFailures.clear();
 	}
 
 	void add(KeyGate gate) {
@@ -133,18 +133,18 @@ final class KeyProbeOrder {
 			this.probeEnded = gate.begun;
 		}
 		if (gate.cause != Cause.UNTRIED) {
-			endTurn(gate);
+			recordBranchFailure(gate);
 		}
 		this.waiting.add(gate);
 	}
 
-	private void endTurn(KeyGate gate) {
-		if (this.turns.size() > MAX_BRANCHES) {
-			this.turns.clear();
+	private void recordBranchFailure(KeyGate gate) {
+		if (this.lastFailures.size() > MAX_BRANCHES) {
+			this.lastFailures.clear();
 		}
 		this.failures++;
 		for (int branch : gate.branches) {
-			this.turns.put(branch, this.failures);
+			this.lastFailures.put(branch, this.failures);
 		}
 	}
 
@@ -187,7 +187,7 @@ final class KeyProbeOrder {
 		if (this.spread.isEmpty()) {
 			this.waiting.stream()
 				.filter((gate) -> !gate.postponed.getAsBoolean())
-				.sorted(this::compareTurns)
+				.sorted(this::compareLastFailures)
 				.forEachOrdered(this.spread::add);
 		}
 		return take(this.spread.stream().limit(SPREAD));
@@ -199,7 +199,7 @@ final class KeyProbeOrder {
 	 */
 	void served(Object group, String key) {
 		for (int branch : branches(group, key)) {
-			this.turns.remove(branch);
+			this.lastFailures.remove(branch);
 		}
 	}
 
@@ -209,11 +209,11 @@ final class KeyProbeOrder {
 
 	/**
 	 * Removes keys from the waiting set, and returns them sorted by
-	 * {@link #compareTurns}. The order matters: if the first keys fail, the remaining
+	 * {@link #compareLastFailures}. The order matters: if the first keys fail, the remaining
 	 * keys may have to wait again without an attempt.
 	 */
 	private List<KeyGate> take(Stream<KeyGate> gates) {
-		List<KeyGate> taken = gates.sorted(this::compareTurns).toList();
+		List<KeyGate> taken = gates.sorted(this::compareLastFailures).toList();
 		taken.forEach(this::remove);
 		return taken;
 	}
@@ -222,16 +222,16 @@ final class KeyProbeOrder {
 	 * Compares two keys at the level where their branches differ. The branch whose last
 	 * failure is older comes first.
 	 */
-	private int compareTurns(KeyGate one, KeyGate other) {
+	private int compareLastFailures(KeyGate one, KeyGate other) {
 		int order = 0;
 		for (int level = 0; order == 0 && level < Math.max(one.branches.length, other.branches.length); level++) {
-			order = Long.compare(lastTurn(one, level), lastTurn(other, level));
+			order = Long.compare(lastBranchFailure(one, level), lastBranchFailure(other, level));
 		}
 		return order;
 	}
 
-	private long lastTurn(KeyGate gate, int level) {
-		return (level < gate.branches.length) ? this.turns.getOrDefault(gate.branches[level], 0L) : 0;
+	private long lastBranchFailure(KeyGate gate, int level) {
+		return (level < gate.branches.length) ? this.lastFailures.getOrDefault(gate.branches[level], 0L) : 0;
 	}
 
 	/**
@@ -255,26 +255,26 @@ final class KeyProbeOrder {
 	/**
 	 * Alternates between untried and failed keys. Among the failed keys, it alternates
 	 * again: between the key that has waited longest, and the choice of
-	 * {@link #nextInTurn}.
+	 * {@link #nextInRotation}.
 	 */
 	private KeyGate choose(List<KeyGate> due) {
 		List<KeyGate> untried = due.stream().filter((gate) -> gate.cause == Cause.UNTRIED).toList();
 		List<KeyGate> failed = due.stream().filter((gate) -> gate.cause != Cause.UNTRIED).toList();
 		this.untriedProbes = failed.isEmpty() || (!untried.isEmpty() && !this.untriedProbes);
 		if (this.untriedProbes) {
-			return nextInTurn(untried);
+			return nextInRotation(untried);
 		}
 		this.longestFirst = !this.longestFirst;
-		return this.longestFirst ? failed.get(0) : nextInTurn(failed);
+		return this.longestFirst ? failed.get(0) : nextInRotation(failed);
 	}
 
 	/**
 	 * Chooses a key from the branch whose last failure is oldest. Within that branch, the
 	 * key with the fewest failures wins, and then the newest key.
 	 */
-	private KeyGate nextInTurn(List<KeyGate> gates) {
-		Comparator<KeyGate> byTurn = this::compareTurns;
-		Comparator<KeyGate> order = byTurn.thenComparingInt((gate) -> gate.outageFailures);
+	private KeyGate nextInRotation(List<KeyGate> gates) {
+		Comparator<KeyGate> byLastFailure = this::compareLastFailures;
+		Comparator<KeyGate> order = byLastFailure.thenComparingInt((gate) -> gate.outageFailures);
 		return gates.stream().reduce((older, newer) -> (order.compare(older, newer) < 0) ? older : newer).orElseThrow();
 	}
 

@@ -52,7 +52,7 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	 * The scheduler's permit for the running probe, or {@code null}. The gate gives the
 	 * permit back when the probe has an outcome.
 	 */
-	private ProbeScheduler.@Nullable Turn turn;
+	private ProbeScheduler.@Nullable Permit permit;
 
 	/**
 	 * Whether the last probe skipped its back-off because another lane or route had
@@ -69,7 +69,7 @@ final class LaneGate implements ProbeScheduler.Waiter {
 
 	/**
 	 * Adds a failed message, and returns whether the gate was idle, in which case the
-	 * caller has to call {@link #awaitTurn}.
+	 * caller has to call {@link #awaitPermit}.
 	 */
 	boolean add(FailedDelivery entry) {
 		this.entries.add(entry);
@@ -113,7 +113,7 @@ final class LaneGate implements ProbeScheduler.Waiter {
 				&& oldest().filter(early ? FailedDelivery::mayProbeEarly : FailedDelivery::mayProbe).isPresent();
 	}
 
-	void awaitTurn(FailedDelivery entry) {
+	void awaitPermit(FailedDelivery entry) {
 		this.scheduler.route.beginWait();
 		this.scheduler.probes.schedule(this, entry.cause(), entry.nextDelay());
 	}
@@ -123,9 +123,9 @@ final class LaneGate implements ProbeScheduler.Waiter {
 	 * on another thread instead, once the lane is allowed to run.
 	 */
 	@Override
-	public void resume(ProbeScheduler.Turn turn) {
-		this.turn = turn;
-		this.probedEarly = turn.early;
+	public void resume(ProbeScheduler.Permit permit) {
+		this.permit = permit;
+		this.probedEarly = permit.early;
 		this.scheduler.route.endWait();
 		this.lane.expectProbe();
 		this.lane.runBeside(Runnable::run, () -> resume(oldest().orElseThrow()));
@@ -133,8 +133,8 @@ final class LaneGate implements ProbeScheduler.Waiter {
 
 	private void resume(FailedDelivery entry) {
 		entry.resume((outcome) -> {
-			ProbeScheduler.Turn ended = this.turn;
-			this.turn = null;
+			ProbeScheduler.Permit ended = this.permit;
+			this.permit = null;
 			if (ended != null) {
 				ended.end();
 				if (outcome == Outcome.HANDLED) {
@@ -142,7 +142,7 @@ final class LaneGate implements ProbeScheduler.Waiter {
 				}
 			}
 			if (outcome == Outcome.WAITS) {
-				awaitTurn(entry);
+				awaitPermit(entry);
 			}
 			else {
 				this.lock.run(() -> this.entries.remove(entry));

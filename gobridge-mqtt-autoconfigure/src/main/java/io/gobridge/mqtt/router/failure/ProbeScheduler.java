@@ -23,7 +23,7 @@ import io.gobridge.mqtt.runtime.Mutex;
 
 /**
  * Schedules the probes of a session, from a start to the next stop. Each {@link Waiter}
- * has to get a {@link Turn} before it probes, so the number of threads and probes does
+ * has to get a {@link Permit} before it probes, so the number of threads and probes does
  * not grow with the number of waiters. One timer checks all waiters, and runs only while
  * there are waiters.
  * <p>
@@ -71,13 +71,13 @@ public final class ProbeScheduler {
 	/**
 	 * The waiters' requests for a probe. Guarded by the lock, like the next four fields.
 	 */
-	private final CauseTree<Turn> waiting = new CauseTree<>();
+	private final CauseTree<Permit> waiting = new CauseTree<>();
 
 	/** The probes that count against {@link #MAX_RUNNING}, oldest first. */
-	private final Set<Turn> running = new LinkedHashSet<>();
+	private final Set<Permit> running = new LinkedHashSet<>();
 
 	/** The running probes of lanes that are limited by {@link LaneTurns}. */
-	private final Set<Turn> limited = new LinkedHashSet<>();
+	private final Set<Permit> limited = new LinkedHashSet<>();
 
 	private int stalledTicks;
 
@@ -87,7 +87,7 @@ public final class ProbeScheduler {
 	 * The requests of waiters that must stop waiting without a probe. The limits on
 	 * probes do not apply to them.
 	 */
-	private final Queue<Turn> ending = new ConcurrentLinkedQueue<>();
+	private final Queue<Permit> ending = new ConcurrentLinkedQueue<>();
 
 	/**
 	 * Creates the scheduler of a session.
@@ -113,7 +113,7 @@ public final class ProbeScheduler {
 			// If the timer is already running, its current tick is partly over. One tick
 			// is added, so that the delay is not cut short.
 			long ticks = delay.dividedBy(TICK) + (this.watching ? 1 : 0);
-			this.waiting.add(cause, new Turn(waiter, cause, ticks));
+			this.waiting.add(cause, new Permit(waiter, cause, ticks));
 		});
 		watchIfNeeded(this.life.isStopping() ? Duration.ZERO : TICK);
 	}
@@ -123,7 +123,7 @@ public final class ProbeScheduler {
 		// The first probe replaces the probe that has succeeded. The second adds to the
 		// number of running probes, so it has a lower limit.
 		for (int room : new int[] { lanesDividedBy(2), lanesDividedBy(4) }) {
-			Turn next = this.lock.<@Nullable Turn>get(() -> take(cause, true, room));
+			Permit next = this.lock.<@Nullable Permit>get(() -> take(cause, true, room));
 			if (next != null) {
 				start(next);
 			}
@@ -150,7 +150,7 @@ public final class ProbeScheduler {
 	private void tick() {
 		try {
 			checkWaiters();
-			this.lock.get(this::takeTurns).forEach(this::start);
+			this.lock.get(this::grantPermits).forEach(this::start);
 		}
 		finally {
 			this.lock.run(() -> this.watching = false);
@@ -163,14 +163,14 @@ public final class ProbeScheduler {
 	 * waiting. The waiters are called outside the lock, since they take other locks.
 	 */
 	private void checkWaiters() {
-		for (Turn turn : this.lock.get(this.waiting::all)) {
-			if (!turn.waiter.mustEnd()) {
-				boolean due = --turn.ticks <= 0 && turn.waiter.mayProbe(false);
-				turn.due = due;
-				turn.ready = due || turn.waiter.mayProbe(true);
+		for (Permit permit : this.lock.get(this.waiting::all)) {
+			if (!permit.waiter.mustEnd()) {
+				boolean due = --permit.ticks <= 0 && permit.waiter.mayProbe(false);
+				permit.due = due;
+				permit.ready = due || permit.waiter.mayProbe(true);
 			}
-			else if (this.lock.get(() -> this.waiting.remove(turn.cause, turn))) {
-				this.ending.add(turn);
+			else if (this.lock.get(() -> this.waiting.remove(permit.cause, permit))) {
+				this.ending.add(permit);
 			}
 		}
 		resumeEnding();
@@ -192,30 +192,30 @@ public final class ProbeScheduler {
 	}
 
 	private void drainEnding() {
-		for (Turn turn = this.ending.poll(); turn != null; turn = this.ending.poll()) {
-			turn.waiter.resume(turn);
+		for (Permit permit = this.ending.poll(); permit != null; permit = this.ending.poll()) {
+			permit.waiter.resume(permit);
 		}
 	}
 
-	private List<Turn> takeTurns() {
+	private List<Permit> grantPermits() {
 		if (++this.stalledTicks >= MAX_STALLED_TICKS) {
-			for (Iterator<Turn> oldest = this.running.iterator(); this.running.size() >= MAX_RUNNING;) {
+			for (Iterator<Permit> oldest = this.running.iterator(); this.running.size() >= MAX_RUNNING;) {
 				oldest.next();
 				oldest.remove();
 			}
 		}
-		this.limited.removeIf((turn) -> --turn.ticksInLane <= 0);
+		this.limited.removeIf((permit) -> --permit.ticksInLane <= 0);
 
-		List<Turn> turns = new ArrayList<>();
-		while (turns.size() < MAX_PER_TICK && this.running.size() < MAX_RUNNING) {
-			Turn turn = take(ANY_CAUSE, false, lanesDividedBy(4));
-			if (turn == null) {
+		List<Permit> permits = new ArrayList<>();
+		while (permits.size() < MAX_PER_TICK && this.running.size() < MAX_RUNNING) {
+			Permit permit = take(ANY_CAUSE, false, lanesDividedBy(4));
+			if (permit == null) {
 				break;
 			}
 			this.stalledTicks = 0;
-			turns.add(turn);
+			permits.add(permit);
 		}
-		return turns;
+		return permits;
 	}
 
 	/**
@@ -225,25 +225,25 @@ public final class ProbeScheduler {
 	 * @param room how many probes of this kind, early or scheduled, may run in lanes that
 	 * are limited by {@link LaneTurns}
 	 */
-	private @Nullable Turn take(int[] cause, boolean early, int room) {
+	private @Nullable Permit take(int[] cause, boolean early, int room) {
 		boolean full = this.limited.stream().filter((other) -> other.early == early).count() >= room;
-		Predicate<Turn> suitable = (other) -> early ? other.ready : other.due;
-		Turn turn = full ? this.waiting.nearestUnlimited(cause, suitable) : this.waiting.nearest(cause, suitable);
-		if (turn != null) {
-			turn.early = early;
-			this.waiting.remove(turn.cause, turn);
-			this.running.add(turn);
-			if (CauseTree.isLimited(turn.cause)) {
-				this.limited.add(turn);
+		Predicate<Permit> suitable = (other) -> early ? other.ready : other.due;
+		Permit permit = full ? this.waiting.nearestUnlimited(cause, suitable) : this.waiting.nearest(cause, suitable);
+		if (permit != null) {
+			permit.early = early;
+			this.waiting.remove(permit.cause, permit);
+			this.running.add(permit);
+			if (CauseTree.isLimited(permit.cause)) {
+				this.limited.add(permit);
 			}
 		}
-		return turn;
+		return permit;
 	}
 
-	private void start(Turn turn) {
-		if (!execute(() -> turn.waiter.resume(turn))) {
-			turn.end();
-			schedule(turn.waiter, turn.cause, Duration.ZERO);
+	private void start(Permit permit) {
+		if (!execute(() -> permit.waiter.resume(permit))) {
+			permit.end();
+			schedule(permit.waiter, permit.cause, Duration.ZERO);
 		}
 	}
 
@@ -278,16 +278,16 @@ public final class ProbeScheduler {
 
 		/**
 		 * Probes or ends the wait, on a thread that may block. The waiter must call
-		 * {@link Turn#end} afterwards.
+		 * {@link Permit#end} afterwards.
 		 */
-		void resume(Turn turn);
+		void resume(Permit permit);
 
 	}
 
 	/**
 	 * A waiter's request for one probe. Once granted, it is the permit for that probe.
 	 */
-	final class Turn {
+	final class Permit {
 
 		private final Waiter waiter;
 
@@ -310,7 +310,7 @@ public final class ProbeScheduler {
 		/** Whether another waiter's recovery has started the probe. */
 		boolean early;
 
-		private Turn(Waiter waiter, int[] cause, long ticks) {
+		private Permit(Waiter waiter, int[] cause, long ticks) {
 			this.waiter = waiter;
 			this.cause = cause;
 			this.ticks = ticks;

@@ -82,7 +82,7 @@ public final class RouteScheduler implements KeyWaits {
 
 	private final KeyProbeOrder order;
 
-	private final KeyTurns keyTurns = new KeyTurns();
+	private final KeyWaiter keyWaiter = new KeyWaiter();
 
 	private int keysInOutage;
 
@@ -181,8 +181,8 @@ public final class RouteScheduler implements KeyWaits {
 	}
 
 	/** Lets another key probe, although this delivery's probe has no outcome yet. */
-	void passTurn(RoutedDelivery delivery) {
-		this.lock.run(() -> this.keyTurns.end(this.keyGates.get(key(delivery))));
+	void releasePermit(RoutedDelivery delivery) {
+		this.lock.run(() -> this.keyWaiter.end(this.keyGates.get(key(delivery))));
 	}
 
 	/**
@@ -405,7 +405,7 @@ public final class RouteScheduler implements KeyWaits {
 			return gate.add(entry) ? gate : null;
 		});
 		if (idle != null) {
-			idle.awaitTurn(entry);
+			idle.awaitPermit(entry);
 		}
 	}
 
@@ -486,21 +486,21 @@ public final class RouteScheduler implements KeyWaits {
 	private <T> T change(Supplier<T> change) {
 		List<KeyGate> opened;
 		T result;
-		boolean needsTurn;
+		boolean needsPermit;
 		this.lock.lock();
 		try {
 			result = change.get();
 			opened = List.copyOf(this.opening);
 			this.opening.clear();
-			needsTurn = this.keysInOutage > 0 && !this.keyTurns.scheduled;
-			this.keyTurns.scheduled |= needsTurn;
+			needsPermit = this.keysInOutage > 0 && !this.keyWaiter.scheduled;
+			this.keyWaiter.scheduled |= needsPermit;
 		}
 		finally {
 			this.lock.unlock();
 		}
 		opened.forEach((gate) -> gate.messages.resume());
-		if (needsTurn) {
-			this.probes.schedule(this.keyTurns, this.lastCause, Duration.ZERO);
+		if (needsPermit) {
+			this.probes.schedule(this.keyWaiter, this.lastCause, Duration.ZERO);
 		}
 		return result;
 	}
@@ -587,7 +587,7 @@ public final class RouteScheduler implements KeyWaits {
 		if (this.keyGates.remove(gate.owner(), gate) && gate.isForOutage()) {
 			this.keysInOutage--;
 			this.order.remove(gate);
-			this.keyTurns.end(gate);
+			this.keyWaiter.end(gate);
 			endOutageIfOver();
 		}
 	}
@@ -614,11 +614,11 @@ public final class RouteScheduler implements KeyWaits {
 	 * Represents all keys that wait out an outage as a single waiter of the
 	 * {@link ProbeScheduler}.
 	 */
-	private final class KeyTurns implements ProbeScheduler.Waiter {
+	private final class KeyWaiter implements ProbeScheduler.Waiter {
 
 		private boolean scheduled;
 
-		private ProbeScheduler.@Nullable Turn turn;
+		private ProbeScheduler.@Nullable Permit permit;
 
 		@Override
 		public boolean mustEnd() {
@@ -632,7 +632,7 @@ public final class RouteScheduler implements KeyWaits {
 		}
 
 		@Override
-		public void resume(ProbeScheduler.Turn next) {
+		public void resume(ProbeScheduler.Permit next) {
 			update(() -> {
 				this.scheduled = false;
 				if (routeEnds()) {
@@ -645,7 +645,7 @@ public final class RouteScheduler implements KeyWaits {
 					next.end();
 				}
 				else {
-					replaceTurn(next);
+					replacePermit(next);
 					RouteScheduler.this.route.laneOfKey(probe.owner()).expectProbe();
 					open(probe);
 				}
@@ -658,15 +658,15 @@ public final class RouteScheduler implements KeyWaits {
 		void end(@Nullable KeyGate gate) {
 			if (RouteScheduler.this.order.isProbe(gate)) {
 				RouteScheduler.this.order.probeEnded();
-				replaceTurn(null);
+				replacePermit(null);
 			}
 		}
 
-		private void replaceTurn(ProbeScheduler.@Nullable Turn next) {
-			if (this.turn != null) {
-				this.turn.end();
+		private void replacePermit(ProbeScheduler.@Nullable Permit next) {
+			if (this.permit != null) {
+				this.permit.end();
 			}
-			this.turn = next;
+			this.permit = next;
 		}
 
 	}

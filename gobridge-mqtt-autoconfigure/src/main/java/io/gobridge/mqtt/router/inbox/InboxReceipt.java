@@ -43,7 +43,7 @@ final class InboxReceipt implements Settlement {
 	boolean begun;
 
 	/**
-	 * Whether the current call had to go through {@link SuspectTurns}, because the
+	 * Whether the current call had to go through {@link SuspectSlot}, because the
 	 * message may have caused a crash. Only the thread of that call uses this field.
 	 */
 	boolean runsAlone;

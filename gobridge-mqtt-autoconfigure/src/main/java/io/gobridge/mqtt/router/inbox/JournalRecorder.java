@@ -76,14 +76,14 @@ class JournalRecorder implements CallRecorder {
 			// Flush first, so that the journal shows the end of the previous handler
 			// call. The wait for other suspects may be long.
 			this.journal.flush();
-			SuspectTurns.OF_PROCESS.take(receipt, () -> lostTurn(receipt.entry),
+			SuspectSlot.OF_PROCESS.take(receipt, () -> lostSlot(receipt.entry),
 					() -> this.stopped.getAsBoolean() || receipt.state == InboxReceipt.State.WITHDRAWN);
 		}
 		receipt.runsAlone = suspect;
 		this.journal.called(receipt.entry, suspect);
 	}
 
-	private void lostTurn(InboxEntry entry) {
+	private void lostSlot(InboxEntry entry) {
 		this.journal.called(entry, false);
 		this.journal.flush();
 	}
@@ -99,7 +99,7 @@ class JournalRecorder implements CallRecorder {
 
 	private void returned(InboxReceipt receipt) {
 		if (receipt.runsAlone) {
-			SuspectTurns.OF_PROCESS.giveBack(receipt, () -> {
+			SuspectSlot.OF_PROCESS.giveBack(receipt, () -> {
 				this.journal.returned(receipt.entry);
 				this.journal.flush();
 			});

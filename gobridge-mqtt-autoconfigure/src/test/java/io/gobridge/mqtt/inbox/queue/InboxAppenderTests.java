@@ -134,7 +134,7 @@ class InboxAppenderTests {
 	void waitsOnlyOnceForAWindowThatHasShrunk() throws IOException {
 		this.fixture.append(this.route, QueueFixture.topics(192));
 		offer(20);
-		for (int turn = 0; turn < Linger.MAX_TURNS; turn++) {
+		for (int turn = 0; turn < Linger.MAX_WAITS; turn++) {
 			assertThat(this.fixture.appender.mayWaitForMore()).isTrue();
 			this.fixture.linger.await(this.fixture.uncommitted::get);
 		}

@@ -52,7 +52,7 @@ class ProbeSchedulerTests implements ProbeScheduler.Waiter {
 	}
 
 	@Override
-	public void resume(ProbeScheduler.Turn turn) {
+	public void resume(ProbeScheduler.Permit permit) {
 		this.resumed.complete(null);
 	}
 

@@ -15,11 +15,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Tests that while many order keys (here, devices) fail, further keys do not call the
- * handler at once, but wait for their turn to probe the outage. The turns rotate between
+ * handler at once, but wait for a permit to probe the outage. The probes rotate between
  * the branches of the topic tree, so that a small healthy tenant is found soon.
  * {@code -Dtenant.devices} sets the size of two large tenants whose databases are down.
  */
-class ProbeTurnTests extends IsolatingRouterFixture {
+class ProbeRotationTests extends IsolatingRouterFixture {
 
 	private static final int LARGE = Integer.getInteger("tenant.devices", 200);
 

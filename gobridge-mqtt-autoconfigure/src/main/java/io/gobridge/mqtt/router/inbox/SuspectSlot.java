@@ -13,22 +13,21 @@ import io.gobridge.mqtt.runtime.SessionClock;
 
 /**
  * Lets the suspects, the messages that were in a handler at a crash, run one at a time,
- * so that the next crash can be attributed to one message. A suspect's turn is the time
- * in which no other suspect may begin. The turn normally ends with the handler call. If
- * the call lasts too long, the turn times out and the next suspect begins, although the
- * call still runs.
+ * so that the next crash can be attributed to one message. While a suspect holds the
+ * slot, no other suspect may begin. The slot normally becomes free when the handler call
+ * ends. If the call lasts too long, the next suspect takes the slot, although the call
+ * still runs.
  */
-final class SuspectTurns {
+final class SuspectSlot {
 
 	/**
 	 * The instance that all sessions share, since a suspect of any session can crash the
 	 * whole process.
 	 */
-	static final SuspectTurns OF_PROCESS = new SuspectTurns(Duration.ofSeconds(5), SessionClock.SYSTEM);
+	static final SuspectSlot OF_PROCESS = new SuspectSlot(Duration.ofSeconds(5), SessionClock.SYSTEM);
 
 	/**
-	 * How often a waiting thread checks for a stop, and whether the current turn has
-	 * timed out.
+	 * How often a waiting thread checks for a stop, and whether the slot's holder has timed out.
 	 */
 	private static final long CHECK_MILLIS = 50;
 
@@ -40,16 +39,16 @@ final class SuspectTurns {
 
 	private final Condition free = this.lock.newCondition();
 
-	private @Nullable Turn current;
+	private @Nullable Holder current;
 
-	SuspectTurns(Duration length, SessionClock clock) {
+	SuspectSlot(Duration length, SessionClock clock) {
 		this.length = length.toNanos();
 		this.clock = clock;
 	}
 
 	/**
-	 * Waits until no other suspect has the turn, or until that turn has timed out.
-	 * @param lost runs if this call's turn times out. It runs on the thread of the next
+	 * Waits until no other suspect holds the slot, or until its holder has timed out.
+	 * @param lost runs if this call times out and loses the slot. It runs on the thread of the next
 	 * suspect
 	 * @throws CancellationException if the session stops or the message is withdrawn
 	 * first
@@ -65,7 +64,7 @@ final class SuspectTurns {
 			if (this.current != null) {
 				this.current.lost.run();
 			}
-			this.current = new Turn(call, lost, this.clock.nanoTime());
+			this.current = new Holder(call, lost, this.clock.nanoTime());
 		});
 	}
 
@@ -80,9 +79,8 @@ final class SuspectTurns {
 	}
 
 	/**
-	 * Ends a call's turn, so that the next suspect can run. If the turn has already timed
-	 * out, only {@code ended} runs.
-	 * @param ended runs under the lock, so that neither the next turn nor the
+	 * Frees the slot, so that the next suspect can run. If the call has already lost the slot, only {@code ended} runs.
+	 * @param ended runs under the lock, so that neither the next suspect's start nor the
 	 * {@code lost} callback can overlap it
 	 */
 	void giveBack(Object call, Runnable ended) {
@@ -95,7 +93,7 @@ final class SuspectTurns {
 		});
 	}
 
-	private record Turn(Object call, Runnable lost, long since) {
+	private record Holder(Object call, Runnable lost, long since) {
 
 	}
 

@@ -16,11 +16,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(30)
-class SuspectTurnsTests {
+class SuspectSlotTests {
 
 	private final SteppedClock clock = new SteppedClock();
 
-	private final SuspectTurns turns = new SuspectTurns(Duration.ofSeconds(5), this.clock);
+	private final SuspectSlot slot = new SuspectSlot(Duration.ofSeconds(5), this.clock);
 
 	private final List<String> lost = new CopyOnWriteArrayList<>();
 
@@ -34,7 +34,7 @@ class SuspectTurnsTests {
 	}
 
 	@Test
-	void slowCallLosesItsTurnAndCannotEndTheNextOne() {
+	void slowCallLosesTheSlotAndCannotFreeItLater() {
 		take("slow").join();
 		this.clock.advance(Duration.ofMillis(4999));
 		CompletableFuture<Void> second = waitingFor("second");
@@ -52,7 +52,7 @@ class SuspectTurnsTests {
 	void stopEndsTheWait() {
 		take("first").join();
 		assertThatExceptionOfType(CancellationException.class)
-			.isThrownBy(() -> this.turns.take("second", () -> this.lost.add("second"), () -> true));
+			.isThrownBy(() -> this.slot.take("second", () -> this.lost.add("second"), () -> true));
 		assertThat(this.lost).isEmpty();
 	}
 
@@ -62,7 +62,7 @@ class SuspectTurnsTests {
 
 	private CompletableFuture<Void> take(String call, AtomicInteger looks) {
 		return CompletableFuture.runAsync(
-				() -> this.turns.take(call, () -> this.lost.add(call), () -> looks.incrementAndGet() < 0),
+				() -> this.slot.take(call, () -> this.lost.add(call), () -> looks.incrementAndGet() < 0),
 				(task) -> new Thread(task).start());
 	}
 
@@ -75,7 +75,7 @@ class SuspectTurnsTests {
 	}
 
 	private void giveBack(String call) {
-		this.turns.giveBack(call, () -> {
+		this.slot.giveBack(call, () -> {
 		});
 	}
 
