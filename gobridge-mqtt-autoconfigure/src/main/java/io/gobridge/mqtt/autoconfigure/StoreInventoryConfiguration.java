@@ -18,7 +18,7 @@ import io.gobridge.mqtt.engine.SessionEngine;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.engine.TrainingRun;
 import io.gobridge.mqtt.engine.inventory.JdbcRecordStore;
-import io.gobridge.mqtt.engine.inventory.LeftInboxWatch;
+import io.gobridge.mqtt.engine.inventory.LeftInboxCheck;
 import io.gobridge.mqtt.engine.inventory.ProvidedData;
 import io.gobridge.mqtt.engine.inventory.ReplicaImports;
 import io.gobridge.mqtt.engine.inventory.StoreImporter;
@@ -103,21 +103,21 @@ final class StoreInventoryConfiguration {
 	@Bean
 	UnclaimedRecordsReporter mqttUnclaimedRecordsReporter(StoreInventory mqttStoreInventory,
 			ObjectProvider<DatabaseStores> database, SessionEngines mqttSessionEngines,
-			ReplicaImports mqttReplicaImports, LeftInboxWatch mqttLeftInboxWatch, ProvidedData mqttProvidedData,
+			ReplicaImports mqttReplicaImports, LeftInboxCheck mqttLeftInboxWatch, ProvidedData mqttProvidedData,
 			SessionClock clock) {
 		return new UnclaimedRecordsReporter(mqttStoreInventory, database.getIfAvailable() != null, mqttSessionEngines,
 				mqttLeftInboxWatch, mqttProvidedData, mqttReplicaImports::areRunning, clock);
 	}
 
 	@Bean
-	LeftInboxWatch mqttLeftInboxWatch(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
+	LeftInboxCheck mqttLeftInboxWatch(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
 			ApplicationParts mqttApplicationParts, SessionClock clock) {
-		return new LeftInboxWatch(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.degradations(), clock);
+		return new LeftInboxCheck(mqttStoreInventory, mqttSessionEngines, mqttApplicationParts.degradations(), clock);
 	}
 
 	@Bean(PROVIDED_DATA)
 	ProvidedData mqttProvidedData(StoreInventory mqttStoreInventory, SessionEngines mqttSessionEngines,
-			LeftInboxWatch mqttLeftInboxWatch, MqttProperties properties, SessionClock clock) {
+			LeftInboxCheck mqttLeftInboxWatch, MqttProperties properties, SessionClock clock) {
 		return new ProvidedData(mqttStoreInventory, mqttSessionEngines, mqttLeftInboxWatch,
 				properties.getTopology().getRefreshInterval(), clock);
 	}

@@ -61,7 +61,7 @@ public final class JdbcRetryStore implements RetryStore {
 
 	private final JdbcText owner;
 
-	private final RetryWatch watch;
+	private final RetryPoll watch;
 
 	/** Counts what was added here. */
 	private final AtomicLong added = new AtomicLong();
@@ -77,11 +77,11 @@ public final class JdbcRetryStore implements RetryStore {
 	 * @param owner who owns the messages: the same for all instances that may handle them
 	 */
 	public JdbcRetryStore(JdbcStore store, String owner) {
-		this(store, new RetryWatch(() -> store, SessionClock.SYSTEM::nanoTime), owner);
+		this(store, new RetryPoll(() -> store, SessionClock.SYSTEM::nanoTime), owner);
 	}
 
 	/** Creates one of several stores in a database. */
-	public JdbcRetryStore(JdbcStore store, RetryWatch watch, String owner) {
+	public JdbcRetryStore(JdbcStore store, RetryPoll watch, String owner) {
 		this.store = store;
 		this.watch = watch;
 		this.owner = JdbcText.of("GOBRIDGE_RETRY", "OWNER", owner);

@@ -242,15 +242,15 @@ public final class HandlerTransaction implements RouteTransaction {
 
 	@Override
 	public void watch(Consumer<SharingObstacle> listener) {
-		ObstacleWatch watch = OpenTransaction.current().watch(this.declared, listener);
+		SharingObstacleDetector detector = OpenTransaction.current().detectObstacles(this.declared, listener);
 		OpenTransaction.current().idleTimeout().send();
-		watch.guardAlone();
+		detector.guardAlone();
 	}
 
 	@Override
 	public Runnable share(Consumer<SharingObstacle> listener) {
 		OpenTransaction transaction = OpenTransaction.current();
-		transaction.watch(this.declared, listener).guard(this.provenDrivers, transaction.idleTimeout());
+		transaction.detectObstacles(this.declared, listener).guard(this.provenDrivers, transaction.idleTimeout());
 		return () -> transaction.abort(() -> listener.accept(SharingObstacle.STUCK));
 	}
 

@@ -47,7 +47,7 @@ final class OpenTransaction {
 
 	private @Nullable AfterCommitShield shield;
 
-	private @Nullable ObstacleWatch watch;
+	private @Nullable SharingObstacleDetector detector;
 
 	private @Nullable Runnable lastWrite;
 
@@ -115,8 +115,8 @@ final class OpenTransaction {
 		if (this.idleWarning != null) {
 			this.idleWarning.accept(failure);
 		}
-		if (this.watch != null) {
-			this.watch.failed(failure);
+		if (this.detector != null) {
+			this.detector.failed(failure);
 		}
 	}
 
@@ -153,8 +153,8 @@ final class OpenTransaction {
 			throw new IllegalStateException("A before-commit callback has marked the transaction as rollback-only");
 		}
 		TransactionalHandler.awaitPublishes();
-		if (this.watch != null) {
-			this.watch.beforeCommit();
+		if (this.detector != null) {
+			this.detector.beforeCommit();
 		}
 		if (this.lastWrite != null) {
 			this.lastWrite.run();
@@ -182,13 +182,13 @@ final class OpenTransaction {
 	}
 
 	/**
-	 * Refuses further aborts, and lets the {@link ObstacleWatch} inspect the transaction
+	 * Refuses further aborts, and lets the {@link SharingObstacleDetector} inspect the transaction
 	 * before a rollback. After a successful {@link #prepare()}, this method has no
 	 * effect.
 	 */
 	private void beforeEnd() {
-		if (!this.abort.close() && this.watch != null) {
-			this.watch.beforeRollback();
+		if (!this.abort.close() && this.detector != null) {
+			this.detector.beforeRollback();
 		}
 	}
 
@@ -219,9 +219,9 @@ final class OpenTransaction {
 		this.abort.abort(before);
 	}
 
-	ObstacleWatch watch(boolean declared, Consumer<SharingObstacle> listener) {
-		this.watch = new ObstacleWatch(this.connection, declared, listener);
-		return this.watch;
+	SharingObstacleDetector detectObstacles(boolean declared, Consumer<SharingObstacle> listener) {
+		this.detector = new SharingObstacleDetector(this.connection, declared, listener);
+		return this.detector;
 	}
 
 	/**

@@ -110,7 +110,7 @@ public final class Inbox {
 
 	private final ReadErrors readErrors;
 
-	private final StallWatch stalls;
+	private final StallCheck stalls;
 
 	private final Qos0Mark qos0Mark;
 
@@ -205,7 +205,7 @@ public final class Inbox {
 		this.loop = loop;
 		this.changed = changed;
 		this.memory = settings.memory().newShare();
-		this.stalls = new StallWatch(loop, this.health, () -> this.signals.get() != 0);
+		this.stalls = new StallCheck(loop, this.health, () -> this.signals.get() != 0);
 		this.log.space().open(settings.session(), degradations.keys().common());
 	}
 

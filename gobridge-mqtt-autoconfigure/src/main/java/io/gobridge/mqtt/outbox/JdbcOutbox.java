@@ -116,7 +116,7 @@ public final class JdbcOutbox implements Outbox {
 
 	private final AtomicLong releases = new AtomicLong();
 
-	private final OutboxWatch watch;
+	private final OutboxPoll watch;
 
 	private final OutboxTable table;
 
@@ -159,12 +159,12 @@ public final class JdbcOutbox implements Outbox {
 	 * @param clock the time
 	 */
 	public JdbcOutbox(JdbcStore store, String name, int maxRecords, String keys, SessionClock clock) {
-		this(store, new OutboxWatch(() -> store, clock), new OutboxTable(store.home(), clock), name, maxRecords, keys,
+		this(store, new OutboxPoll(() -> store, clock), new OutboxTable(store.home(), clock), name, maxRecords, keys,
 				clock);
 	}
 
 	/** Creates one of several outboxes in a database. */
-	public JdbcOutbox(JdbcStore store, OutboxWatch watch, OutboxTable table, String name, int maxRecords, String keys,
+	public JdbcOutbox(JdbcStore store, OutboxPoll watch, OutboxTable table, String name, int maxRecords, String keys,
 			SessionClock clock) {
 		this.store = store;
 		this.watch = watch;

@@ -14,7 +14,7 @@ import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.ValidationRequest;
 import io.gobridge.mqtt.route.payload.Place;
 import io.gobridge.mqtt.route.payload.RouteContent;
-import io.gobridge.mqtt.route.payload.TextWatch;
+import io.gobridge.mqtt.route.payload.TextGuessDetector;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
 
@@ -185,7 +185,7 @@ final class HandlerArguments {
 		boolean defaulted = KotlinDefaults.hasDefault(parameter)
 				&& ValueConstants.DEFAULT_NONE.equals(annotation.defaultValue());
 		TypeDescriptor target = new TypeDescriptor(parameter);
-		TextWatch watch = MqttMessageHeaders.isReserved(name) ? null
+		TextGuessDetector watch = MqttMessageHeaders.isReserved(name) ? null
 				: this.namedValues.watch(Place.Source.USER_PROPERTY, name);
 		return (invocation) -> {
 			Message<byte[]> message = invocation.message();

@@ -8,7 +8,7 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.payload.Place;
 import io.gobridge.mqtt.route.payload.RouteWarnings;
-import io.gobridge.mqtt.route.payload.TextWatch;
+import io.gobridge.mqtt.route.payload.TextGuessDetector;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -101,11 +101,11 @@ record NamedValueArguments(ConversionService conversionService, RouteTemplates t
 		});
 	}
 
-	TextWatch watch(Place.Source source, String name) {
-		return new TextWatch(this.conversionService, this.warnings, new Place(source, name));
+	TextGuessDetector watch(Place.Source source, String name) {
+		return new TextGuessDetector(this.conversionService, this.warnings, new Place(source, name));
 	}
 
-	private Conversion conversion(MethodParameter parameter, boolean required, TextWatch watch,
+	private Conversion conversion(MethodParameter parameter, boolean required, TextGuessDetector watch,
 			UnaryOperator<String> what) {
 		MethodParameter nested = parameter.nestedIfOptional();
 		TypeDescriptor target = new TypeDescriptor(nested);

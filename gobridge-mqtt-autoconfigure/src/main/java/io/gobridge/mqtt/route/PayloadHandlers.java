@@ -15,7 +15,7 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.Settled;
 import io.gobridge.mqtt.route.payload.Place;
 import io.gobridge.mqtt.route.payload.RouteContent;
-import io.gobridge.mqtt.route.payload.TextWatch;
+import io.gobridge.mqtt.route.payload.TextGuessDetector;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import io.gobridge.mqtt.topic.TopicNames;
 import io.gobridge.mqtt.topic.TopicTemplate;
@@ -216,7 +216,7 @@ final class PayloadHandlers<T> {
 				ConversionService service = PayloadHandlers.this.settings.get().conversionService();
 				V converted = service.convert(value, type);
 				if (converted != null) {
-					new TextWatch(service, PayloadHandlers.this.content.warnings(),
+					new TextGuessDetector(service, PayloadHandlers.this.content.warnings(),
 							new Place(Place.Source.TOPIC_VARIABLE, name))
 						.check(value, converted, TypeDescriptor.valueOf(type));
 					return converted;

@@ -44,7 +44,7 @@ public final class TransactionTracker implements TransactionExecutionListener {
 		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 		if (listeners.stream().noneMatch(TransactionTracker.class::isInstance)) {
 			listeners.add(new TransactionTracker(manager instanceof JtaTransactionManager));
-			listeners.add(new ReadOnlyWatch.Listener());
+			listeners.add(new ReadOnlyWriteDetector.Listener());
 			manager.setTransactionExecutionListeners(listeners);
 		}
 	}
@@ -167,14 +167,14 @@ public final class TransactionTracker implements TransactionExecutionListener {
 				}
 			});
 			frame.committing = true;
-			RollbackWatch watch = frame.watch();
+			RollbackDetector detector = frame.detector();
 			boolean several = frame.transaction.acknowledgesSeveral();
-			if ((several || watch != null) && frame.isAborted()) {
+			if ((several || detector != null) && frame.isAborted()) {
 				if (several) {
 					frame.transaction.aborted();
 				}
-				if (watch != null) {
-					watch.aborted(frame.callSite);
+				if (detector != null) {
+					detector.aborted(frame.callSite);
 				}
 			}
 		}
@@ -188,9 +188,9 @@ public final class TransactionTracker implements TransactionExecutionListener {
 
 	@Override
 	public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-		RollbackWatch watch = RollbackWatch.current();
-		if (watch != null && execution.isNested()) {
-			watch.rolledBackToSavepoint();
+		RollbackDetector detector = RollbackDetector.current();
+		if (detector != null && execution.isNested()) {
+			detector.rolledBackToSavepoint();
 		}
 		end(execution, (failure != null) ? TransactionSynchronization.STATUS_UNKNOWN
 				: TransactionSynchronization.STATUS_ROLLED_BACK);
@@ -199,17 +199,17 @@ public final class TransactionTracker implements TransactionExecutionListener {
 	private static void end(TransactionExecution execution, int status) {
 		Frame frame = frame(execution);
 		if (frame != null) {
-			RollbackWatch watch = frame.watch();
-			if (watch != null && status == TransactionSynchronization.STATUS_COMMITTED) {
-				watch.committed(frame.callSite);
+			RollbackDetector detector = frame.detector();
+			if (detector != null && status == TransactionSynchronization.STATUS_COMMITTED) {
+				detector.committed(frame.callSite);
 			}
-			else if (watch != null && frame.committing && frame.isAborted()) {
+			else if (detector != null && frame.committing && frame.isAborted()) {
 				// The connection was lost during the commit. Record that as aborted,
 				// since the handler may catch the exception and return normally.
-				watch.aborted(frame.callSite);
+				detector.aborted(frame.callSite);
 			}
-			else if (watch != null) {
-				watch.rolledBack(frame.callSite);
+			else if (detector != null) {
+				detector.rolledBack(frame.callSite);
 			}
 			frame.transaction.afterCompletion(status);
 			if (INNERMOST.get() == frame) {
@@ -227,7 +227,7 @@ public final class TransactionTracker implements TransactionExecutionListener {
 		/** The resources that the manager bound when it began the transaction. */
 		private final Map<Object, Object> resources = new IdentityHashMap<>(2);
 
-		private final long callSite = RollbackWatch.callSite();
+		private final long callSite = RollbackDetector.callSite();
 
 		private final TransactionExecution execution;
 
@@ -243,8 +243,8 @@ public final class TransactionTracker implements TransactionExecutionListener {
 			this.global = global;
 		}
 
-		@Nullable RollbackWatch watch() {
-			return this.execution.isReadOnly() ? null : RollbackWatch.current();
+		@Nullable RollbackDetector detector() {
+			return this.execution.isReadOnly() ? null : RollbackDetector.current();
 		}
 
 		boolean isAborted() {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 import io.gobridge.mqtt.deadletter.JdbcRetryStore;
+import io.gobridge.mqtt.deadletter.RetryPoll;
 import io.gobridge.mqtt.deadletter.RetryStore;
-import io.gobridge.mqtt.deadletter.RetryWatch;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.SteppedClock;
 import io.gobridge.mqtt.store.DatabaseKind;
@@ -85,7 +85,7 @@ class OldSnapshotTests {
 	void anEmptyRetryStoreTakesAtMostATenthOfABackend(CapturedOutput output) throws SQLException {
 		keepDeleted("GOBRIDGE_RETRY", "n, 'app', 't', 0, 0, 0, REPEAT('x', 400)::bytea");
 		RetryStore retries = new JdbcRetryStore(this.database.store,
-				new RetryWatch(() -> this.database.store, this.clock::nanoTime), "app");
+				new RetryPoll(() -> this.database.store, this.clock::nanoTime), "app");
 		assertThat(busyShare(() -> {
 			this.waited.advance(Duration.ofSeconds(10));
 			retries.take(Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, 1).join();

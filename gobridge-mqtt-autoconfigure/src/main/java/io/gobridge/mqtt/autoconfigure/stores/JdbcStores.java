@@ -9,8 +9,8 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcRetryStore;
+import io.gobridge.mqtt.deadletter.RetryPoll;
 import io.gobridge.mqtt.deadletter.RetryStore;
-import io.gobridge.mqtt.deadletter.RetryWatch;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.ledger.JdbcSubscriptionLedger;
@@ -18,8 +18,8 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.outbox.JdbcOutbox;
 import io.gobridge.mqtt.outbox.Outbox;
 import io.gobridge.mqtt.outbox.OutboxBroker;
+import io.gobridge.mqtt.outbox.OutboxPoll;
 import io.gobridge.mqtt.outbox.OutboxTable;
-import io.gobridge.mqtt.outbox.OutboxWatch;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
 import io.gobridge.mqtt.replica.SharedConnections;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
@@ -69,9 +69,9 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	private final DeadLetterStore deadLetters;
 
-	private final RetryWatch retryWatch;
+	private final RetryPoll retryWatch;
 
-	private final OutboxWatch outboxWatch;
+	private final OutboxPoll outboxWatch;
 
 	private final OutboxTable outboxTable;
 
@@ -101,8 +101,8 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		this.ledger = new JdbcSubscriptionLedger(this.store);
 		this.deadLetters = new JdbcDeadLetterStore(this.store, this.clock::nanoTime, application, true);
 		JdbcStore ofOutboxes = Objects.requireNonNullElse(this.applicationStore, this.store);
-		this.retryWatch = new RetryWatch(() -> forPolls(this.store), this.clock::nanoTime);
-		this.outboxWatch = new OutboxWatch(() -> forPolls(ofOutboxes), this.clock);
+		this.retryWatch = new RetryPoll(() -> forPolls(this.store), this.clock::nanoTime);
+		this.outboxWatch = new OutboxPoll(() -> forPolls(ofOutboxes), this.clock);
 		this.outboxTable = new OutboxTable(ofOutboxes.home(), this.clock);
 	}
 

@@ -41,7 +41,7 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 
 	private final SessionEngines engines;
 
-	private final LeftInboxWatch inboxes;
+	private final LeftInboxCheck inboxes;
 
 	private @Nullable ProvidedOwners owners;
 
@@ -57,7 +57,7 @@ public final class ProvidedData implements ProvidedBacklogs, AutoCloseable {
 	 * Creates an instance. This must happen before the providers' first answer.
 	 * @param refreshInterval how often each instance asks its providers
 	 */
-	public ProvidedData(StoreInventory inventory, SessionEngines engines, LeftInboxWatch inboxes,
+	public ProvidedData(StoreInventory inventory, SessionEngines engines, LeftInboxCheck inboxes,
 			Duration refreshInterval, SessionClock clock) {
 		this.inventory = inventory;
 		this.engines = engines;

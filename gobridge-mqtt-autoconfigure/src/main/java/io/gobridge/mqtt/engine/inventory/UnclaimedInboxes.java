@@ -159,7 +159,7 @@ public final class UnclaimedInboxes {
 
 	private void report(SessionEngine engine, Path inbox, String state) {
 		String name = StoreSettings.sessionOf(inbox);
-		LeftInboxWatch.offerImport(engine, inbox.toString(),
+		LeftInboxCheck.offerImport(engine, inbox.toString(),
 				"the inbox " + inbox + " " + state + ", but there is no session '" + name + "' to read it",
 				ImportNames.of(this.application, name),
 				" If the client id changed too, as its default does with the name, set " + engine.session().keys().own()

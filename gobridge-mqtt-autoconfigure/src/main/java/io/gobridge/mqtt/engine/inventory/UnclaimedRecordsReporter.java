@@ -77,7 +77,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 	 * @param importing whether a replica has yet to finish an import
 	 */
 	public UnclaimedRecordsReporter(StoreInventory inventory, boolean usesDatabase, SessionEngines engines,
-			LeftInboxWatch inboxes, ProvidedData provided, BooleanSupplier importing, SessionClock clock) {
+			LeftInboxCheck inboxes, ProvidedData provided, BooleanSupplier importing, SessionClock clock) {
 		this.clock = clock;
 		this.inventory = inventory;
 		this.usesDatabase = usesDatabase;
@@ -99,7 +99,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 		}
 	}
 
-	private void watchProvided(LeftInboxWatch inboxes, Runnable check) {
+	private void watchProvided(LeftInboxCheck inboxes, Runnable check) {
 		this.watches.add(() -> {
 			if (inboxes.knowsProvided()) {
 				check.run();

@@ -30,7 +30,7 @@ public final class ErasureLease {
 
 	private final String holder = HOLDER_PREFIX + UUID.randomUUID();
 
-	private final LeaseWatch watch;
+	private final LeaseExpiryDetector expiry;
 
 	private final ReplicaIdentity identity;
 
@@ -39,7 +39,7 @@ public final class ErasureLease {
 	public ErasureLease(ReplicaIdentity identity, SessionClock clock) {
 		this.identity = identity;
 		this.clock = clock;
-		this.watch = new LeaseWatch(clock);
+		this.expiry = new LeaseExpiryDetector(clock);
 	}
 
 	/** Renews the lease, or takes it if it is free or has run out. */
@@ -55,7 +55,7 @@ public final class ErasureLease {
 		if (this.holder.equals(row.holder())) {
 			return renew(transaction);
 		}
-		return this.watch.saw(row, this.clock.nanoTime()) && transaction.update(LeaseTable.TAKE, row.number() + 1,
+		return this.expiry.saw(row, this.clock.nanoTime()) && transaction.update(LeaseTable.TAKE, row.number() + 1,
 				row.firstBeatOfNext(), this.holder, application, inbox, row.number(), row.beat()) == 1;
 	}
 

@@ -71,7 +71,7 @@ public final class Lease {
 	 * Answers the requests that standbys forward, or is {@code null} if this replica has
 	 * no Actuator endpoints.
 	 */
-	private volatile @Nullable RequestWatch requests;
+	private volatile @Nullable RequestPoll requests;
 
 	/** Runs the tasks of {@link #followUp}. The {@link LeaseGroup} sets it. */
 	private volatile Executor followUps = Runnable::run;
@@ -162,12 +162,12 @@ public final class Lease {
 		return this.clock;
 	}
 
-	@Nullable RequestWatch requestWatch() {
+	@Nullable RequestPoll requestPoll() {
 		return this.requests;
 	}
 
-	void watchRequestsWith(RequestWatch watch) {
-		this.requests = watch;
+	void pollRequestsWith(RequestPoll poll) {
+		this.requests = poll;
 	}
 
 	/**

@@ -54,7 +54,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private final Executor polls;
 
-	private final LeaseWatch watch;
+	private final LeaseExpiryDetector expiry;
 
 	private final ErasureGuard guard;
 
@@ -65,7 +65,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	private volatile LeaseHistory history = new LeaseHistory();
 
-	private volatile @Nullable Function<Lease, RequestWatch> requestWatches;
+	private volatile @Nullable Function<Lease, RequestPoll> requestPolls;
 
 	/**
 	 * The lease's row from the last poll if the lease may be taken, otherwise
@@ -101,7 +101,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.polls = new SerialQueue("gobridge-mqtt-election", group.threads());
 		this.connections = group.connections();
 		this.clock = group.clock();
-		this.watch = new LeaseWatch(this.clock);
+		this.expiry = new LeaseExpiryDetector(this.clock);
 		this.identity = identity;
 		this.guard = new ErasureGuard(this.clock);
 		this.table = new LeaseTable(this.connections, identity);
@@ -173,11 +173,11 @@ public final class LeaseCandidate implements AutoCloseable {
 	}
 
 	/**
-	 * Sets the factory of the {@link RequestWatch} that answers standbys' requests.
+	 * Sets the factory of the {@link RequestPoll} that answers standbys' requests.
 	 * Applies to leases that are taken from now on.
 	 */
-	public void watchRequestsWith(Function<Lease, RequestWatch> watches) {
-		this.requestWatches = watches;
+	public void pollRequestsWith(Function<Lease, RequestPoll> pollFactory) {
+		this.requestPolls = pollFactory;
 	}
 
 	/**
@@ -260,8 +260,8 @@ public final class LeaseCandidate implements AutoCloseable {
 			row = this.group.look(this.table);
 			this.connections.hold();
 			allowForRecovery();
-			over = this.watch.saw(row, this.clock.nanoTime());
-			if (this.watch.isNewlyOverdue()) {
+			over = this.expiry.saw(row, this.clock.nanoTime());
+			if (this.expiry.isNewlyOverdue()) {
 				// The leader has stopped renewing, so test whether the database accepts
 				// writes. If it does not, the leader may still be alive. The exception
 				// then restarts the expiry timer, which gives the leader time to recover.
@@ -272,7 +272,7 @@ public final class LeaseCandidate implements AutoCloseable {
 			}
 		}
 		catch (SQLException ex) {
-			this.watch.failed();
+			this.expiry.failed();
 			throw ex;
 		}
 		this.seenRow |= this.history.hasTenure() || !LeaseRow.ABSENT.equals(row);
@@ -302,7 +302,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		long seen = this.group.recoveries();
 		if (seen != this.recoveries) {
 			this.recoveries = seen;
-			this.watch.failed();
+			this.expiry.failed();
 		}
 	}
 
@@ -362,7 +362,7 @@ public final class LeaseCandidate implements AutoCloseable {
 		catch (SQLException ex) {
 			// Restart the expiry timer. A database that refuses this write has probably
 			// refused the leader's renewals too, so the leader may still be alive.
-			this.watch.failed();
+			this.expiry.failed();
 			this.writesBlocked = DatabaseFailures.isUnavailable(ex);
 			throw ex;
 		}
@@ -371,9 +371,9 @@ public final class LeaseCandidate implements AutoCloseable {
 		this.guard.saw(taken);
 		Lease lease = new Lease(this.connections, this.identity, fence, this.clock, askedAt, this.guard, renewals);
 		this.latest = lease;
-		Function<Lease, RequestWatch> watches = this.requestWatches;
-		if (watches != null) {
-			lease.watchRequestsWith(watches.apply(lease));
+		Function<Lease, RequestPoll> pollFactory = this.requestPolls;
+		if (pollFactory != null) {
+			lease.pollRequestsWith(pollFactory.apply(lease));
 		}
 		this.group.keep(lease);
 		close();
@@ -419,7 +419,7 @@ public final class LeaseCandidate implements AutoCloseable {
 	 */
 	@Override
 	public void close() {
-		this.watch.failed();
+		this.expiry.failed();
 		this.group.stopLooking(this.table);
 		this.table.close();
 	}

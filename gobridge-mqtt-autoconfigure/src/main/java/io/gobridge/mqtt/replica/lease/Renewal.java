@@ -26,8 +26,8 @@ import io.gobridge.mqtt.transaction.Database.LeaseRenewal;
  * statement does not renew all leases, a query finds out why.
  * <p>
  * The statement also detects operators' requests that standbys have forwarded. While the
- * {@link RequestWatch} of a lease is asleep (not polling), a waiting request makes the
- * statement skip that lease. The watch is then woken, and the renewal repeated.
+ * {@link RequestPoll} of a lease is asleep (not polling), a waiting request makes the
+ * statement skip that lease. The poll is then woken, and the renewal repeated.
  */
 final class Renewal {
 
@@ -40,7 +40,7 @@ final class Renewal {
 
 	/**
 	 * The SQL condition that selects the leases to renew. A lease must pass its fence
-	 * and, if its watch is asleep, have no waiting request.
+	 * and, if its request poll is asleep, have no waiting request.
 	 */
 	private final StringJoiner renewable = new StringJoiner(") OR (", "(", ")");
 
@@ -48,7 +48,7 @@ final class Renewal {
 
 	/**
 	 * The SQL condition that no request waits for the lease with the alias {@code L}.
-	 * Always true if no watch is asleep.
+	 * Always true if no request poll is asleep.
 	 */
 	private String noRequest = "1 = 1";
 
@@ -59,11 +59,11 @@ final class Renewal {
 			this.fences.put(lease, fence);
 			String condition = fence.condition();
 			Collections.addAll(this.renewableArguments, fence.arguments());
-			RequestWatch watch = lease.requestWatch();
-			if (watch != null && watch.isAsleep()) {
-				condition += " AND " + watch.noRequest("?");
+			RequestPoll poll = lease.requestPoll();
+			if (poll != null && poll.isAsleep()) {
+				condition += " AND " + poll.noRequest("?");
 				this.renewableArguments.add(fence.inbox());
-				this.noRequest = watch.noRequest("L.INBOX_ID");
+				this.noRequest = poll.noRequest("L.INBOX_ID");
 			}
 			this.renewable.add(condition);
 		}
@@ -78,8 +78,8 @@ final class Renewal {
 		SessionClock clock = leases.get(0).clock();
 		long askedAt = clock.nanoTime();
 		Renewal renewal = new Renewal(connection, leases);
-		List<RequestWatch> watches = leases.stream()
-			.map((lease) -> lease.requestWatch())
+		List<RequestPoll> polls = leases.stream()
+			.map((lease) -> lease.requestPoll())
 			.filter(Objects::nonNull)
 			.toList();
 		try {
@@ -90,14 +90,14 @@ final class Renewal {
 			}
 			boolean uncertain = !leases.stream().filter(Lease::takeUncertainty).toList().isEmpty();
 			if ((uncertain || !all) && renewal.readOutcomes(all, clock.nanoTime())) {
-				// A lease was skipped because a request waits. Its watch has been woken,
+				// A lease was skipped because a request waits. Its request poll has been woken,
 				// so the second run does not check for requests, and renews the lease.
 				run(connection, leases, skipsLocked);
 			}
-			watches.forEach(RequestWatch::wakeIfUnsure);
+			polls.forEach(RequestPoll::wakeIfUnsure);
 		}
 		catch (SQLException ex) {
-			watches.forEach(RequestWatch::alert);
+			polls.forEach(RequestPoll::alert);
 			leases.forEach((lease) -> lease.notRenewed(ex));
 		}
 	}
@@ -131,9 +131,9 @@ final class Renewal {
 			Lease lease = entry.getKey();
 			Fence used = entry.getValue();
 			Outcome found = rows.getOrDefault(used.inbox(), new Outcome(used.inbox(), LeaseRow.ABSENT, false, false));
-			RequestWatch watch = lease.requestWatch();
+			RequestPoll poll = lease.requestPoll();
 			if (found.passes()) {
-				boolean asked = found.asked() && watch != null && watch.alert();
+				boolean asked = found.asked() && poll != null && poll.alert();
 				passedOver |= asked && !all;
 				lease.saw(found.row().beat(), askedAt, !all && !asked && found.row().beat() == used.beat());
 			}

@@ -46,7 +46,7 @@ public final class RequestRelay {
 	 */
 	public void answerWith(Function<byte[], InputStream> operations) {
 		BrokerSchema schema = this.candidate.brokerSchema();
-		this.candidate.watchRequestsWith((lease) -> new RequestResponder(lease, schema,
+		this.candidate.pollRequestsWith((lease) -> new RequestResponder(lease, schema,
 				(request) -> Arrays.equals(request, errorRequest()) ? writeError() : operations.apply(request)));
 	}
 

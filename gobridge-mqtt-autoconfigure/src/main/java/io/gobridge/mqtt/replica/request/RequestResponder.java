@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.replica.StatementRunner;
 import io.gobridge.mqtt.replica.lease.Lease;
-import io.gobridge.mqtt.replica.lease.RequestWatch;
+import io.gobridge.mqtt.replica.lease.RequestPoll;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.store.BrokerSchema;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * it for a new request. One thread runs all statements, so requests occupy at most one of
  * the connections that the inbox needs too.
  */
-final class RequestResponder implements RequestWatch {
+final class RequestResponder implements RequestPoll {
 
 	static final String THREAD_NAME = "gobridge-mqtt-requests";
 

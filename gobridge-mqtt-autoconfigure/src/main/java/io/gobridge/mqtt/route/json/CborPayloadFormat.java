@@ -28,11 +28,11 @@ public final class CborPayloadFormat extends JacksonPayloadFormat {
 	}
 
 	@Override
-	@Nullable Object read(WatchedReader watched, byte[] payload) {
-		ObjectReader reader = watched.jackson();
+	@Nullable Object read(CheckingReader checking, byte[] payload) {
+		ObjectReader reader = checking.jackson();
 		int maxDepth = reader.parserFactory().streamReadConstraints().getMaxNestingDepth();
 		TokenLimit.check(payload, () -> reader.createParser(payload), CborTags.check(payload, maxDepth));
-		return watched.read(payload);
+		return checking.read(payload);
 	}
 
 	@Override

@@ -16,11 +16,11 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 
 	final DeclaredProperties properties;
 
-	private final SingletonSupplier<ObjectMapper> watchable;
+	private final SingletonSupplier<ObjectMapper> checkingMapper;
 
 	JacksonPayloadFormat(ObjectMapper mapper) {
 		this.properties = new DeclaredProperties(mapper);
-		this.watchable = SingletonSupplier.of(() -> WatchedReader.watchable(mapper));
+		this.checkingMapper = SingletonSupplier.of(() -> CheckingReader.withChecks(mapper));
 	}
 
 	@Override
@@ -33,12 +33,12 @@ abstract class JacksonPayloadFormat implements BuiltInPayloadFormat {
 		// Create the reader when the first payload arrives, since its creation is the
 		// slowest part of setting up a route. Creating it earlier would reveal no error,
 		// because Jackson rejects a type only when it reads a value.
-		SingletonSupplier<WatchedReader> reader = SingletonSupplier
-			.of(() -> new WatchedReader(this.watchable.obtain(), type, warnings));
+		SingletonSupplier<CheckingReader> reader = SingletonSupplier
+			.of(() -> new CheckingReader(this.checkingMapper.obtain(), type, warnings));
 		return (payload) -> read(reader.obtain(), payload);
 	}
 
-	abstract @Nullable Object read(WatchedReader reader, byte[] payload);
+	abstract @Nullable Object read(CheckingReader reader, byte[] payload);
 
 	@Override
 	public boolean isValueFree(Exception failure) {

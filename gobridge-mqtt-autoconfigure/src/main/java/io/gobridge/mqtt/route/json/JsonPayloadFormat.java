@@ -62,7 +62,7 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 	}
 
 	@Override
-	@Nullable Object read(WatchedReader reader, byte[] payload) {
+	@Nullable Object read(CheckingReader reader, byte[] payload) {
 		try {
 			return readBounded(reader, payload);
 		}
@@ -76,7 +76,7 @@ public final class JsonPayloadFormat extends JacksonPayloadFormat {
 		}
 	}
 
-	private static @Nullable Object readBounded(WatchedReader reader, byte[] payload) {
+	private static @Nullable Object readBounded(CheckingReader reader, byte[] payload) {
 		TokenLimit.check(payload, () -> reader.jackson().createParser(payload), false);
 		return reader.read(payload);
 	}

@@ -59,7 +59,7 @@ public final class JsonPayloadWriter implements MessageConverter {
 		return builder
 			.serializerFactory(builder.serializerFactory()
 				.withAdditionalSerializers(new ForeignTrees.TreeSerializers())
-				.withSerializerModifier(new AnnotationWatch()))
+				.withSerializerModifier(new IgnoredAnnotationDetector()))
 			.build();
 	}
 
@@ -78,7 +78,7 @@ public final class JsonPayloadWriter implements MessageConverter {
 	 * Warns once about each class with annotations of another JSON library, when Jackson
 	 * creates its serializer.
 	 */
-	private static final class AnnotationWatch extends ValueSerializerModifier {
+	private static final class IgnoredAnnotationDetector extends ValueSerializerModifier {
 
 		private static final long serialVersionUID = 1L;
 

@@ -42,7 +42,7 @@ final class SpacedTimes extends DelegatingDeserializer {
 
 	@Override
 	public Object deserialize(JsonParser parser, DeserializationContext context) {
-		WatchedContext.noteValue(context);
+		CheckingContext.noteValue(context);
 		String text = parser.hasToken(JsonToken.VALUE_STRING) ? parser.getString() : "";
 		try {
 			return super.deserialize(parser, context);

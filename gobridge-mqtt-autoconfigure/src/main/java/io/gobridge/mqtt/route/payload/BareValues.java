@@ -88,7 +88,7 @@ final class BareValues {
 
 	private final boolean scalar;
 
-	private final TextWatch watch;
+	private final TextGuessDetector guesses;
 
 	/**
 	 * The service that has the application's own converter for the type, or empty if
@@ -103,7 +103,7 @@ final class BareValues {
 		this.target = new TypeDescriptor(resolvable, null, null);
 		this.type = this.target.getObjectType();
 		this.scalar = isScalar(this.type);
-		this.watch = new TextWatch(service, warnings, Place.payload(type));
+		this.guesses = new TextGuessDetector(service, warnings, Place.payload(type));
 	}
 
 	/** Whether values of a class are read without a converter of the application. */
@@ -200,7 +200,7 @@ final class BareValues {
 				&& (date || TemporalAmount.class.isAssignableFrom(this.type)) && NUMBER.matcher(clean).matches());
 		Object value = ambiguous ? null : standard(clean);
 		if (value != null) {
-			this.watch.check(clean, value, this.target);
+			this.guesses.check(clean, value, this.target);
 			return value;
 		}
 		if (json == null || !QUOTABLE.matcher(clean).matches()) {

@@ -26,7 +26,7 @@ import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.router.lane.Worker;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
-import io.gobridge.mqtt.transaction.RollbackWatch;
+import io.gobridge.mqtt.transaction.RollbackDetector;
 import io.gobridge.mqtt.transaction.UnreadableFailure;
 
 /**
@@ -123,7 +123,7 @@ final class BatchCalls {
 			taken.forEach((alone) -> this.failures.failed(alone.delivery, Objects.requireNonNull(alone.failure)));
 			return;
 		}
-		RollbackWatch watch = new RollbackWatch(this.rollback == BatchRollback.CALL_SITE);
+		RollbackDetector watch = new RollbackDetector(this.rollback == BatchRollback.CALL_SITE);
 		HandlerCall call = this.runner.batch(deliveries(taken), () -> values(taken), watch);
 		this.runner.callBatch(call, this.failures.beginCall(call.first()), (none, failure) -> {
 			if (failure instanceof AbandonableCall.AbandonedException) {
@@ -159,7 +159,7 @@ final class BatchCalls {
 		return elements.stream().map(Element::takeValue).toList();
 	}
 
-	private void settle(HandlerCall call, List<Element> taken, Deque<Element> left, int together, RollbackWatch watch,
+	private void settle(HandlerCall call, List<Element> taken, Deque<Element> left, int together, RollbackDetector watch,
 			@Nullable Throwable failure) {
 		List<RoutedDelivery> part = call.deliveries(MessageKeys.Verdict.NEW);
 		call.deliveries(MessageKeys.Verdict.DUPLICATE).forEach(RoutedDelivery::duplicate);
@@ -289,7 +289,7 @@ final class BatchCalls {
 	 * Settles what is known, and puts back what is not.
 	 *
 	 */
-	private void failed(List<Element> part, Throwable failure, RollbackWatch watch, Deque<Element> left) {
+	private void failed(List<Element> part, Throwable failure, RollbackDetector watch, Deque<Element> left) {
 		int handled = 0;
 		int again = 1;
 		Throwable cause = failure;
@@ -324,7 +324,7 @@ final class BatchCalls {
 		}
 	}
 
-	private boolean isRolledBack(MqttBatchException failure, RollbackWatch watch) {
+	private boolean isRolledBack(MqttBatchException failure, RollbackDetector watch) {
 		DeclaredTransaction declared = this.handler.transaction();
 		return this.transactional != null || watch.mayHaveUndone(failure.index())
 				|| (declared != null && declared.isUndoneBy(failure));

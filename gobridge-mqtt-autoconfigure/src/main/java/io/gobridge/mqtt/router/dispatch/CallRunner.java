@@ -29,8 +29,8 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.transaction.ReadOnlyWatch;
-import io.gobridge.mqtt.transaction.RollbackWatch;
+import io.gobridge.mqtt.transaction.ReadOnlyWriteDetector;
+import io.gobridge.mqtt.transaction.RollbackDetector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,10 +199,10 @@ public final class CallRunner {
 	 * @param values converts the messages. It runs inside the interceptors, since
 	 * converters need the context that interceptors set up, such as a tenant
 	 */
-	HandlerCall batch(List<RoutedDelivery> deliveries, Callable<List<Object>> values, RollbackWatch watch) {
+	HandlerCall batch(List<RoutedDelivery> deliveries, Callable<List<Object>> values, RollbackDetector detector) {
 		return new HandlerCall(deliveries, deliveries.get(0).attempts(), (call) -> {
 			deliveries.forEach(RoutedDelivery::countAttempt);
-			return intercepted(deliveries, () -> invoke(call, values.call(), watch));
+			return intercepted(deliveries, () -> invoke(call, values.call(), detector));
 		});
 	}
 
@@ -219,28 +219,28 @@ public final class CallRunner {
 		});
 	}
 
-	private @Nullable CompletionStage<?> invoke(HandlerCall call, List<Object> values, RollbackWatch watch)
+	private @Nullable CompletionStage<?> invoke(HandlerCall call, List<Object> values, RollbackDetector detector)
 			throws Exception {
 		if (this.transactional != null) {
-			// The RollbackWatch is not needed here, since the engine begins this
+			// The RollbackDetector is not needed here, since the engine begins this
 			// transaction itself and knows whether it commits.
 			TransactionalHandler.Committed committed = this.transactional
 				.handle(values.stream().map(TransactedMessage.class::cast).toList(), false);
 			call.committed(committed.verdicts());
 			return committed.replies();
 		}
-		watch.start();
+		detector.start();
 		try {
 			CompletionStage<?> stage = ((BatchRouteHandler) this.handler).handle(values);
 			if (stage != null) {
-				watch.continuesElsewhere();
+				detector.continuesElsewhere();
 			}
 			return stage;
 		}
 		finally {
 			// Stops watching here, since a rollback of an interceptor's transaction says
 			// nothing about the handler's work.
-			watch.stop();
+			detector.stop();
 		}
 	}
 
@@ -376,7 +376,7 @@ public final class CallRunner {
 		List<DurablePublishFuture> publishes;
 		IgnoredPublishes ignored = IgnoredPublishes.start();
 		try {
-			returned = ReadOnlyWatch.during(() -> this.context.ports().observations().attempt(call));
+			returned = ReadOnlyWriteDetector.during(() -> this.context.ports().observations().attempt(call));
 		}
 		catch (Exception ex) {
 			if (maySettleDespite(ex, call)) {

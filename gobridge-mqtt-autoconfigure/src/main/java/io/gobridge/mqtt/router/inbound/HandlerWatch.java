@@ -71,7 +71,7 @@ public final class HandlerWatch {
 
 	private final Degradations degradations;
 
-	private final BrokerQueueWatch brokerQueue;
+	private final BrokerQueueCheck brokerQueue;
 
 	/**
 	 * Whether the next look is due; touched by the session's thread, like everything
@@ -107,11 +107,11 @@ public final class HandlerWatch {
 		this.loop = context.loop();
 		this.clock = context.clock();
 		this.degradations = context.ports().degradations();
-		this.brokerQueue = new BrokerQueueWatch(context, routes, this::oldest, this::oldestWaits);
+		this.brokerQueue = new BrokerQueueCheck(context, routes, this::oldest, this::oldestWaits);
 	}
 
 	/** Warns of messages that queue. */
-	public BrokerQueueWatch brokerQueue() {
+	public BrokerQueueCheck brokerQueue() {
 		return this.brokerQueue;
 	}
 

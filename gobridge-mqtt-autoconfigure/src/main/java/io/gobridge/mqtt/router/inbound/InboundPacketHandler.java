@@ -42,7 +42,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	private final ReplyIntake replies;
 
-	private final @Nullable BrokerDropWatch drops;
+	private final @Nullable BrokerDropCheck drops;
 
 	private final InboundMemory memory;
 
@@ -52,7 +52,7 @@ final class InboundPacketHandler implements InboundFlow.OfEpoch {
 
 	InboundPacketHandler(RouterContext context, AcknowledgmentTracker tracker, InboundMessageDispatcher dispatcher,
 			Surplus surplus, PoisonMessages poisons, ScaleInDrain scaleIn, Consumer<AcknowledgmentTracker> ended,
-			@Nullable BrokerDropWatch drops) {
+			@Nullable BrokerDropCheck drops) {
 		this.drops = drops;
 		this.ended = ended;
 		this.tracker = tracker;

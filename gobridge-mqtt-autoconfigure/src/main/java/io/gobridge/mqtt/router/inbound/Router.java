@@ -96,7 +96,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private final HandlerWatch watch;
 
-	private final RouteLagWatch lag;
+	private final RouteLagCheck lag;
 
 	private final ScaleInDrain scaleIn;
 
@@ -172,7 +172,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.watch = new HandlerWatch(this.context, this.dispatcher::running, this::connection, this.routes::inbox,
 				this.redeliveries);
 		this.skipper = new MessageSkipper(this.context, deadLetters, this.redeliveries, this.watch::withdrawn);
-		this.lag = new RouteLagWatch(this.context, this.dispatcher::running, this.watch::activities);
+		this.lag = new RouteLagCheck(this.context, this.dispatcher::running, this.watch::activities);
 	}
 
 	/**
@@ -423,7 +423,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		}
 		InboundPacketHandler packets = new InboundPacketHandler(this.context, tracker, this.dispatcher, this.surplus,
 				this.poisons, this.scaleIn, this::reportUnacknowledged,
-				BrokerDropWatch.of(this.context, tracker, this.skipped, this.losses, this.countsBrokerDrops));
+				BrokerDropCheck.of(this.context, tracker, this.skipped, this.losses, this.countsBrokerDrops));
 		if (!keepsReceiving()) {
 			return packets;
 		}
@@ -637,7 +637,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		return this.scaleIn;
 	}
 
-	public RouteLagWatch lag() {
+	public RouteLagCheck lag() {
 		return this.lag;
 	}
 

@@ -106,7 +106,7 @@ public final class InboxRouting {
 
 	private final WaitingKeyRegistry waiting = new WaitingKeyRegistry();
 
-	private final BacklogWatch watch;
+	private final BacklogCheck backlogCheck;
 
 	/**
 	 * The heap budget for tracking the messages that wait on disk behind a failed
@@ -184,7 +184,7 @@ public final class InboxRouting {
 		this.limit = limit;
 		this.clock = new ClockSteps(context.clock());
 		this.enabled = settings.inbox().enabled();
-		this.watch = new BacklogWatch(context);
+		this.backlogCheck = new BacklogCheck(context);
 		this.holdPool = settings.memory().heldKeys().newShare();
 		this.inbox = Inbox.open(
 				new InboxSettings(settings.session(), directory, settings.inbox().maxSize(), settings.routeWindow(),
@@ -219,7 +219,7 @@ public final class InboxRouting {
 	private void changed() {
 		if (isOpen()) {
 			List<QueueBacklog> backlogs = this.inbox.backlogs();
-			this.watch.update(backlogs, this.graceOver, this.inbox::awaitsRoute);
+			this.backlogCheck.update(backlogs, this.graceOver, this.inbox::awaitsRoute);
 			RoutePeers.prune(this.inbox.history(), backlogs);
 		}
 	}
@@ -607,7 +607,7 @@ public final class InboxRouting {
 
 	/** How many stored messages have no route yet. */
 	public long waitingCount() {
-		return BacklogWatch.count(this.inbox.backlogs(), QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED);
+		return BacklogCheck.count(this.inbox.backlogs(), QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED);
 	}
 
 	/**
@@ -651,9 +651,9 @@ public final class InboxRouting {
 	public InboxSnapshot snapshot() {
 		List<QueueBacklog> backlogs = this.inbox.backlogs();
 		return new InboxSnapshot(this.inbox.bytes(), this.context.settings().inbox().maxSize(),
-				BacklogWatch.count(backlogs, QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED, QueueKey.Kind.GIVEN_UP,
+				BacklogCheck.count(backlogs, QueueKey.Kind.COVERED, QueueKey.Kind.UNMATCHED, QueueKey.Kind.GIVEN_UP,
 						QueueKey.Kind.DEAD_LETTER),
-				this.watch.byRoute(backlogs));
+				this.backlogCheck.byRoute(backlogs));
 	}
 
 	/**
@@ -790,7 +790,7 @@ public final class InboxRouting {
 		this.deadLetterFeeds
 			.forEach((feed) -> feed.done().completeExceptionally(new IllegalStateException("The session was stopped")));
 		return this.inbox.close().thenRun(() -> {
-			this.watch.update(List.of(), false, (key) -> false);
+			this.backlogCheck.update(List.of(), false, (key) -> false);
 			this.qos0.close();
 		});
 	}

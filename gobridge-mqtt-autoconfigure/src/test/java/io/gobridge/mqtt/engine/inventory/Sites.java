@@ -344,7 +344,7 @@ public final class Sites implements AutoCloseable {
 		for (int look = 0; look <= UnreadLeases.UNCHANGED_LOOKS; look++) {
 			bean(UnclaimedRecordsReporter.class).watchOnce();
 		}
-		return ((Degradations) ReflectionTestUtils.getField(bean(LeftInboxWatch.class), "problems")).current()
+		return ((Degradations) ReflectionTestUtils.getField(bean(LeftInboxCheck.class), "problems")).current()
 			.stream()
 			.filter((problem) -> problem.reason() == Degradation.Reason.INBOX_STRANDED)
 			.map(Degradation::text)

@@ -51,8 +51,8 @@ public final class ManualLeases {
 		}
 	}
 
-	public static RequestWatch requestsOf(Lease lease) {
-		return lease.requestWatch();
+	public static RequestPoll requestsOf(Lease lease) {
+		return lease.requestPoll();
 	}
 
 }

@@ -29,7 +29,7 @@ import tools.jackson.databind.type.LogicalType;
  * except that NaN fails instead of becoming the integer 0.
  */
 @SuppressWarnings("unchecked") // For readTree, which is inherited from Jackson
-final class WatchedContext extends DeserializationContextExt {
+final class CheckingContext extends DeserializationContextExt {
 
 	private @Nullable JsonParser scalar;
 
@@ -41,14 +41,14 @@ final class WatchedContext extends DeserializationContextExt {
 	 */
 	private boolean hasValue;
 
-	private WatchedContext(TokenStreamFactory streams, DeserializerFactory factory, DeserializerCache cache,
+	private CheckingContext(TokenStreamFactory streams, DeserializerFactory factory, DeserializerCache cache,
 			DeserializationConfig config, FormatSchema schema, InjectableValues values) {
 		super(streams, factory, cache, config, schema, values);
 	}
 
 	static void noteValue(DeserializationContext context) {
-		if (context instanceof WatchedContext watched) {
-			watched.hasValue = true;
+		if (context instanceof CheckingContext checking) {
+			checking.hasValue = true;
 		}
 	}
 
@@ -73,7 +73,7 @@ final class WatchedContext extends DeserializationContextExt {
 		if (this.hasValue || value == null || root.inRoot() || type.isMapLikeType()) {
 			return value;
 		}
-		WatchedReader reader = WatchedReader.of(this);
+		CheckingReader reader = CheckingReader.of(this);
 		return (reader != null) ? reader.members().screen(value, root, this) : value;
 	}
 
@@ -85,7 +85,7 @@ final class WatchedContext extends DeserializationContextExt {
 		}
 		JsonParser parser = (this.scalar != null) ? this.scalar : getParser();
 		if (kind == LogicalType.Integer && shape == CoercionInputShape.Float) {
-			if (WatchedReader.of(this) != null && parser.isNaN()) {
+			if (CheckingReader.of(this) != null && parser.isNaN()) {
 				return CoercionAction.Fail;
 			}
 			checkFraction(parser, type);
@@ -97,7 +97,7 @@ final class WatchedContext extends DeserializationContextExt {
 	}
 
 	private void checkFraction(JsonParser parser, Class<?> type) {
-		WatchedReader reader = awaiting(Guess.FRACTION);
+		CheckingReader reader = awaiting(Guess.FRACTION);
 		// Parse the text here: getDoubleValue() would change the integer that the parser
 		// returns next.
 		if (reader != null && parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
@@ -113,7 +113,7 @@ final class WatchedContext extends DeserializationContextExt {
 	private void checkBoolean(JsonParser parser) {
 		boolean code = parser.hasToken(JsonToken.VALUE_NUMBER_INT) && (parser.getNumberType() != NumberType.INT
 				? !parser.getString().matches("[01]") : (parser.getIntValue() & ~1) != 0);
-		WatchedReader reader = code ? awaiting(Guess.BOOLEAN_NUMBER) : null;
+		CheckingReader reader = code ? awaiting(Guess.BOOLEAN_NUMBER) : null;
 		if (reader != null) {
 			reader.warnings()
 				.announce(Guess.BOOLEAN_NUMBER, place(reader), "a number other than 0 and 1 was read as true",
@@ -126,7 +126,7 @@ final class WatchedContext extends DeserializationContextExt {
 	 * 255, which Jackson accepts and wraps around.
 	 */
 	void checkSign(JsonParser parser) {
-		WatchedReader reader = parser.getValueAsString("-").strip().startsWith("-") ? null
+		CheckingReader reader = parser.getValueAsString("-").strip().startsWith("-") ? null
 				: awaiting(Guess.UNSIGNED_BYTE);
 		if (reader != null) {
 			reader.warnings()
@@ -139,16 +139,16 @@ final class WatchedContext extends DeserializationContextExt {
 	 * Returns the current reader if this kind of guess still needs a warning for the
 	 * current property. Returns {@code null} if it needs none, or if there is no reader.
 	 */
-	private @Nullable WatchedReader awaiting(Guess guess) {
-		WatchedReader reader = WatchedReader.of(this);
+	private @Nullable CheckingReader awaiting(Guess guess) {
+		CheckingReader reader = CheckingReader.of(this);
 		return (reader != null && reader.warnings().isNew(guess, place(reader))) ? reader : null;
 	}
 
-	private Place place(WatchedReader reader) {
+	private Place place(CheckingReader reader) {
 		return reader.place((this.scalar != null) ? this.property : null);
 	}
 
-	/** Makes a mapper create a {@link WatchedContext} for each read. */
+	/** Makes a mapper create a {@link CheckingContext} for each read. */
 	static final class Factory extends DeserializationContexts {
 
 		private static final long serialVersionUID = 1L;
@@ -167,7 +167,7 @@ final class WatchedContext extends DeserializationContextExt {
 		@Override
 		public DeserializationContextExt createContext(DeserializationConfig config, FormatSchema schema,
 				InjectableValues values) {
-			return new WatchedContext(this._streamFactory, this._deserializerFactory, this._cache, config, schema,
+			return new CheckingContext(this._streamFactory, this._deserializerFactory, this._cache, config, schema,
 					values);
 		}
 

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests the warning that unacknowledged messages have queued for five seconds, so that
  * the broker's queue may be filling up.
  */
-class BrokerQueueWatchTests extends RouterFixture {
+class BrokerQueueCheckTests extends RouterFixture {
 
 	private static final int WINDOW = 8;
 
@@ -24,7 +24,7 @@ class BrokerQueueWatchTests extends RouterFixture {
 
 	private int packetId;
 
-	BrokerQueueWatchTests() {
+	BrokerQueueCheckTests() {
 		this.router = router(AckOrder.RECEIVED, WINDOW);
 		this.router.watch().brokerQueue().enable();
 		route(manual("slow", "a"));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Reports the stranded backlogs of an inbox, and estimates when each route will have
  * caught up with its backlog.
  */
-final class BacklogWatch {
+final class BacklogCheck {
 
 	/**
 	 * The time between two samples of a backlog's size. A route's speed is averaged over
@@ -42,7 +42,7 @@ final class BacklogWatch {
 	 */
 	private long retained;
 
-	BacklogWatch(RouterContext context) {
+	BacklogCheck(RouterContext context) {
 		this.context = context;
 	}
 

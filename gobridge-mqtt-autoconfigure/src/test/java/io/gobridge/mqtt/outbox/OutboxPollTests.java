@@ -20,11 +20,11 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests several outboxes in one database, which {@link OutboxWatch} counts, and whose
+ * Tests several outboxes in one database, which {@link OutboxPoll} counts, and whose
  * leases it renews, with joint statements.
  */
 @Tag("slow")
-class OutboxWatchTests {
+class OutboxPollTests {
 
 	private final SteppedClock clock = new SteppedClock();
 
@@ -34,10 +34,10 @@ class OutboxWatchTests {
 		DataSource database = kind.create();
 		this.sql = new JdbcTemplate(database);
 		JdbcStore store = new JdbcStore(database, Runnable::run);
-		OutboxWatch watch = new OutboxWatch(() -> store, this.clock);
+		OutboxPoll poll = new OutboxPoll(() -> store, this.clock);
 		OutboxTable table = new OutboxTable(store.home(), this.clock);
 		List<JdbcOutbox> outboxes = Stream.of(names)
-			.map((name) -> new JdbcOutbox(store, watch, table, name, 10, "", this.clock))
+			.map((name) -> new JdbcOutbox(store, poll, table, name, 10, "", this.clock))
 			.toList();
 		outboxes.forEach((outbox) -> assertThat(outbox.hold().join()).isTrue());
 		return outboxes;

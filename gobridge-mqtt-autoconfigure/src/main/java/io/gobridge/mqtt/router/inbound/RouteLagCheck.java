@@ -31,7 +31,7 @@ import io.gobridge.mqtt.session.ProblemKind;
  * Reports the session as degraded while the oldest message of a route is older than the
  * route's {@code max-lag}. It polls once a second, and so adds no cost to each message.
  */
-public final class RouteLagWatch {
+public final class RouteLagCheck {
 
 	private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -58,7 +58,7 @@ public final class RouteLagWatch {
 	/** The oldest message of each route at the last check, by route id. */
 	private Map<String, Sighting> sightings = Map.of();
 
-	RouteLagWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
+	RouteLagCheck(RouterContext context, Supplier<List<RouteDispatch>> routes,
 			Supplier<Map<String, RouteActivity>> activities) {
 		this.context = context;
 		this.degradations = context.ports().degradations();
@@ -68,7 +68,7 @@ public final class RouteLagWatch {
 	}
 
 	/**
-	 * Begins to watch, even without a connection, since routes keep handling the messages
+	 * Begins to check, even without a connection, since routes keep handling the messages
 	 * stored in the inbox.
 	 */
 	public void start() {
@@ -78,7 +78,7 @@ public final class RouteLagWatch {
 		});
 	}
 
-	/** Ends the watch and its reports. */
+	/** Ends the checks and their reports. */
 	public void stop() {
 		this.lock.run(() -> {
 			if (this.next != null) {

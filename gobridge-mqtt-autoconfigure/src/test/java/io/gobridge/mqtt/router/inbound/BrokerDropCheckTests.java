@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests when a gap in the incoming packet identifiers is counted as messages that the
  * broker has dropped.
  */
-class BrokerDropWatchTests extends RouterFixture {
+class BrokerDropCheckTests extends RouterFixture {
 
 	private final Losses losses = Losses.unobserved();
 
@@ -46,7 +46,7 @@ class BrokerDropWatchTests extends RouterFixture {
 		arrive("held", 5);
 		assertThat(this.connection.pings).isEmpty();
 		this.acknowledgments.forEach(Acknowledgment::acknowledge);
-		this.loop.advance(BrokerDropWatch.PERIOD);
+		this.loop.advance(BrokerDropCheck.PERIOD);
 		answerPing();
 		assertThat(this.losses.all()).isEmpty();
 		answerPing();
@@ -100,13 +100,13 @@ class BrokerDropWatchTests extends RouterFixture {
 	private void arrive(String topic, int packetId) {
 		this.flow.accept(delivered(topic, "text", 1), packetId, NONE);
 		runLanes();
-		this.loop.advance(BrokerDropWatch.PERIOD);
+		this.loop.advance(BrokerDropCheck.PERIOD);
 	}
 
 	private void answerPing() {
 		this.connection.pings.remove().complete(null);
 		this.loop.runReady();
-		this.loop.advance(BrokerDropWatch.PERIOD);
+		this.loop.advance(BrokerDropCheck.PERIOD);
 	}
 
 }

@@ -5,21 +5,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests for {@link RollbackWatch}. */
-class RollbackWatchTests {
+/** Tests for {@link RollbackDetector}. */
+class RollbackDetectorTests {
 
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void readsTheStackOnlyToTellCallSitesApart(boolean byCallSite) {
-		RollbackWatch watch = new RollbackWatch(byCallSite);
-		watch.start();
+		RollbackDetector detector = new RollbackDetector(byCallSite);
+		detector.start();
 		try {
-			long first = RollbackWatch.callSite();
-			long second = RollbackWatch.callSite();
+			long first = RollbackDetector.callSite();
+			long second = RollbackDetector.callSite();
 			assertThat(first != second).isEqualTo(byCallSite);
 		}
 		finally {
-			watch.stop();
+			detector.stop();
 		}
 	}
 

@@ -7,17 +7,17 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class LeaseWatchTests {
+class LeaseExpiryDetectorTests {
 
 	private static final LeaseRow HELD = new LeaseRow(1, 7, "leader", null);
 
-	private final LeaseWatch watch = new LeaseWatch(SessionClock.SYSTEM);
+	private final LeaseExpiryDetector expiry = new LeaseExpiryDetector(SessionClock.SYSTEM);
 
 	private long millis;
 
 	private boolean look(LeaseRow row, long after) {
 		this.millis += after;
-		return this.watch.saw(row, TimeUnit.MILLISECONDS.toNanos(this.millis));
+		return this.expiry.saw(row, TimeUnit.MILLISECONDS.toNanos(this.millis));
 	}
 
 	private long millisUntilItRunsOut(LeaseRow row) {
@@ -48,7 +48,7 @@ class LeaseWatchTests {
 		for (int i = 0; i < 29; i++) {
 			look(HELD, 100);
 		}
-		this.watch.failed();
+		this.expiry.failed();
 		assertThat(millisUntilItRunsOut(HELD)).isEqualTo(3000);
 	}
 

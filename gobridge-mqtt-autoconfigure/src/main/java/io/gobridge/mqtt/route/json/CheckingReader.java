@@ -28,7 +28,7 @@ import tools.jackson.databind.type.ArrayType;
  * failure. But a custom deserializer that catches exceptions could then return a
  * different result. Thread-safe.
  */
-final class WatchedReader {
+final class CheckingReader {
 
 	private final ObjectReader reader;
 
@@ -40,10 +40,10 @@ final class WatchedReader {
 
 	/**
 	 * Creates the reader, and warns about annotations of the type that Jackson ignores.
-	 * @param mapper a {@link #watchable} mapper
+	 * @param mapper a mapper from {@link #withChecks}
 	 */
-	WatchedReader(ObjectMapper mapper, Type type, RouteWarnings warnings) {
-		this.reader = mapper.readerFor(mapper.constructType(type)).withAttribute(WatchedReader.class, this);
+	CheckingReader(ObjectMapper mapper, Type type, RouteWarnings warnings) {
+		this.reader = mapper.readerFor(mapper.constructType(type)).withAttribute(CheckingReader.class, this);
 		this.warnings = warnings;
 		this.payload = Place.payload(type);
 		this.members = new UnmatchedMembers(this.reader, warnings);
@@ -58,7 +58,7 @@ final class WatchedReader {
 	 * {@link SpacedTimes}. Returns the mapper itself if it is so customized that a copy
 	 * might behave differently.
 	 */
-	static ObjectMapper watchable(ObjectMapper mapper) {
+	static ObjectMapper withChecks(ObjectMapper mapper) {
 		if (!mapper.getClass().getName().startsWith("tools.jackson.")) {
 			return mapper;
 		}
@@ -70,8 +70,8 @@ final class WatchedReader {
 		// modules. The application's modifiers therefore still see Jackson's unwrapped
 		// deserializers.
 		builder.deserializerFactory(builder.deserializerFactory().withDeserializerModifier(new ScalarModifier()));
-		return builder.deserializationContexts(new WatchedContext.Factory(null, null, null))
-			.addModule(new SimpleModule(WatchedReader.class.getName()).setDeserializerModifier(new Modifier(mapper)))
+		return builder.deserializationContexts(new CheckingContext.Factory(null, null, null))
+			.addModule(new SimpleModule(CheckingReader.class.getName()).setDeserializerModifier(new Modifier(mapper)))
 			.build();
 	}
 
@@ -79,8 +79,8 @@ final class WatchedReader {
 	 * Returns the reader that is using a context, or {@code null} if a custom
 	 * deserializer has begun a separate read.
 	 */
-	static @Nullable WatchedReader of(DeserializationContext context) {
-		return (context.getAttribute(WatchedReader.class) instanceof WatchedReader watched) ? watched : null;
+	static @Nullable CheckingReader of(DeserializationContext context) {
+		return (context.getAttribute(CheckingReader.class) instanceof CheckingReader checking) ? checking : null;
 	}
 
 	/**
@@ -123,16 +123,16 @@ final class WatchedReader {
 
 		private static final long serialVersionUID = 1L;
 
-		private final transient EnumWatch.Codes codes;
+		private final transient CheckingEnumDeserializer.Codes codes;
 
 		Modifier(ObjectMapper mapper) {
-			this.codes = new EnumWatch.Codes(mapper);
+			this.codes = new CheckingEnumDeserializer.Codes(mapper);
 		}
 
 		@Override
 		public ValueDeserializer<?> modifyEnumDeserializer(DeserializationConfig config, JavaType type,
 				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
-			return (deserializer.getClass() == EnumDeserializer.class) ? new EnumWatch(deserializer, null, this.codes)
+			return (deserializer.getClass() == EnumDeserializer.class) ? new CheckingEnumDeserializer(deserializer, null, this.codes)
 					: deserializer;
 		}
 
@@ -146,9 +146,9 @@ final class WatchedReader {
 			if (ForeignTrees.isReadAsBean(deserializer)) {
 				return new ForeignTrees.ObjectRefusal(deserializer);
 			}
-			ValueDeserializer<?> watched = TimeWatch.appliesTo(type) ? new TimeWatch(deserializer, null, null)
+			ValueDeserializer<?> checking = CheckingTimeDeserializer.appliesTo(type) ? new CheckingTimeDeserializer(deserializer, null, null)
 					: deserializer;
-			return SpacedTimes.appliesTo(type) ? new SpacedTimes(watched) : watched;
+			return SpacedTimes.appliesTo(type) ? new SpacedTimes(checking) : checking;
 		}
 
 		@Override
@@ -158,7 +158,7 @@ final class WatchedReader {
 				return deserializer;
 			}
 			KeyDeserializer spaced = new SpacedTimes.Keys(deserializer);
-			return TimeWatch.appliesTo(type.getRawClass()) ? new TimeWatch.Keys(spaced, null) : spaced;
+			return CheckingTimeDeserializer.appliesTo(type.getRawClass()) ? new CheckingTimeDeserializer.Keys(spaced, null) : spaced;
 		}
 
 	}
@@ -174,15 +174,15 @@ final class WatchedReader {
 		@Override
 		public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
 				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
-			return (ScalarWatch.appliesTo(description.getBeanClass()) && isJacksons(deserializer))
-					? ScalarWatch.of(deserializer, null) : deserializer;
+			return (CheckingScalarDeserializer.appliesTo(description.getBeanClass()) && isJacksons(deserializer))
+					? CheckingScalarDeserializer.of(deserializer, null) : deserializer;
 		}
 
 		@Override
 		public ValueDeserializer<?> modifyArrayDeserializer(DeserializationConfig config, ArrayType type,
 				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
 			return (type.getContentType().isPrimitive() && isJacksons(deserializer))
-					? ScalarWatch.of(deserializer, null) : deserializer;
+					? CheckingScalarDeserializer.of(deserializer, null) : deserializer;
 		}
 
 	}

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
  * <p>
  * The session's thread owns the state, and publishes the warning to any thread.
  */
-public final class BrokerQueueWatch {
+public final class BrokerQueueCheck {
 
-	private static final Logger logger = LoggerFactory.getLogger(BrokerQueueWatch.class);
+	private static final Logger logger = LoggerFactory.getLogger("io.gobridge.mqtt.router.inbound.BrokerQueueWatch");
 
 	private static final Duration LIMIT = Duration.ofSeconds(5);
 
@@ -75,7 +75,7 @@ public final class BrokerQueueWatch {
 	private final LogLimit limit;
 
 	/**
-	 * Whether the watch runs. The field need not be volatile: it is set while the session
+	 * Whether the check runs. The field need not be volatile: it is set while the session
 	 * is assembled, before other threads see this object.
 	 */
 	private boolean enabled;
@@ -101,7 +101,7 @@ public final class BrokerQueueWatch {
 
 	private long peakAt;
 
-	BrokerQueueWatch(RouterContext context, Supplier<List<RouteDispatch>> routes,
+	BrokerQueueCheck(RouterContext context, Supplier<List<RouteDispatch>> routes,
 			Supplier<@Nullable UnsettledDelivery> oldest, BooleanSupplier oldestWaits) {
 		this.context = context;
 		// Reports the warning as a problem of the process, so that it is not cleared when
@@ -115,14 +115,14 @@ public final class BrokerQueueWatch {
 	}
 
 	/**
-	 * Enables the watch, except for a session that is about to be retired and runs only
+	 * Enables the check, except for a session that is about to be retired and runs only
 	 * to empty its queue at the broker. Called before the session starts.
 	 */
 	public void enable() {
 		this.enabled = !this.context.settings().emptying();
 	}
 
-	/** Tells the watch that all messages go to the inbox in this directory. */
+	/** Tells the check that all messages go to the inbox in this directory. */
 	void storedIn(Path inbox) {
 		this.context.loop().execute(() -> this.inbox = inbox);
 	}

@@ -31,7 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * message that was read. A peek misses a row that commits late or reuses an id after a
  * failover; the next count or read finds that row.
  */
-public final class OutboxWatch {
+public final class OutboxPoll {
 
 	private static final String COUNT = "SELECT %d, STATE, COUNT(*), MIN(STORED_AT) FROM GOBRIDGE_OUTBOX "
 			+ "WHERE OUTBOX = ? GROUP BY STATE";
@@ -70,10 +70,10 @@ public final class OutboxWatch {
 	private long renewedAt;
 
 	/**
-	 * Creates the watch without opening a connection.
+	 * Creates the poll without opening a connection.
 	 * @param store supplies the database access for each statement
 	 */
-	public OutboxWatch(Supplier<JdbcStore> store, SessionClock clock) {
+	public OutboxPoll(Supplier<JdbcStore> store, SessionClock clock) {
 		this.store = store;
 		this.clock = clock;
 		this.counts = new JointPoll<>(clock::nanoTime);

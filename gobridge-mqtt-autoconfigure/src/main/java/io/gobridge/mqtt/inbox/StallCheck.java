@@ -12,7 +12,7 @@ import io.gobridge.mqtt.runtime.SessionLoop;
  * Reports an inbox that hangs in one step of its file work. The checks run on the
  * session's thread, since the inbox's own thread is the thread that hangs.
  */
-final class StallWatch {
+final class StallCheck {
 
 	private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -30,7 +30,7 @@ final class StallWatch {
 
 	private volatile boolean stalled;
 
-	StallWatch(SessionLoop loop, InboxHealth health, BooleanSupplier working) {
+	StallCheck(SessionLoop loop, InboxHealth health, BooleanSupplier working) {
 		this.loop = loop;
 		this.health = health;
 		this.working = working;

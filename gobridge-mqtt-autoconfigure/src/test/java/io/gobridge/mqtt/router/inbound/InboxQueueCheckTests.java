@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests the warning about queuing messages in a session with an inbox, where a slow disk
  * delays the acknowledgements. No handler runs in these tests.
  */
-class InboxQueueWatchTests extends RouterFixture {
+class InboxQueueCheckTests extends RouterFixture {
 
 	/**
 	 * The broker's own limit of unacknowledged messages, far below our Receive Maximum.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * the lease unchanged for a whole {@link Lease#DURATION}. A failed poll restarts this
  * time, so after a database outage the leader has the full duration to renew the lease.
  */
-final class LeaseWatch {
+final class LeaseExpiryDetector {
 
 	private final long duration;
 
@@ -20,7 +20,7 @@ final class LeaseWatch {
 
 	private long unchangedFor;
 
-	LeaseWatch(SessionClock clock) {
+	LeaseExpiryDetector(SessionClock clock) {
 		this.duration = clock.leaseTime(Lease.DURATION).toNanos();
 	}
 

@@ -45,14 +45,14 @@ import org.slf4j.LoggerFactory;
  * <li>Any drop over MQTT 3.1.1, or if a customizer sets a Maximum Packet Size.</li>
  * </ul>
  */
-final class BrokerDropWatch {
+final class BrokerDropCheck {
 
 	/**
 	 * How often a check polls for the acknowledgements. The interval affects no result.
 	 */
 	static final Duration PERIOD = Duration.ofMillis(100);
 
-	private static final Logger logger = LoggerFactory.getLogger(BrokerDropWatch.class);
+	private static final Logger logger = LoggerFactory.getLogger("io.gobridge.mqtt.router.inbound.BrokerDropWatch");
 
 	private final RouterContext context;
 
@@ -76,7 +76,7 @@ final class BrokerDropWatch {
 	 */
 	private final AtomicBoolean busy = new AtomicBoolean();
 
-	private BrokerDropWatch(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
+	private BrokerDropCheck(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
 			Losses losses, boolean counts) {
 		this.context = context;
 		this.tracker = tracker;
@@ -89,20 +89,20 @@ final class BrokerDropWatch {
 	}
 
 	/**
-	 * Creates the watch of a connection. Returns {@code null} if there is nothing to
+	 * Creates the instance for a connection. Returns {@code null} if there is nothing to
 	 * count or fetch. Also returns {@code null} over MQTT 3.1.1 and with a Maximum Packet
 	 * Size, since Mosquitto then skips identifiers for other reasons too.
 	 * @param counts whether the user has said that the broker is Mosquitto. Only then are
 	 * drops counted. If the CONNACK merely looks like Mosquitto's, skipped messages are
 	 * fetched, but no loss is reported
 	 */
-	static @Nullable BrokerDropWatch of(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
+	static @Nullable BrokerDropCheck of(RouterContext context, AcknowledgmentTracker tracker, SkippedMessages skipped,
 			Losses losses, boolean counts) {
 		boolean needed = counts
 				|| (skipped.canFetch(tracker) && BrokerQuirks.looksLikeMosquitto(tracker.epoch().connAck()));
 		AnnouncedLimits limits = tracker.epoch().connection().announcedLimits();
 		return (needed && limits != null && limits.maximumPacketSize() == null)
-				? new BrokerDropWatch(context, tracker, skipped, losses, counts) : null;
+				? new BrokerDropCheck(context, tracker, skipped, losses, counts) : null;
 	}
 
 	/**

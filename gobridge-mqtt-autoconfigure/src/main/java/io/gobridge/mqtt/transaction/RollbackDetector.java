@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * handled. Transactions are told apart by their call site, which is the stack from which
  * they were begun.
  */
-public final class RollbackWatch {
+public final class RollbackDetector {
 
-	private static final ThreadLocal<@Nullable RollbackWatch> CURRENT = new ThreadLocal<>();
+	private static final ThreadLocal<@Nullable RollbackDetector> CURRENT = new ThreadLocal<>();
 
 	private final Map<Long, Integer> commits = new HashMap<>();
 
@@ -36,12 +36,12 @@ public final class RollbackWatch {
 	private final boolean byCallSite;
 
 	/**
-	 * Creates a watch.
+	 * Creates a detector.
 	 * @param byCallSite whether repeated commits from one call site mean that the handler
 	 * uses one transaction per message. With {@code false}, any rollback is assumed to
 	 * undo the work for all messages
 	 */
-	public RollbackWatch(boolean byCallSite) {
+	public RollbackDetector(boolean byCallSite) {
 		this.byCallSite = byCallSite;
 	}
 
@@ -89,7 +89,7 @@ public final class RollbackWatch {
 		return transactions < size;
 	}
 
-	static @Nullable RollbackWatch current() {
+	static @Nullable RollbackDetector current() {
 		return CURRENT.get();
 	}
 
@@ -100,8 +100,8 @@ public final class RollbackWatch {
 	 * two places, each time with the whole batch.
 	 */
 	static long callSite() {
-		RollbackWatch watch = current();
-		return (watch == null || !watch.byCallSite) ? 0
+		RollbackDetector detector = current();
+		return (detector == null || !detector.byCallSite) ? 0
 				: StackWalker.getInstance()
 					.walk((frames) -> frames
 						.mapToLong((frame) -> ((long) Objects.hash(frame.getClassName(), frame.getMethodName()) << 16)

@@ -23,7 +23,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Wraps the deserializer of a number, boolean or string. The wrapper passes the current
- * property and parser to the {@link WatchedContext}, which needs them for its warnings
+ * property and parser to the {@link CheckingContext}, which needs them for its warnings
  * about lossy coercions.
  * <p>
  * That parser can differ from the context's own parser: Jackson buffers the members that
@@ -32,13 +32,13 @@ import org.springframework.util.ClassUtils;
  * deserializers.
  */
 @JacksonStdImpl
-class ScalarWatch extends ValueWatch {
+class CheckingScalarDeserializer extends CheckingDeserializer {
 
 	private static final Set<Class<?>> TYPES = Set.of(String.class, Boolean.class, Byte.class, Short.class,
 			Integer.class, Long.class, BigInteger.class, BigDecimal.class, Float.class, Double.class,
 			AtomicBoolean.class, AtomicInteger.class, AtomicLong.class);
 
-	private ScalarWatch(ValueDeserializer<?> deserializer, @Nullable Place property) {
+	private CheckingScalarDeserializer(ValueDeserializer<?> deserializer, @Nullable Place property) {
 		super(deserializer, property);
 	}
 
@@ -51,7 +51,7 @@ class ScalarWatch extends ValueWatch {
 	 * directly from the parser, because delegating for each element makes a list of
 	 * numbers measurably slower.
 	 */
-	static ScalarWatch of(ValueDeserializer<?> deserializer, @Nullable Place property) {
+	static CheckingScalarDeserializer of(ValueDeserializer<?> deserializer, @Nullable Place property) {
 		if (deserializer.getClass() == IntegerDeserializer.class) {
 			return new Ints(deserializer, property);
 		}
@@ -59,7 +59,7 @@ class ScalarWatch extends ValueWatch {
 			return new Longs(deserializer, property);
 		}
 		return (deserializer.getClass() == DoubleDeserializer.class) ? new Doubles(deserializer, property)
-				: new ScalarWatch(deserializer, property);
+				: new CheckingScalarDeserializer(deserializer, property);
 	}
 
 	@Override
@@ -68,37 +68,37 @@ class ScalarWatch extends ValueWatch {
 	}
 
 	@Override
-	ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
 		return of(deserializer, placeOf(property));
 	}
 
 	@Override
 	public Object deserialize(JsonParser parser, DeserializationContext context) {
-		WatchedContext.noteValue(context);
+		CheckingContext.noteValue(context);
 		return delegate(parser, context);
 	}
 
 	final Object delegate(JsonParser parser, DeserializationContext context) {
-		// The context need not be a WatchedContext: a custom deserializer may cache this
+		// The context need not be a CheckingContext: a custom deserializer may cache this
 		// wrapper, and use it with the application's own mapper too.
-		if (context instanceof WatchedContext watched) {
-			watched.begin(parser, this.property);
+		if (context instanceof CheckingContext checking) {
+			checking.begin(parser, this.property);
 			try {
 				Object value = this._delegatee.deserialize(parser, context);
 				if (value instanceof Byte number && number < 0) {
-					watched.checkSign(parser);
+					checking.checkSign(parser);
 				}
 				return value;
 			}
 			finally {
-				watched.end();
+				checking.end();
 			}
 		}
 		return this._delegatee.deserialize(parser, context);
 	}
 
 	@JacksonStdImpl
-	private static final class Ints extends ScalarWatch {
+	private static final class Ints extends CheckingScalarDeserializer {
 
 		Ints(ValueDeserializer<?> deserializer, @Nullable Place property) {
 			super(deserializer, property);
@@ -106,14 +106,14 @@ class ScalarWatch extends ValueWatch {
 
 		@Override
 		public Object deserialize(JsonParser parser, DeserializationContext context) {
-			WatchedContext.noteValue(context);
+			CheckingContext.noteValue(context);
 			return parser.isExpectedNumberIntToken() ? parser.getIntValue() : delegate(parser, context);
 		}
 
 	}
 
 	@JacksonStdImpl
-	private static final class Longs extends ScalarWatch {
+	private static final class Longs extends CheckingScalarDeserializer {
 
 		Longs(ValueDeserializer<?> deserializer, @Nullable Place property) {
 			super(deserializer, property);
@@ -121,14 +121,14 @@ class ScalarWatch extends ValueWatch {
 
 		@Override
 		public Object deserialize(JsonParser parser, DeserializationContext context) {
-			WatchedContext.noteValue(context);
+			CheckingContext.noteValue(context);
 			return parser.isExpectedNumberIntToken() ? parser.getLongValue() : delegate(parser, context);
 		}
 
 	}
 
 	@JacksonStdImpl
-	private static final class Doubles extends ScalarWatch {
+	private static final class Doubles extends CheckingScalarDeserializer {
 
 		Doubles(ValueDeserializer<?> deserializer, @Nullable Place property) {
 			super(deserializer, property);
@@ -136,7 +136,7 @@ class ScalarWatch extends ValueWatch {
 
 		@Override
 		public Object deserialize(JsonParser parser, DeserializationContext context) {
-			WatchedContext.noteValue(context);
+			CheckingContext.noteValue(context);
 			return parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? parser.getDoubleValue() : delegate(parser, context);
 		}
 

@@ -30,7 +30,7 @@ import org.springframework.util.StringUtils;
  * @param warnings the warnings of the route
  * @param place where the text is in a message
  */
-public record TextWatch(ConversionService service, RouteWarnings warnings, Place place) {
+public record TextGuessDetector(ConversionService service, RouteWarnings warnings, Place place) {
 
 	private static final TypeDescriptor STRING = TypeDescriptor.valueOf(String.class);
 

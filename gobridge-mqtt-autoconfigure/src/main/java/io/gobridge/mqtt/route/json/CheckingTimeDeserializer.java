@@ -30,7 +30,7 @@ import tools.jackson.databind.util.StdDateFormat;
  * Warns if Jackson has read a time from a number whose unit is probably wrong, or from
  * text without an offset.
  */
-final class TimeWatch extends ValueWatch {
+final class CheckingTimeDeserializer extends CheckingDeserializer {
 
 	/**
 	 * The check for text without an offset. It is {@code null} unless the target type is
@@ -39,7 +39,7 @@ final class TimeWatch extends ValueWatch {
 	 */
 	private final @Nullable Offsets offsets;
 
-	TimeWatch(ValueDeserializer<?> deserializer, @Nullable Place property, @Nullable Offsets offsets) {
+	CheckingTimeDeserializer(ValueDeserializer<?> deserializer, @Nullable Place property, @Nullable Offsets offsets) {
 		super(deserializer, property);
 		this.offsets = offsets;
 	}
@@ -56,18 +56,18 @@ final class TimeWatch extends ValueWatch {
 
 	@Override
 	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
-		return new TimeWatch(deserializer, this.property, this.offsets);
+		return new CheckingTimeDeserializer(deserializer, this.property, this.offsets);
 	}
 
 	@Override
-	ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
-		return new TimeWatch(deserializer, placeOf(property), isLegacy(handledType())
+	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+		return new CheckingTimeDeserializer(deserializer, placeOf(property), isLegacy(handledType())
 				? Offsets.of(context.getConfig(), findFormatOverrides(context, property, handledType())) : null);
 	}
 
 	@Override
 	public Object deserialize(JsonParser parser, DeserializationContext context) {
-		WatchedContext.noteValue(context);
+		CheckingContext.noteValue(context);
 		Object value = this._delegatee.deserialize(parser, context);
 		if (TimeGuesses.isImplausible(value)) {
 			checkUnit(context, this.property, value, parser.getValueAsString(""));
@@ -79,7 +79,7 @@ final class TimeWatch extends ValueWatch {
 	}
 
 	private static void checkUnit(DeserializationContext context, @Nullable Place property, Object time, String text) {
-		WatchedReader reader = WatchedReader.of(context);
+		CheckingReader reader = CheckingReader.of(context);
 		if (reader != null && reader.warnings().isNew(Guess.TIME_UNIT, reader.place(property))) {
 			TimeGuesses.checkUnit(reader.warnings(), reader.place(property), time, text.strip());
 		}
@@ -134,7 +134,7 @@ final class TimeWatch extends ValueWatch {
 
 		void check(DeserializationContext context, @Nullable Place property, String text) {
 			boolean guessed = this == MISSING || (this == OPTIONAL && TimeGuesses.lacksOffset(text.strip()));
-			WatchedReader reader = guessed ? WatchedReader.of(context) : null;
+			CheckingReader reader = guessed ? CheckingReader.of(context) : null;
 			if (reader != null && reader.warnings().isNew(Guess.TIME_ZONE, reader.place(property))) {
 				TimeGuesses.announceZone(reader.warnings(), reader.place(property), "as UTC",
 						"name the zone in spring.jackson.time-zone, or with @JsonFormat(timezone = ...) on the property");

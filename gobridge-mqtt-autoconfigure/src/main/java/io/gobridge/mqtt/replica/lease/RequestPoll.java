@@ -5,7 +5,7 @@ package io.gobridge.mqtt.replica.lease;
  * standbys. While that component sleeps, the statement that renews the lease also checks
  * for requests, so an idle leader needs no extra polling.
  */
-public interface RequestWatch {
+public interface RequestPoll {
 
 	/**
 	 * Whether the component is not polling, so that the next renewal has to check for
@@ -22,7 +22,7 @@ public interface RequestWatch {
 	/**
 	 * Ends the sleep. Called when a renewal has found a request. Also called when a
 	 * renewal has failed, since the {@link #noRequest} condition may be the cause.
-	 * @return whether the watch was asleep
+	 * @return whether the poll was asleep
 	 */
 	boolean alert();
 

@@ -21,7 +21,7 @@ import io.gobridge.mqtt.transaction.TransactionRefusals;
  * undone work of the calls, and then prevents the commit. If a call may have failed only
  * because it ran in this transaction, reports a {@link SharingObstacle}.
  */
-final class ObstacleWatch {
+final class SharingObstacleDetector {
 
 	private final @Nullable Connection connection;
 
@@ -47,7 +47,7 @@ final class ObstacleWatch {
 
 	private boolean ended;
 
-	ObstacleWatch(@Nullable Connection connection, boolean declared, Consumer<SharingObstacle> listener) {
+	SharingObstacleDetector(@Nullable Connection connection, boolean declared, Consumer<SharingObstacle> listener) {
 		this.connection = connection;
 		this.declared = declared;
 		this.listener = listener;

@@ -18,7 +18,7 @@ import io.gobridge.mqtt.store.PollPace;
  * whose store was empty learns from this poll that another instance has added messages.
  * Thread-safe. Internal.
  */
-public final class RetryWatch {
+public final class RetryPoll {
 
 	/** How often a session checks its empty retry store. */
 	private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -30,10 +30,10 @@ public final class RetryWatch {
 	private final PollPace pace;
 
 	/**
-	 * Creates the watch without opening a connection.
+	 * Creates the poll without opening a connection.
 	 * @param store supplies the database access for each poll
 	 */
-	public RetryWatch(Supplier<JdbcStore> store, LongSupplier nanoTime) {
+	public RetryPoll(Supplier<JdbcStore> store, LongSupplier nanoTime) {
 		this.store = store;
 		this.poll = new JointPoll<>(nanoTime);
 		this.pace = new PollPace("GOBRIDGE_RETRY", INTERVAL,

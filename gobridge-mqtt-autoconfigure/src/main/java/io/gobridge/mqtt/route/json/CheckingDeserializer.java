@@ -14,14 +14,14 @@ import tools.jackson.databind.introspect.AnnotatedMember;
  * warning can name it. That name comes from the application's class, whereas a JSON path
  * could contain payload data, such as the keys of maps.
  */
-abstract class ValueWatch extends DelegatingDeserializer {
+abstract class CheckingDeserializer extends DelegatingDeserializer {
 
 	/**
 	 * The property that is read, or {@code null} for a value that belongs to no property.
 	 */
 	final @Nullable Place property;
 
-	ValueWatch(ValueDeserializer<?> deserializer, @Nullable Place property) {
+	CheckingDeserializer(ValueDeserializer<?> deserializer, @Nullable Place property) {
 		super(deserializer);
 		this.property = property;
 	}
@@ -40,12 +40,12 @@ abstract class ValueWatch extends DelegatingDeserializer {
 
 	@Override
 	public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
-		ValueWatch contextual = (ValueWatch) super.createContextual(context, property);
+		CheckingDeserializer contextual = (CheckingDeserializer) super.createContextual(context, property);
 		return at(contextual.getDelegatee(), context, property);
 	}
 
 	/** Returns a wrapper of the same kind for the given property. */
-	abstract ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context,
+	abstract CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context,
 			@Nullable BeanProperty property);
 
 }

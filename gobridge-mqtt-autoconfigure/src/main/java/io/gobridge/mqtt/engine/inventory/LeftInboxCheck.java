@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  * session. Otherwise it is a problem of the whole application, and not of a provided
  * session, which may belong to another customer.
  */
-public final class LeftInboxWatch {
+public final class LeftInboxCheck {
 
-	private static final Logger logger = LoggerFactory.getLogger(LeftInboxWatch.class);
+	private static final Logger logger = LoggerFactory.getLogger("io.gobridge.mqtt.engine.inventory.LeftInboxWatch");
 
 	private final StoreInventory inventory;
 
@@ -62,10 +62,10 @@ public final class LeftInboxWatch {
 	private final Set<SessionEngine> countedOnDisk = new HashSet<>();
 
 	/**
-	 * Creates the watch without opening a store.
+	 * Creates the check without opening a store.
 	 * @param problems receives the problems of the application
 	 */
-	public LeftInboxWatch(StoreInventory inventory, SessionEngines engines, Degradations problems, SessionClock clock) {
+	public LeftInboxCheck(StoreInventory inventory, SessionEngines engines, Degradations problems, SessionClock clock) {
 		this.inventory = inventory;
 		this.engines = engines;
 		this.replicas = engines.replicated();

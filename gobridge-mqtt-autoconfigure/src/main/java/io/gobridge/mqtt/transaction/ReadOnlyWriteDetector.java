@@ -22,9 +22,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * A write in a read-only transaction is still mistaken for an outage if that transaction
  * runs on another thread, or is reactive and not declared on the handler.
  */
-public final class ReadOnlyWatch {
+public final class ReadOnlyWriteDetector {
 
-	private static final ThreadLocal<@Nullable ReadOnlyWatch> CURRENT = new ThreadLocal<>();
+	private static final ThreadLocal<@Nullable ReadOnlyWriteDetector> CURRENT = new ThreadLocal<>();
 
 	/** Whether a read-only transaction was rolled back. */
 	private boolean rolledBack;
@@ -42,7 +42,7 @@ public final class ReadOnlyWatch {
 	 */
 	private boolean intact;
 
-	private ReadOnlyWatch() {
+	private ReadOnlyWriteDetector() {
 	}
 
 	/**
@@ -52,17 +52,17 @@ public final class ReadOnlyWatch {
 	 * @throws Exception what the attempt throws
 	 */
 	public static @Nullable CompletionStage<?> during(Callable<@Nullable CompletionStage<?>> attempt) throws Exception {
-		ReadOnlyWatch watch = new ReadOnlyWatch();
-		CURRENT.set(watch);
+		ReadOnlyWriteDetector detector = new ReadOnlyWriteDetector();
+		CURRENT.set(detector);
 		try {
 			CompletionStage<?> stage = attempt.call();
-			if (stage != null && watch.rolledBack) {
-				return stage.whenComplete((result, failure) -> watch.explain(failure));
+			if (stage != null && detector.rolledBack) {
+				return stage.whenComplete((result, failure) -> detector.explain(failure));
 			}
 			return stage;
 		}
 		catch (Exception ex) {
-			watch.explain(ex);
+			detector.explain(ex);
 			throw ex;
 		}
 		finally {
@@ -111,9 +111,9 @@ public final class ReadOnlyWatch {
 
 		@Override
 		public void beforeRollback(TransactionExecution execution) {
-			ReadOnlyWatch watch = CURRENT.get();
-			if (watch != null && execution.isReadOnly()) {
-				watch.intact = TransactionSynchronizationManager.getResourceMap()
+			ReadOnlyWriteDetector detector = CURRENT.get();
+			if (detector != null && execution.isReadOnly()) {
+				detector.intact = TransactionSynchronizationManager.getResourceMap()
 					.values()
 					.stream()
 					.noneMatch(AbortedTransactions::isAborted);
@@ -126,11 +126,11 @@ public final class ReadOnlyWatch {
 		 */
 		@Override
 		public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-			ReadOnlyWatch watch = CURRENT.get();
-			if (watch != null && execution.isReadOnly()) {
-				watch.rolledBack = true;
-				watch.aborted |= !watch.intact;
-				watch.intact = false;
+			ReadOnlyWriteDetector detector = CURRENT.get();
+			if (detector != null && execution.isReadOnly()) {
+				detector.rolledBack = true;
+				detector.aborted |= !detector.intact;
+				detector.intact = false;
 			}
 		}
 

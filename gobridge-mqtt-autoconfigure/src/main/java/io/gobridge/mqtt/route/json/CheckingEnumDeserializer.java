@@ -18,36 +18,36 @@ import tools.jackson.databind.cfg.EnumFeature;
  * Warns about a number, with or without quotes, that Jackson has read as the ordinal of
  * an enum constant.
  */
-final class EnumWatch extends ValueWatch {
+final class CheckingEnumDeserializer extends CheckingDeserializer {
 
 	private final Codes codes;
 
-	EnumWatch(ValueDeserializer<?> deserializer, @Nullable Place property, Codes codes) {
+	CheckingEnumDeserializer(ValueDeserializer<?> deserializer, @Nullable Place property, Codes codes) {
 		super(deserializer, property);
 		this.codes = codes;
 	}
 
 	@Override
 	protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
-		return new EnumWatch(deserializer, this.property, this.codes);
+		return new CheckingEnumDeserializer(deserializer, this.property, this.codes);
 	}
 
 	@Override
-	ValueWatch at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
-		return new EnumWatch(deserializer, placeOf(property), this.codes);
+	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+		return new CheckingEnumDeserializer(deserializer, placeOf(property), this.codes);
 	}
 
 	@Override
 	public Object deserialize(JsonParser parser, DeserializationContext context) {
-		WatchedContext.noteValue(context);
+		CheckingContext.noteValue(context);
 		Object value = this._delegatee.deserialize(parser, context);
 		if (value instanceof Enum<?> constant && isPosition(parser, constant.ordinal())) {
-			check(constant, WatchedReader.of(context));
+			check(constant, CheckingReader.of(context));
 		}
 		return value;
 	}
 
-	private void check(Enum<?> constant, @Nullable WatchedReader reader) {
+	private void check(Enum<?> constant, @Nullable CheckingReader reader) {
 		if (reader != null && reader.warnings().isNew(Guess.ENUM_POSITION, reader.place(this.property))
 				&& !this.codes.mapsOrdinal(constant)) {
 			reader.warnings()
