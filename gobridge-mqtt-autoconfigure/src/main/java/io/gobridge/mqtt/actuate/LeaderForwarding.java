@@ -34,7 +34,7 @@ import org.springframework.util.function.SingletonSupplier;
  * session's leader. On a standby, such an operation returns a {@link Referral}, and this
  * advisor forwards the request to the leader. The leader applies its own access rules,
  * validation and logging. Requests that concern several leaders are passed to
- * {@link LeaderView} or {@link ReplicatedRuns}.
+ * {@link LeaderView} or {@link BulkRunCoordinator}.
  */
 @RegisterReflectionForBinding(LeaderRequest.class)
 public final class LeaderForwarding implements OperationInvokerAdvisor, SmartInitializingSingleton, Ordered {
@@ -45,7 +45,7 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 
 	private final Supplier<Leaders> leaders;
 
-	private final Supplier<ReplicatedRuns> runs;
+	private final Supplier<BulkRunCoordinator> runs;
 
 	/**
 	 * Creates the advisor.
@@ -57,7 +57,7 @@ public final class LeaderForwarding implements OperationInvokerAdvisor, SmartIni
 		this.beans = beans;
 		this.leaders = SingletonSupplier.of(() -> new Leaders(sessions.get(),
 				beans.getBeanProvider(JsonMapper.class).getIfUnique(JsonMapper::shared)))::obtain;
-		this.runs = SingletonSupplier.of(() -> new ReplicatedRuns(this.leaders.get()))::obtain;
+		this.runs = SingletonSupplier.of(() -> new BulkRunCoordinator(this.leaders.get()))::obtain;
 	}
 
 	/**

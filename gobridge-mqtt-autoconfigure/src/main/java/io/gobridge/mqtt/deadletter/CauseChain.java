@@ -63,7 +63,7 @@ public final class CauseChain {
 		// exceptions are marked as quoting no payload data. An engine exception that
 		// follows an application's exception in the chain may quote data derived from the
 		// payload.
-		long valueFree = chain.stream().takeWhile((link) -> MessageSeal.applies(code, link)).count();
+		long valueFree = chain.stream().takeWhile((link) -> ValueFreeMark.applies(code, link)).count();
 		SortedSet<Integer> kept = choose(chain);
 		List<DeadLetterCause> causes = new ArrayList<>();
 		List<List<StackTraceElement>> stacks = new ArrayList<>();

@@ -326,8 +326,8 @@ public final class DeadLetter {
 		public DeadLetter build() {
 			String id = String.format(Locale.ROOT, "%016x%012x", position(Math.max(0, this.failedAt.toEpochMilli())),
 					UUID.randomUUID().getLeastSignificantBits() & 0xFFFF_FFFF_FFFFL);
-			if (this.message != null && MessageSeal.applies(this.code, this.source)) {
-				id += MessageSeal.of(this.message);
+			if (this.message != null && ValueFreeMark.applies(this.code, this.source)) {
+				id += ValueFreeMark.of(this.message);
 			}
 			return new DeadLetter(new DeadLetterMetadata(id, this.delivery.session(), this.route, this.delivery.topic(),
 					this.removedFilter, this.delivery.qos(), this.delivery.retained(), this.payloadSize, this.code,

@@ -72,7 +72,7 @@ public record DeadLetterMetadata(String id, String session, @Nullable String rou
 	 * the records of earlier versions
 	 */
 	public boolean hasValueFreeMessage() {
-		return this.exceptionMessage != null && this.id.endsWith(MessageSeal.of(this.exceptionMessage));
+		return this.exceptionMessage != null && this.id.endsWith(ValueFreeMark.of(this.exceptionMessage));
 	}
 
 	DeadLetterMetadata withExceptionMessage(String message) {

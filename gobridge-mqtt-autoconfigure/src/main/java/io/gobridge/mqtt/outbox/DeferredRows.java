@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.transaction.AbortedTransactions;
@@ -41,7 +41,7 @@ final class DeferredRows implements Runnable {
 
 	/** Adds a row. The future completes when both row and transaction are committed. */
 	CompletableFuture<Void> add(OutboxRow row) {
-		IgnoredPublishes.joinsTransaction();
+		HandlerPublishes.joinsTransaction();
 		this.unwritten.put(row.id(), row);
 		CompletableFuture<Void> result = new CompletableFuture<>();
 		this.transaction.enlist((outcome) -> end(row, outcome, result));

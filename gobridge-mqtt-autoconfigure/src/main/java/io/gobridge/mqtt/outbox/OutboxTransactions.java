@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.store.JdbcStatements;
 import io.gobridge.mqtt.store.JdbcTransactions;
@@ -68,7 +68,7 @@ public final class OutboxTransactions {
 		if (transaction == null) {
 			return CompletableFuture.completedFuture(null);
 		}
-		IgnoredPublishes.joinsTransaction();
+		HandlerPublishes.joinsTransaction();
 		CommitCheck check = transaction.check(this, CommitCheck::new);
 		check.table = table;
 		Map<String, String> written = check.written;

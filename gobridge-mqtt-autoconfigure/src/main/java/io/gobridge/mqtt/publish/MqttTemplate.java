@@ -62,7 +62,7 @@ public final class MqttTemplate implements MqttOperations {
 			return publishDurably(topic, payload, options).published();
 		}
 		CompletableFuture<PublishResult> published = send(topic, payload, options, null);
-		CompletableFuture<Void> unrepeated = IgnoredPublishes.unrepeated();
+		CompletableFuture<Void> unrepeated = HandlerPublishes.unrepeated();
 		published.<@Nullable Void>handle((result, failure) -> {
 			if (failure != null) {
 				unrepeated.thenRun(() -> this.messages.report(failure));
@@ -99,8 +99,8 @@ public final class MqttTemplate implements MqttOperations {
 	@Override
 	public DurablePublish publishDurably(String topic, @Nullable Object payload, PublishOptions options) {
 		Objects.requireNonNull(topic, "topic");
-		DurableResult result = store(topic, payload, options, IgnoredPublishes.unrepeated());
-		IgnoredPublishes.add(result.published());
+		DurableResult result = store(topic, payload, options, HandlerPublishes.unrepeated());
+		HandlerPublishes.add(result.published());
 		return result.futures();
 	}
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.message.Acknowledgment;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
 import io.gobridge.mqtt.route.key.MissingKeyException;
@@ -241,7 +241,7 @@ public final class TransactionalHandler {
 			}
 			this.sharing.suspend(obstacle);
 		}
-		IgnoredPublishes.forgetRolledBack();
+		HandlerPublishes.forgetRolledBack();
 		return this.route.handler().handle(delivery, acknowledgment);
 	}
 
@@ -288,7 +288,7 @@ public final class TransactionalHandler {
 	 * stored or the engine has abandoned the handler's call
 	 */
 	public static void awaitPublishes() throws Exception {
-		IgnoredPublishes.awaitIndependent();
+		HandlerPublishes.awaitIndependent();
 		if (AbandonableCall.isCurrentAbandoned()) {
 			AbandonableCall.rollsBackCurrent();
 			throw new AbandonableCall.AbandonedException();
@@ -300,7 +300,7 @@ public final class TransactionalHandler {
 	 * that the handler has made so far will then not be repeated.
 	 */
 	public static void committed() {
-		IgnoredPublishes.committed();
+		HandlerPublishes.committed();
 	}
 
 	/**

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 /**
  * Reads failed redrives that were stored in format 1 or schema version 5. Covers
- * dead-letter identifiers with and without a {@link MessageSeal}.
+ * dead-letter identifiers with and without a {@link ValueFreeMark}.
  */
 class ReleasedRedrivesTests {
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-import io.gobridge.mqtt.publish.IgnoredPublishes.NotStoredException;
+import io.gobridge.mqtt.publish.HandlerPublishes.NotStoredException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.session.OutboundPublish;
 import io.micrometer.observation.ObservationRegistry;
@@ -38,9 +38,9 @@ public final class DurableFixture implements DurablePublishing {
 	 * message until its durable publishes are stored.
 	 */
 	public static CompletableFuture<Void> handle(Runnable handler) {
-		IgnoredPublishes ignored = IgnoredPublishes.start();
+		HandlerPublishes handlerPublishes = HandlerPublishes.start();
 		handler.run();
-		return IgnoredPublishes.stored(Objects.requireNonNull(ignored.stop()));
+		return HandlerPublishes.stored(Objects.requireNonNull(handlerPublishes.stop()));
 	}
 
 	public static void assertNotStored(CompletableFuture<Void> settled) {

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
-import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
+import io.gobridge.mqtt.engine.election.SessionFacts.TransportState;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SerialQueue;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -176,7 +176,7 @@ public final class ElectionCoordinator {
 
 	private ElectionFacts apply(UnaryOperator<ElectionFacts> event) {
 		ElectionFacts before = this.facts;
-		ElectionFacts after = event.apply(before.withObservation(observe(this.clock.nanoTime())));
+		ElectionFacts after = event.apply(before.withObserved(observe(this.clock.nanoTime())));
 		this.facts = after;
 		this.standbyError.update(after);
 		if (this.second != null) {
@@ -192,9 +192,9 @@ public final class ElectionCoordinator {
 		return after;
 	}
 
-	private SessionObservation observe(long now) {
+	private SessionFacts observe(long now) {
 		SessionSnapshot durable = this.port.session();
-		return new SessionObservation(now, this.port.role(), durable.state(), durable.connAck() != null,
+		return new SessionFacts(now, this.port.role(), durable.state(), durable.connAck() != null,
 				durable.epoch(), (this.second != null) ? this.second.sequencer().transport() : TransportState.DOWN,
 				this.port.isSecondConnected());
 	}

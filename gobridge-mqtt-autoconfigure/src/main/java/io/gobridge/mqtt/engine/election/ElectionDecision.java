@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
+import io.gobridge.mqtt.engine.election.SessionFacts.TransportState;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;

@@ -43,16 +43,16 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
  * copied
  * @param deadlines the time limits for taking and keeping the lease
  */
-public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<ElectionFlag> flags,
+public record ElectionFacts(SessionFacts observed, Verdict verdict, Set<ElectionFlag> flags,
 		@Nullable String failure, LeaseSnapshot lease, @Nullable BrokerRow adoptedRow, Deadlines deadlines) {
 
 	/**
-	 * The facts before the first event. Their {@link SessionObservation} is a
+	 * The facts before the first event. Their {@link SessionFacts} is a
 	 * placeholder, which the first event replaces.
 	 */
 	static ElectionFacts initial(boolean enabled, long now) {
-		SessionObservation none = new SessionObservation(now, ReplicaRole.STANDBY, SessionState.STOPPED, false, 0,
-				SessionObservation.TransportState.DOWN, false);
+		SessionFacts none = new SessionFacts(now, ReplicaRole.STANDBY, SessionState.STOPPED, false, 0,
+				SessionFacts.TransportState.DOWN, false);
 		return new ElectionFacts(none, Verdict.PENDING, enabled ? Set.of(SECOND_ENABLED) : Set.of(), null,
 				LeaseSnapshot.NONE, null, new Deadlines(now, now, 0));
 	}
@@ -73,7 +73,7 @@ public record ElectionFacts(SessionObservation observed, Verdict verdict, Set<El
 		return this.observed.epoch() != this.deadlines.epochAtTakeover();
 	}
 
-	ElectionFacts withObservation(SessionObservation now) {
+	ElectionFacts withObserved(SessionFacts now) {
 		return new ElectionFacts(now, this.verdict, this.flags, this.failure, this.lease, this.adoptedRow,
 				this.deadlines);
 	}

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.route.BatchRollback;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttBatch;
@@ -167,7 +167,7 @@ final class BatchCalls {
 			then(left, () -> callNext(left, Math.min(2 * together, this.batch.size())));
 			part.forEach(RoutedDelivery::succeeded);
 		}
-		else if (failure instanceof IgnoredPublishes.NotStoredException) {
+		else if (failure instanceof HandlerPublishes.NotStoredException) {
 			// Finding the message would repeat a handler that has succeeded.
 			then(left, () -> callNext(left, together));
 			fail(part, () -> failure);

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.publish.DurablePublishFuture;
-import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.route.BatchRouteHandler;
 import io.gobridge.mqtt.route.MqttBatchException;
 import io.gobridge.mqtt.route.MqttRouteHandler;
@@ -257,13 +257,13 @@ public final class CallRunner {
 				(none, failure) -> outcome.ended(published.get(), failure));
 		run.callHandler(false, (running) -> {
 			join(running, deliveries.subList(0, 1));
-			IgnoredPublishes ignored = IgnoredPublishes.start();
+			HandlerPublishes handlerPublishes = HandlerPublishes.start();
 			try {
 				return intercepted(deliveries, () -> transaction.run(running));
 			}
 			finally {
-				List<DurablePublishFuture> publishes = ignored.stop();
-				published.set((publishes != null) ? IgnoredPublishes.stored(publishes) : null);
+				List<DurablePublishFuture> publishes = handlerPublishes.stop();
+				published.set((publishes != null) ? HandlerPublishes.stored(publishes) : null);
 			}
 		});
 	}
@@ -374,20 +374,20 @@ public final class CallRunner {
 			throws Exception {
 		CompletionStage<?> returned;
 		List<DurablePublishFuture> publishes;
-		IgnoredPublishes ignored = IgnoredPublishes.start();
+		HandlerPublishes handlerPublishes = HandlerPublishes.start();
 		try {
 			returned = ReadOnlyWriteDetector.during(() -> this.context.ports().observations().attempt(call));
 		}
 		catch (Exception ex) {
 			if (maySettleDespite(ex, call)) {
-				IgnoredPublishes.committed();
+				HandlerPublishes.committed();
 			}
 			throw ex;
 		}
 		finally {
-			publishes = ignored.stop();
+			publishes = handlerPublishes.stop();
 		}
-		CompletableFuture<Void> lastAttempt = ignored.lastAttempt();
+		CompletableFuture<Void> lastAttempt = handlerPublishes.lastAttempt();
 		CompletionStage<?> work = (returned != null) ? complete(call, returned, run, running) : null;
 		CompletionStage<?> stage = (publishes != null) ? afterStoring(work, publishes) : work;
 		if (lastAttempt != null && stage != null) {
@@ -411,8 +411,8 @@ public final class CallRunner {
 
 	private static CompletionStage<?> afterStoring(@Nullable CompletionStage<?> stage,
 			List<DurablePublishFuture> publishes) {
-		return (stage != null) ? stage.thenCompose((done) -> IgnoredPublishes.stored(publishes))
-				: IgnoredPublishes.stored(publishes);
+		return (stage != null) ? stage.thenCompose((done) -> HandlerPublishes.stored(publishes))
+				: HandlerPublishes.stored(publishes);
 	}
 
 	private @Nullable CompletionStage<?> complete(HandlerCall call, CompletionStage<?> returned, CallRun run,

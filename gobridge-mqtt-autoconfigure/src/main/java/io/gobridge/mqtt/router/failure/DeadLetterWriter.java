@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * The writer's monitor guards its fields. No store or callback is called while the
  * monitor is held.
  */
-public final class DeadLetterWriter extends RetryingWriter {
+public final class DeadLetterWriter extends FailedMessageWriter {
 
 	private static final Logger logger = LoggerFactory.getLogger(DeadLetterWriter.class);
 

@@ -154,7 +154,7 @@ public final class DeliveryRecoverer {
 		return result;
 	}
 
-	private CompletableFuture<DeadLetterMetadata> write(RetryingWriter writer, RoutedDelivery delivery,
+	private CompletableFuture<DeadLetterMetadata> write(FailedMessageWriter writer, RoutedDelivery delivery,
 			HandlingFailure failure) {
 		Supplier<DeadLetter> letter = () -> letter(delivery, failure);
 		return delivery.isAtMostOnce() ? writer.writeOnce(letter, delivery.context())

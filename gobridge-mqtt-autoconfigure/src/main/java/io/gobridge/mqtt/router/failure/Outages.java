@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetter;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.publish.OfflineFailures;
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.OnOutage;
@@ -131,7 +131,7 @@ public final class Outages {
 		// publish. With a transaction of several messages, the committed work of all of
 		// them would be repeated.
 		boolean committed = deduplicates() || this.route.definition().transactionSize() > 0;
-		return waits() && recognizes(failure) && !(failure instanceof IgnoredPublishes.NotStoredException && committed);
+		return waits() && recognizes(failure) && !(failure instanceof HandlerPublishes.NotStoredException && committed);
 	}
 
 	/**

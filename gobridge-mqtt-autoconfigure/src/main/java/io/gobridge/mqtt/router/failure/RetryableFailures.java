@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.gobridge.mqtt.publish.IgnoredPublishes;
+import io.gobridge.mqtt.publish.HandlerPublishes;
 import io.gobridge.mqtt.route.MqttConversionException;
 import io.gobridge.mqtt.route.PayloadValidationException;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
@@ -28,7 +28,7 @@ final class RetryableFailures {
 	RetryableFailures(List<Class<? extends Throwable>> notRetryable, List<Class<? extends Throwable>> retryable) {
 		this.named.put(MqttConversionException.class, false);
 		this.named.put(PayloadValidationException.class, false);
-		this.named.put(IgnoredPublishes.NotStoredException.class, false);
+		this.named.put(HandlerPublishes.NotStoredException.class, false);
 		notRetryable.forEach((type) -> this.named.put(type, false));
 		retryable.forEach((type) -> this.named.put(type, true));
 	}

@@ -78,7 +78,7 @@ public final class StoredRetries {
 
 	private final @Nullable DeadLetterWriter deadLetters;
 
-	private final RetryingWriter writer;
+	private final FailedMessageWriter writer;
 
 	private final Supplier<RouteTable> routes;
 
@@ -144,7 +144,7 @@ public final class StoredRetries {
 	}
 
 	/** Writes what failed to the place where it waits. */
-	public RetryingWriter writer() {
+	public FailedMessageWriter writer() {
 		return this.writer;
 	}
 
@@ -512,7 +512,7 @@ public final class StoredRetries {
 	}
 
 	/** Never cuts a record to fit, since its message will be handled again. */
-	private final class Writer extends RetryingWriter {
+	private final class Writer extends FailedMessageWriter {
 
 		Writer(RouterContext context) {
 			super(context);

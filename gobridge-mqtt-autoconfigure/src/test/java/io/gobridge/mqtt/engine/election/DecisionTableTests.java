@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
+import io.gobridge.mqtt.engine.election.SessionFacts.TransportState;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
+import io.gobridge.mqtt.engine.election.SessionFacts.TransportState;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;
@@ -108,7 +108,7 @@ class InvariantTests {
 		BrokerRow row = lease.brokerRow();
 		for (int step = 0; step < 3 * Situations.AGES.size(); step++) {
 			Duration age = Situations.AGES.get(step / 3);
-			facts = facts.withObservation(Situations.standby(age.toNanos()))
+			facts = facts.withObserved(Situations.standby(age.toNanos()))
 				.leaseRead(
 						new LeaseSnapshot(SELF, BROKER, null, age, lease.sawLeader(), row, lease.tableMissing(), true));
 			ElectionDecision decision = ElectionDecision.of(facts);

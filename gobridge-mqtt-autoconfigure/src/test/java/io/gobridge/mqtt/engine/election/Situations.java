@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.gobridge.mqtt.engine.election.ElectionFacts.Deadlines;
-import io.gobridge.mqtt.engine.election.SessionObservation.TransportState;
+import io.gobridge.mqtt.engine.election.SessionFacts.TransportState;
 import io.gobridge.mqtt.replica.lease.BrokerRow;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Connection;
 import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;
@@ -60,7 +60,7 @@ final class Situations {
 	 * broker row.
 	 */
 	static Stream<ElectionFacts> standbys() {
-		SessionObservation standby = standby(0);
+		SessionFacts standby = standby(0);
 		List<Set<ElectionFlag>> flags = subsets(
 				EnumSet.of(ElectionFlag.SECOND_ENABLED, ElectionFlag.LEASE_READ, ElectionFlag.WATCHING_LEASE),
 				ElectionFlag.ACCEPTED, ElectionFlag.REFUSED, ElectionFlag.PROBE_TURNED_AWAY);
@@ -69,8 +69,8 @@ final class Situations {
 				.flatMap((set) -> VERDICTS.stream().map((verdict) -> facts(standby, verdict, set, lease, PASSED))));
 	}
 
-	static SessionObservation standby(long now) {
-		return new SessionObservation(now, ReplicaRole.STANDBY, SessionState.STANDBY, false, 0, TransportState.DOWN,
+	static SessionFacts standby(long now) {
+		return new SessionFacts(now, ReplicaRole.STANDBY, SessionState.STANDBY, false, 0, TransportState.DOWN,
 				false);
 	}
 
@@ -92,25 +92,25 @@ final class Situations {
 				new LeaseSnapshot(SELF, BROKER, null, Duration.ZERO, false, null, false, true),
 				new LeaseSnapshot(SELF, BROKER, OTHER, Duration.ZERO, true, foreign, false, true));
 		List<Deadlines> deadlines = List.of(PASSED, new Deadlines(1, 1, 0), new Deadlines(0, 0, 1));
-		return observations().flatMap((observed) -> flags.stream()
+		return sessionFacts().flatMap((observed) -> flags.stream()
 			.flatMap((set) -> VERDICTS.stream()
 				.flatMap((verdict) -> leases.stream()
 					.flatMap((lease) -> deadlines.stream().map((due) -> facts(observed, verdict, set, lease, due))))));
 	}
 
-	private static Stream<SessionObservation> observations() {
+	private static Stream<SessionFacts> sessionFacts() {
 		return Stream.of(ReplicaRole.values())
 			.flatMap(
 					(role) -> Stream.concat(
 							Stream.of(SessionState.values())
-								.map((state) -> new SessionObservation(0, role, state, false, 0, TransportState.DOWN,
+								.map((state) -> new SessionFacts(0, role, state, false, 0, TransportState.DOWN,
 										false)),
 							Stream.of(TransportState.NEW, TransportState.RESUMED)
-								.map((transport) -> new SessionObservation(0, role, SessionState.ACTIVE, true, 0,
+								.map((transport) -> new SessionFacts(0, role, SessionState.ACTIVE, true, 0,
 										transport, false))));
 	}
 
-	private static ElectionFacts facts(SessionObservation observed, Verdict verdict, Set<ElectionFlag> flags,
+	private static ElectionFacts facts(SessionFacts observed, Verdict verdict, Set<ElectionFlag> flags,
 			LeaseSnapshot lease, Deadlines due) {
 		boolean failed = !verdict.closes()
 				&& (flags.contains(ElectionFlag.REFUSED) || flags.contains(ElectionFlag.PROBE_TURNED_AWAY));

@@ -13,7 +13,7 @@ import io.gobridge.mqtt.session.SessionState;
  * @param transport the state of that connection in the transport, which learns of a
  * change before the session does
  */
-record SessionObservation(long now, ReplicaRole role, SessionState state, boolean connected, long epoch,
+record SessionFacts(long now, ReplicaRole role, SessionState state, boolean connected, long epoch,
 		TransportState transport, boolean secondConnected) {
 
 	/** The state of the durable session's connection in this process. */

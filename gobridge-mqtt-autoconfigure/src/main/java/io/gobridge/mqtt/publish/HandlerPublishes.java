@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * if the route calls the handler again, because the handler then repeats the publish.
  * Internal.
  */
-public final class IgnoredPublishes {
+public final class HandlerPublishes {
 
-	private static final ThreadLocal<IgnoredPublishes> CURRENT = ThreadLocal.withInitial(IgnoredPublishes::new);
+	private static final ThreadLocal<HandlerPublishes> CURRENT = ThreadLocal.withInitial(HandlerPublishes::new);
 
 	private static final CompletableFuture<Void> AT_ONCE = CompletableFuture.completedFuture(null);
 
@@ -41,12 +41,12 @@ public final class IgnoredPublishes {
 	/** The collected publishes that are stored outside the handler's transaction. */
 	private @Nullable List<DurablePublishFuture> independent;
 
-	private IgnoredPublishes() {
+	private HandlerPublishes() {
 	}
 
 	/** Starts collecting on the calling thread. */
-	public static IgnoredPublishes start() {
-		IgnoredPublishes current = CURRENT.get();
+	public static HandlerPublishes start() {
+		HandlerPublishes current = CURRENT.get();
 		current.collecting = true;
 		current.lastAttempt = null;
 		return current;
@@ -76,7 +76,7 @@ public final class IgnoredPublishes {
 	 * already complete. If the handler's call fails, it never completes.
 	 */
 	static CompletableFuture<Void> unrepeated() {
-		IgnoredPublishes current = CURRENT.get();
+		HandlerPublishes current = CURRENT.get();
 		if (!current.collecting) {
 			return AT_ONCE;
 		}
@@ -92,7 +92,7 @@ public final class IgnoredPublishes {
 	 * afterwards.
 	 */
 	public static void committed() {
-		IgnoredPublishes current = CURRENT.get();
+		HandlerPublishes current = CURRENT.get();
 		CompletableFuture<Void> attempt = current.lastAttempt;
 		// Later publishes need a new future: the committed transaction may only have
 		// looked up de-duplication keys, with the handler still to run.
@@ -103,7 +103,7 @@ public final class IgnoredPublishes {
 	}
 
 	static void add(DurablePublishFuture publish) {
-		IgnoredPublishes current = CURRENT.get();
+		HandlerPublishes current = CURRENT.get();
 		if (current.collecting) {
 			if (current.publishes == null) {
 				current.publishes = new ArrayList<>();
@@ -132,7 +132,7 @@ public final class IgnoredPublishes {
 	 * and its call will be repeated.
 	 */
 	public static void forgetRolledBack() {
-		IgnoredPublishes current = CURRENT.get();
+		HandlerPublishes current = CURRENT.get();
 		current.publishes = null;
 		current.independent = null;
 		current.lastAttempt = null;

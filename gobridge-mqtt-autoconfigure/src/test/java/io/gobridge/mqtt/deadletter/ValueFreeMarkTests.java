@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests which dead letters are marked as value-free: their exception message is known to
  * quote no message data, and so need not be masked.
  */
-class MessageSealTests {
+class ValueFreeMarkTests {
 
 	private static final String TEXT = "The payload cannot be converted";
 
@@ -36,7 +36,7 @@ class MessageSealTests {
 	}
 
 	@Test
-	void aRecordOfAnEarlierVersionHasNoSeal() {
+	void aRecordOfAnEarlierVersionHasNoMark() {
 		String earlierId = this.converted.id().substring(0, 28);
 		DeadLetter earlier = DeadLetterCodec.decode(earlierId, DeadLetterCodec.encode(this.converted));
 		assertThat(earlier.metadata().hasValueFreeMessage()).isFalse();

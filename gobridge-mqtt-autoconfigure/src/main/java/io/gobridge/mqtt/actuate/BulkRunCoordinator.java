@@ -28,7 +28,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * come before provided sessions, and each kind is sorted by name. If a leader changes,
  * its part ends, and the run shows as {@code STOPPED}.
  */
-final class ReplicatedRuns {
+final class BulkRunCoordinator {
 
 	private static final String RUN = MqttDeadLettersEndpoint.RUN;
 
@@ -44,7 +44,7 @@ final class ReplicatedRuns {
 	 */
 	private volatile @Nullable JsonNode ownPart;
 
-	ReplicatedRuns(Leaders leaders) {
+	BulkRunCoordinator(Leaders leaders) {
 		this.leaders = leaders;
 	}
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A dead letter may first wait in the inbox.
  */
-public abstract class RetryingWriter {
+public abstract class FailedMessageWriter {
 
 	private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
 
@@ -69,7 +69,7 @@ public abstract class RetryingWriter {
 	 */
 	private volatile boolean failing;
 
-	RetryingWriter(RouterContext context) {
+	FailedMessageWriter(RouterContext context) {
 		this.context = context;
 		this.queue = new StoreWriteQueue(context.settings().memory()::copyLimit);
 	}
@@ -273,7 +273,7 @@ public abstract class RetryingWriter {
 		void submit(Function<DeadLetter, CompletableFuture<Void>> store, DeadLetter form, Runnable onSuccess,
 				Consumer<WriteFailure> onFailure) {
 			AttemptContext handler = this.handler;
-			RetryingWriter.this.queue
+			FailedMessageWriter.this.queue
 				.submit(InboundMemory.weight(form.delivery()), this.owed,
 						() -> (handler != null) ? handler.call(() -> store.apply(form)) : store.apply(form))
 				.whenComplete((done, thrown) -> {
@@ -310,11 +310,11 @@ public abstract class RetryingWriter {
 					isBuffered() ? WAIT_IN_INBOX
 							: "Messages that cannot be handled stay unacknowledged, at QoS 0 they are dropped; "
 									+ "the write is tried again.");
-			RetryingWriter.this.failing = true;
-			if (RetryingWriter.this.retried.add(this)) {
-				this.written.whenComplete((metadata, unwritten) -> RetryingWriter.this.retried.remove(this));
+			FailedMessageWriter.this.failing = true;
+			if (FailedMessageWriter.this.retried.add(this)) {
+				this.written.whenComplete((metadata, unwritten) -> FailedMessageWriter.this.retried.remove(this));
 			}
-			if (RetryingWriter.this.probing.compareAndSet(false, true)) {
+			if (FailedMessageWriter.this.probing.compareAndSet(false, true)) {
 				probeAfter(new Backoff(FIRST_DELAY, Backoff.LONGEST_IN_OUTAGE));
 			}
 			scheduleIf(isWanted(), failure);
@@ -329,7 +329,7 @@ public abstract class RetryingWriter {
 		}
 
 		private void scheduleIf(boolean wanted, WriteFailure failure) {
-			SessionLoop loop = RetryingWriter.this.context.loop();
+			SessionLoop loop = FailedMessageWriter.this.context.loop();
 			if (!wanted) {
 				this.written.completeExceptionally(failure.cause());
 			}

@@ -35,7 +35,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
  * fail, unless the handler's use of the publish's futures lets it see the failure.
  */
 @Timeout(30)
-class IgnoredPublishesTests {
+class HandlerPublishesTests {
 
 	private static final List<Function<DurablePublish, CompletableFuture<?>>> FUTURES = List.of(DurablePublish::stored,
 			DurablePublish::published);
@@ -269,10 +269,10 @@ class IgnoredPublishesTests {
 	}
 
 	private static CompletableFuture<Void> handleReturning(Supplier<Object> handler) {
-		IgnoredPublishes ignored = IgnoredPublishes.start();
+		HandlerPublishes handlerPublishes = HandlerPublishes.start();
 		CompletableFuture<?> returned = ReturnValues.resolve(handler.get());
-		List<DurablePublishFuture> publishes = Objects.requireNonNull(ignored.stop());
-		return returned.thenCompose((done) -> IgnoredPublishes.stored(publishes));
+		List<DurablePublishFuture> publishes = Objects.requireNonNull(handlerPublishes.stop());
+		return returned.thenCompose((done) -> HandlerPublishes.stored(publishes));
 	}
 
 	private DurablePublish publish() {

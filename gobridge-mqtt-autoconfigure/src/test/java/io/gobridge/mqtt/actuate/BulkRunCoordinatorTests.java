@@ -21,7 +21,7 @@ import static org.mockito.Mockito.mock;
  * Tests a bulk redrive of dead letters that is requested while this replica becomes the
  * leader.
  */
-class ReplicatedRunsTests {
+class BulkRunCoordinatorTests {
 
 	private final List<LeaderRequest> started = new ArrayList<>();
 
@@ -36,7 +36,7 @@ class ReplicatedRunsTests {
 				Map.of("action", "redrive"), new LeaderRequest.Caller(null, List.of(), null), null);
 
 		Leaders leaders = new Leaders(FixedSessions.of(List.of(parts)), JsonMapper.shared());
-		Object answer = new ReplicatedRuns(leaders).act(request, false, this::run);
+		Object answer = new BulkRunCoordinator(leaders).act(request, false, this::run);
 
 		assertThat(((WebEndpointResponse<?>) answer).getStatus()).isEqualTo(202);
 		assertThat(this.started).containsExactly(request);

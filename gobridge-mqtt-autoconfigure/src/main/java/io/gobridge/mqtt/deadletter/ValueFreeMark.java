@@ -9,25 +9,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a dead letter whose exception message quotes no payload or other sensitive value
- * ({@link ValueFreeText}), and may therefore be shown to everybody. The mark, called the
- * seal, is a checksum of the exception message, and is appended to the dead letter's
- * identifier. Every store keeps the identifier, so even a custom store keeps the seal.
- * Replacing the exception message invalidates the seal, because the checksum then
- * differs. Dead letters of earlier versions have no seal.
+ * ({@link ValueFreeText}), and may therefore be shown to everybody. The mark is a checksum of the exception message, and is appended to the dead letter's
+ * identifier. Every store keeps the identifier, so even a custom store keeps the mark.
+ * Replacing the exception message invalidates the mark, because the checksum then
+ * differs. Dead letters of earlier versions have no mark.
  * <p>
  * An identifier of form 1 has 28 hexadecimal digits: 16 that sort by the time of the
- * failure, and 12 random ones. Form 2 adds the seal: {@code v} and the CRC-32 of the
+ * failure, and 12 random ones. Form 2 adds the mark: {@code v} and the CRC-32 of the
  * message in UTF-8, as 8 hexadecimal digits.
  */
-final class MessageSeal {
+final class ValueFreeMark {
 
 	/**
-	 * The first character of the seal. It is not a hexadecimal digit, so an identifier
-	 * without a seal never contains it.
+	 * The first character of the mark. It is not a hexadecimal digit, so an identifier
+	 * without a mark never contains it.
 	 */
 	private static final char BEGINNING = 'v';
 
-	private MessageSeal() {
+	private ValueFreeMark() {
 	}
 
 	/**
@@ -46,7 +45,7 @@ final class MessageSeal {
 	}
 
 	/**
-	 * The seal of an exception message, to be appended to the dead letter's identifier.
+	 * The mark of an exception message, to be appended to the dead letter's identifier.
 	 */
 	static String of(String message) {
 		CRC32 checksum = new CRC32();
