@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.RouteBacklog;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 

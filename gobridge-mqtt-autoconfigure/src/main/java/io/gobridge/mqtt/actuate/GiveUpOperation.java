@@ -4,9 +4,9 @@ import java.util.Map;
 
 import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.route.RouteState;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
+import io.gobridge.mqtt.router.dispatch.InferredOutage;
 import io.gobridge.mqtt.router.dispatch.KeyWaits;
-import io.gobridge.mqtt.router.support.FailureCause;
-import io.gobridge.mqtt.router.support.InferredOutage;
 import io.gobridge.mqtt.session.ProblemKind;
 import org.jspecify.annotations.Nullable;
 

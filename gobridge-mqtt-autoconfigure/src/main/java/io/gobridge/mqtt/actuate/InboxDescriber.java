@@ -13,8 +13,8 @@ import io.gobridge.mqtt.actuate.SessionDescription.InboxRoute;
 import io.gobridge.mqtt.inbox.queue.BacklogOrder;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.RouteBacklog;
 import org.jspecify.annotations.Nullable;
 
 /**

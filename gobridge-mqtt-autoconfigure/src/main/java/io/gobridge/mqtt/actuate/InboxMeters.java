@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.ToDoubleFunction;
 
 import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.RouteBacklog;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.micrometer.core.instrument.Tags;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 import io.gobridge.mqtt.router.inbox.SkipResult;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;

@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
-import io.gobridge.mqtt.route.key.RouteTransaction;
-import io.gobridge.mqtt.route.key.SharingObstacle;
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.transaction.RouteTransaction;
+import io.gobridge.mqtt.route.transaction.SharingObstacle;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.TransactionAdvice;
 import org.jspecify.annotations.Nullable;

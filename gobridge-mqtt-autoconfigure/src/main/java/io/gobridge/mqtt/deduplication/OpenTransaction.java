@@ -7,7 +7,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.route.TransactionalHandler;
-import io.gobridge.mqtt.route.key.SharingObstacle;
+import io.gobridge.mqtt.route.transaction.SharingObstacle;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.transaction.ApplicationTransaction;
 import io.gobridge.mqtt.transaction.ApplicationTransaction.Outcome;

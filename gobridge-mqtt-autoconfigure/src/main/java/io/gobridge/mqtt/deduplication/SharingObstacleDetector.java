@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.UnexpectedRollbackException;
 
-import io.gobridge.mqtt.route.key.SharingObstacle;
+import io.gobridge.mqtt.route.transaction.SharingObstacle;
 import io.gobridge.mqtt.transaction.AbortedTransactions;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.SqlError;

@@ -7,7 +7,7 @@ import java.util.Set;
 import io.gobridge.mqtt.inbox.ClosedInbox;
 import io.gobridge.mqtt.inbox.Inbox;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 
 /**
  * Detects that an inbox has disappeared from disk while it may have held messages, and

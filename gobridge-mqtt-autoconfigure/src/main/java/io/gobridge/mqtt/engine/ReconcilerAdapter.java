@@ -10,7 +10,7 @@ import io.gobridge.mqtt.reconcile.ReconcileListener;
 import io.gobridge.mqtt.reconcile.ReconcileSnapshot;
 import io.gobridge.mqtt.reconcile.SubscriptionStatus;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.settlement.InboundActivity;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.event.MqttOrphanDetectedEvent;
 import io.gobridge.mqtt.session.event.MqttSubscriptionRefusedEvent;

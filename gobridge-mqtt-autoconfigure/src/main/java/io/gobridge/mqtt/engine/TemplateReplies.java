@@ -11,7 +11,7 @@ import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.publish.PreparedPublish;
 import io.gobridge.mqtt.route.Reply;
 import io.gobridge.mqtt.route.ReplyPublisher;
-import io.gobridge.mqtt.router.support.PendingReplies;
+import io.gobridge.mqtt.router.failure.PendingReplies;
 
 import org.springframework.util.StringValueResolver;
 import org.springframework.util.function.SingletonSupplier;

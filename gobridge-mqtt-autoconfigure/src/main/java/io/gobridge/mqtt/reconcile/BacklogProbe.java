@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.settlement.InboundActivity;
 import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 

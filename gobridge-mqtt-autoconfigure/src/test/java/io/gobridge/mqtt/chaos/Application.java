@@ -38,8 +38,8 @@ import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.RouteBacklog;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 

@@ -27,7 +27,7 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.settlement.InboundActivity;
 import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.ConnectionEpoch;

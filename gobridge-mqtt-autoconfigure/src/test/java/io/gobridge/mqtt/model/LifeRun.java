@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.reconcile.SubscriptionState;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;

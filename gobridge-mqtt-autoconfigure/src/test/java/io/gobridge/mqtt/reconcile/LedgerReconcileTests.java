@@ -9,7 +9,7 @@ import io.gobridge.mqtt.plan.AwaitedRoutes;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.DemandOrigin;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
-import io.gobridge.mqtt.router.support.InboundActivity.Load;
+import io.gobridge.mqtt.router.settlement.InboundActivity.Load;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.Reconciler.Outcome;

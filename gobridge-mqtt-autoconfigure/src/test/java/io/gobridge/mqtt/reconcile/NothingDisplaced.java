@@ -2,7 +2,7 @@ package io.gobridge.mqtt.reconcile;
 
 import java.util.List;
 
-import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.settlement.InboundActivity;
 
 /**
  * No messages of filters that are removed.

@@ -11,7 +11,7 @@ import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.plan.Coverage;
 import io.gobridge.mqtt.plan.Demand;
 import io.gobridge.mqtt.plan.SubscriptionPlan;
-import io.gobridge.mqtt.router.support.InboundActivity;
+import io.gobridge.mqtt.router.settlement.InboundActivity;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;

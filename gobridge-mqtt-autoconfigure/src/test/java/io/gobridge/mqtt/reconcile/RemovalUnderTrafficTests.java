@@ -1,6 +1,6 @@
 package io.gobridge.mqtt.reconcile;
 
-import io.gobridge.mqtt.router.support.InboundActivity.Load;
+import io.gobridge.mqtt.router.settlement.InboundActivity.Load;
 import io.gobridge.mqtt.session.Reconciler.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

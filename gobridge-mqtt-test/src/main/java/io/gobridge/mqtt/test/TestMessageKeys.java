@@ -18,8 +18,8 @@ import io.gobridge.mqtt.deduplication.HandlerTransaction;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.key.MessageKeys.Key;
 import io.gobridge.mqtt.route.key.MessageKeys.Verdict;
-import io.gobridge.mqtt.route.key.RouteTransaction;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.transaction.RouteTransaction;
 
 /**
  * Keeps de-duplication keys in memory, so that a test needs neither their table nor a

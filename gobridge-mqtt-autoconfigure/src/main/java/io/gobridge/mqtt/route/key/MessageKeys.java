@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.MethodTarget;
+import io.gobridge.mqtt.route.transaction.RouteTransaction;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**

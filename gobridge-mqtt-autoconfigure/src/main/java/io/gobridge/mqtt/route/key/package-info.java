@@ -1,6 +1,6 @@
 /**
- * Computes the keys by which a route de-duplicates messages, and defines the transactions
- * in which the engine calls a handler. Internal.
+ * Computes the keys by which a route de-duplicates messages, and defines their store.
+ * Internal.
  */
 @NullMarked
 package io.gobridge.mqtt.route.key;

@@ -3,10 +3,6 @@ package io.gobridge.mqtt.router.dispatch;
 import java.util.List;
 
 import io.gobridge.mqtt.router.lane.Lane;
-import io.gobridge.mqtt.router.support.BlamedCause;
-import io.gobridge.mqtt.router.support.FailureCause;
-import io.gobridge.mqtt.router.support.HeldKey;
-import io.gobridge.mqtt.router.support.InferredOutage;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.gobridge.mqtt.router.dispatch.BlamedCause;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
-import io.gobridge.mqtt.router.support.BlamedCause;
-import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.runtime.SessionClock;
 import org.jspecify.annotations.Nullable;
 

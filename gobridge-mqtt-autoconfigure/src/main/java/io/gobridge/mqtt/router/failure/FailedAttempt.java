@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
-import io.gobridge.mqtt.router.support.FailureCause;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.time.Instant;
 
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
-import io.gobridge.mqtt.router.support.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.gobridge.mqtt.router.support.FailureCause;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.router.support.FailureCause;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.runtime.Mutex;
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,10 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
+import io.gobridge.mqtt.router.dispatch.FailureCause;
+import io.gobridge.mqtt.router.dispatch.HeldKey;
+import io.gobridge.mqtt.router.dispatch.HeldKey.Cause;
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
-import io.gobridge.mqtt.router.support.FailureCause;
-import io.gobridge.mqtt.router.support.HeldKey;
-import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
-import io.gobridge.mqtt.router.support.FailureCause;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-import io.gobridge.mqtt.router.support.HeldKey.Cause;
+import io.gobridge.mqtt.router.dispatch.HeldKey.Cause;
 import io.gobridge.mqtt.runtime.Backoff;
 import org.jspecify.annotations.Nullable;
 

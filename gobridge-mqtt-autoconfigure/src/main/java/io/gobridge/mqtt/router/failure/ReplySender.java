@@ -35,7 +35,6 @@ import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.support.ErrorReplies;
 import io.gobridge.mqtt.router.support.InboundMemory;
-import io.gobridge.mqtt.router.support.PendingReplies;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.router.lane.Route;
-import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
 import io.gobridge.mqtt.transaction.ReadOnlyConnections;
 import io.gobridge.mqtt.transaction.TransactionRefusals;

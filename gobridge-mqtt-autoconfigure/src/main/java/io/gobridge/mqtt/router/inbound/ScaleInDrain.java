@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.router.support.InboundActivity;
-import io.gobridge.mqtt.router.support.InboundActivity.Load;
+import io.gobridge.mqtt.router.settlement.InboundActivity;
+import io.gobridge.mqtt.router.settlement.InboundActivity.Load;
 import io.gobridge.mqtt.router.support.ReplyIntake;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionLoop;

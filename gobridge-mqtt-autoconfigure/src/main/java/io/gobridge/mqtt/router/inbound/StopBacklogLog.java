@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.gobridge.mqtt.Runbook;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.router.support.RouteBacklog;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -49,8 +49,6 @@ import io.gobridge.mqtt.router.failure.StoreWriteQueue;
 import io.gobridge.mqtt.router.settlement.Receipt;
 import io.gobridge.mqtt.router.settlement.Settlement;
 import io.gobridge.mqtt.router.support.InboundMemory;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
-import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.WaitingTopic;

@@ -14,7 +14,6 @@ import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.SettlementResult;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.support.BrokerQuirks;
-import io.gobridge.mqtt.router.support.InboundActivity;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouteActivity;
 import io.gobridge.mqtt.router.support.RouterContext;

@@ -5,8 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 import io.gobridge.mqtt.RunsOn;
-import io.gobridge.mqtt.router.support.InboundActivity;
-import io.gobridge.mqtt.router.support.InboundActivity.Load;
+import io.gobridge.mqtt.router.settlement.InboundActivity.Load;
 import io.gobridge.mqtt.runtime.SessionClock;
 
 /**

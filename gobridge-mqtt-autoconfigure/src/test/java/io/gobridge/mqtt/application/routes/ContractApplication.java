@@ -15,7 +15,7 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.router.inbound.Router;
-import io.gobridge.mqtt.router.support.InboxSnapshot;
+import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.OnOutage;
-import io.gobridge.mqtt.router.support.FailureCause;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.session.Degradation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

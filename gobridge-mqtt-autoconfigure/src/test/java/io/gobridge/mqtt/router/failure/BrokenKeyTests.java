@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.router.support.HeldKey;
+import io.gobridge.mqtt.router.dispatch.HeldKey;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 import io.gobridge.mqtt.route.MqttFailureDecision;
+import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.router.dispatch.FailureVerdict;
 import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
-import io.gobridge.mqtt.router.support.FailureCause;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.session.SteppedClock;
 import org.junit.jupiter.api.Test;

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import io.gobridge.mqtt.router.dispatch.HeldKey.Cause;
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
-import io.gobridge.mqtt.router.support.HeldKey.Cause;
 import io.gobridge.mqtt.session.SteppedClock;
 
 import static org.assertj.core.api.Assertions.assertThat;

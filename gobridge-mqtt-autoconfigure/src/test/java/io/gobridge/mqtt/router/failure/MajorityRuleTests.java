@@ -26,7 +26,7 @@ import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.route.MqttRetry;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.OnOutage;
-import io.gobridge.mqtt.router.support.HeldKey.Cause;
+import io.gobridge.mqtt.router.dispatch.HeldKey.Cause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.router.support.HeldKey;
+import io.gobridge.mqtt.router.dispatch.HeldKey;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

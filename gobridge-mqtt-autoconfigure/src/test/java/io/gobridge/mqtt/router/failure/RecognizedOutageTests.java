@@ -3,8 +3,8 @@ package io.gobridge.mqtt.router.failure;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.router.support.HeldKey;
-import io.gobridge.mqtt.router.support.HeldKey.Cause;
+import io.gobridge.mqtt.router.dispatch.HeldKey;
+import io.gobridge.mqtt.router.dispatch.HeldKey.Cause;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -11,7 +11,6 @@ import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.Reply;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.router.inbound.RouterFixture;
-import io.gobridge.mqtt.router.support.PendingReplies;
 import io.gobridge.mqtt.store.StoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

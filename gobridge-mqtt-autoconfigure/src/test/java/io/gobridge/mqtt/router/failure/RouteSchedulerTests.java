@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.route.MqttHandlerInterceptor;
-import io.gobridge.mqtt.router.support.HeldKey;
+import io.gobridge.mqtt.router.dispatch.HeldKey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

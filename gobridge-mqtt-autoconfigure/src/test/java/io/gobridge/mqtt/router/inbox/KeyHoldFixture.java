@@ -13,7 +13,6 @@ import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.settlement.ParkedMessages;
 import io.gobridge.mqtt.router.support.InboundMemory;
-import io.gobridge.mqtt.router.support.RouteBacklog;
 import io.gobridge.mqtt.router.support.RouterSettings;
 
 import org.springframework.test.util.ReflectionTestUtils;

@@ -3,7 +3,7 @@ package io.gobridge.mqtt.router.settlement;
 import java.time.Duration;
 
 import io.gobridge.mqtt.router.inbound.RouterFixture;
-import io.gobridge.mqtt.router.support.InboundActivity.Load;
+import io.gobridge.mqtt.router.settlement.InboundActivity.Load;
 import io.gobridge.mqtt.session.ConnectionListener.Poison;
 import io.gobridge.mqtt.session.InboundFlow;
 import org.junit.jupiter.api.BeforeEach;

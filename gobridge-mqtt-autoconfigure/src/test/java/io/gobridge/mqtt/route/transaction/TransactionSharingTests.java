@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route.key;
+package io.gobridge.mqtt.route.transaction;
 
 import java.time.Duration;
 import java.util.ArrayList;

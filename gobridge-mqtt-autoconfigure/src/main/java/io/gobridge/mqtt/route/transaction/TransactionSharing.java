@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route.key;
+package io.gobridge.mqtt.route.transaction;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +21,7 @@ import org.slf4j.event.Level;
  */
 public final class TransactionSharing {
 
-	private static final Logger logger = LoggerFactory.getLogger(TransactionSharing.class);
+	private static final Logger logger = LoggerFactory.getLogger("io.gobridge.mqtt.route.key.TransactionSharing");
 
 	/**
 	 * The length of the first suspension. Each attempt to share may cost the seconds that

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route.key;
+package io.gobridge.mqtt.route.transaction;
 
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;

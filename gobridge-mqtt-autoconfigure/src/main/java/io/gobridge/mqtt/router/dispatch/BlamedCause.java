@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.router.support;
+package io.gobridge.mqtt.router.dispatch;
 
 import java.time.Instant;
 

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.router.support;
+package io.gobridge.mqtt.router.settlement;
 
 /**
  * Snapshot of the QoS 1 and QoS 2 traffic on a connection.

@@ -1,4 +1,4 @@
-package io.gobridge.mqtt.route.key;
+package io.gobridge.mqtt.route.transaction;
 
 /**
  * Why a route with a {@code transactionSize} cannot handle several messages in one shared
