@@ -69,7 +69,7 @@ final class HourlyLimit {
 
 	/**
 	 * Creates the limit of one route.
-	 * @param limit how many dead letters each topic may have in an hour, or {@code null}
+	 * @param limit how many dead letters each topic may have in an hour for each cause, or {@code null}
 	 * to drop nothing
 	 */
 	HourlyLimit(@Nullable Integer limit, LongSupplier nanoTime) {

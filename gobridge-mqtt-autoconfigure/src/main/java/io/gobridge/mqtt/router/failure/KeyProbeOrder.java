@@ -43,7 +43,7 @@ final class KeyProbeOrder {
 
 	/**
 	 * While other keys succeed, the pause after a probe is this many times the probe's
-	 * duration.
+	 * duration, within the bounds of {@link #pauseWhileServing}.
 	 */
 	private static final int PAUSE_FACTOR = 10;
 

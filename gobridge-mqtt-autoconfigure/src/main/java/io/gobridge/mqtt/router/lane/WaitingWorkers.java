@@ -45,9 +45,9 @@ final class WaitingWorkers {
 			this.requests.remove(granted);
 			this.threads.execute(() -> worker.work(granted));
 		});
-		// The turn is added before the flags are read, so that no change of rank is
-		// missed. Either a concurrent expectProbe() or finish() sees the turn, or this
-		// method sees the flag that it has set.
+		// Add the turn before reading the flags. expectProbe() and finish() set their flag,
+		// and then raise the rank of the added turns. So if they run concurrently and miss
+		// this turn, this method sees their flag.
 		this.requests.add(turn);
 		turn.request((endsWait || this.ending) ? Rank.ENDING : this.probeDue ? Rank.PROBE : Rank.ORDINARY);
 	}
