@@ -25,16 +25,16 @@ public interface LeaderStatus {
 		return false;
 	}
 
-	/** The host name of the leading replica, as last seen, or {@code null} for none. */
+	/** The {@link #replicaName} of the leader, as last seen, or {@code null} for none. */
 	default @Nullable String leader() {
 		return null;
 	}
 
 	/**
-	 * This replica's name, as {@link #leader} returns it while this replica leads, or
+	 * This replica's host name with a random suffix, or
 	 * {@code null} if the session is not replicated.
 	 */
-	default @Nullable String name() {
+	default @Nullable String replicaName() {
 		return null;
 	}
 

@@ -12,7 +12,7 @@ import io.gobridge.mqtt.store.UnansweredRequestException;
 public interface ReplicaStatus extends LeaderStatus {
 
 	@Override
-	String name();
+	String replicaName();
 
 	/**
 	 * Asks the leader to run a request, and blocks for the answer. The request runs at

@@ -526,7 +526,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	}
 
 	@Override
-	public String name() {
+	public String replicaName() {
 		return this.candidate.holder();
 	}
 

@@ -760,7 +760,7 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Ends the threads that outlive a stop. Call it on an engine that is stopped or was
+	 * Releases what outlives a stop. Call it on an engine that is stopped or was
 	 * never started.
 	 */
 	@Override

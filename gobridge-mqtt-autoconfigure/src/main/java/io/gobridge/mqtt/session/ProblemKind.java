@@ -201,8 +201,7 @@ public enum ProblemKind {
 		HEALTH,
 
 		/**
-		 * The problem degrades nothing. It is only a warning, and the code that reports
-		 * it also logs it.
+		 * The problem degrades nothing. It appears only in the details of health and in the meter, so the code that reports it has to log it.
 		 */
 		NONE
 

@@ -79,7 +79,7 @@ class BulkRunCoordinatorTests {
 		}
 
 		@Override
-		public String name() {
+		public String replicaName() {
 			return "web2";
 		}
 

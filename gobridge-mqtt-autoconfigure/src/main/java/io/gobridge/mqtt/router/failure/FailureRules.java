@@ -80,6 +80,10 @@ final class FailureRules {
 		return hasRetryLeft(attempt, history) ? retry(attempt, history) : this.end;
 	}
 
+	/**
+	 * If failures are isolated, this verdict is only a proposal, which {@link #byOtherKeys}
+	 * may overrule.
+	 */
 	private FailureVerdict bySettings(FailedAttempt attempt, FailureHistory history) {
 		if (attempt.has(Fact.OUTAGE)) {
 			return new AwaitOutage();
