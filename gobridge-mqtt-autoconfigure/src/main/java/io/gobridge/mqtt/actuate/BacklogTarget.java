@@ -71,7 +71,8 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 			return Responses.notFound();
 		}
 		if (control == null) {
-			return Responses.conflict("The session has no inbox, so its backlog is at the broker. Set " + parts.session().keys().common() + parts.router().leaderMode().inboxAdvice());
+			return Responses.conflict("The session has no inbox, so its backlog is at the broker. Set "
+					+ parts.session().keys().common() + parts.router().leaderMode().inboxAdvice());
 		}
 		return operation.apply(new BacklogTarget(parts, route, control, backlog));
 	}

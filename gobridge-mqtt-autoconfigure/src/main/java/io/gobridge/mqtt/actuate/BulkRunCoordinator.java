@@ -193,7 +193,9 @@ final class BulkRunCoordinator {
 		List<MqttSessionParts> replicated = this.leaders.replicated();
 		return this.leaders.sessions().all().stream().filter((parts) -> {
 			DeadLetterLevel store = parts.deadLetters();
-			return parts.replica() == null && store != null && !store.isTopic() && (parts.router().leaderMode().hasLeader() || replicated.stream().noneMatch((other) -> store.hasStoreOf(other.deadLetters())));
+			return parts.replica() == null && store != null && !store.isTopic()
+					&& (parts.router().leaderMode().hasLeader()
+							|| replicated.stream().noneMatch((other) -> store.hasStoreOf(other.deadLetters())));
 		}).findFirst().orElse(null);
 	}
 

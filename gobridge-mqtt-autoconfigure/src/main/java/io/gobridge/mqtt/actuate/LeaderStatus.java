@@ -31,8 +31,8 @@ public interface LeaderStatus {
 	}
 
 	/**
-	 * This replica's host name with a random suffix, or
-	 * {@code null} if the session is not replicated.
+	 * This replica's host name with a random suffix, or {@code null} if the session is
+	 * not replicated.
 	 */
 	default @Nullable String replicaName() {
 		return null;

@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 public record MqttSessionParts(ManagedSession session, Router router, FilterReconciler reconciler,
 		PublishStatistics publish, RequestStatistics requests, DefaultMqttRouteRegistry registry,
 		@Nullable RecordedHistory ledger, @Nullable OutboxStatistics outbox, @Nullable DeadLetterLevel deadLetters,
-		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses,
-		LeaderStatus leadership, TopologyReport topology, boolean provided) {
+		Supplier<@Nullable StoreException> storeRefusal, Losses losses, OperatorPauses pauses, LeaderStatus leadership,
+		TopologyReport topology, boolean provided) {
 
 	/** Returns {@code null} unless replicas share the session. */
 	public @Nullable ReplicaStatus replica() {

@@ -73,13 +73,12 @@ record PauseOperation(MqttSessionParts parts, String id) {
 		}
 		// Ending a temporary pause needs no check of the lease, since that pause exists
 		// only in this process.
-		if ((status == null || persistent) && this.parts.leadership().mayBeDeposed(this.parts.pauses().status(this.id) == null)) {
+		if ((status == null || persistent)
+				&& this.parts.leadership().mayBeDeposed(this.parts.pauses().status(this.id) == null)) {
 			return notConfirmed();
 		}
 		return (route() != null) ? describe() : new WebEndpointResponse<>(Map.of("id", this.id, "state", "STOPPED"));
 	}
-
-	
 
 	private WebEndpointResponse<Object> notConfirmed() {
 		return LeaderAnswer

@@ -5,9 +5,8 @@ import java.io.InputStream;
 import io.gobridge.mqtt.store.UnansweredRequestException;
 
 /**
- * The {@link LeaderStatus} of a replicated session. The replica
- * that holds the session's lease in the database is its leader, and the other replicas
- * are standbys. Thread-safe.
+ * The {@link LeaderStatus} of a replicated session. The replica that holds the session's
+ * lease in the database is its leader, and the other replicas are standbys. Thread-safe.
  */
 public interface ReplicaStatus extends LeaderStatus {
 
@@ -22,7 +21,5 @@ public interface ReplicaStatus extends LeaderStatus {
 	 * @throws IllegalArgumentException if the request is too large
 	 */
 	InputStream askLeader(boolean write, byte[] request) throws UnansweredRequestException;
-
-	
 
 }

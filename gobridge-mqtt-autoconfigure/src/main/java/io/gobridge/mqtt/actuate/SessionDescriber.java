@@ -59,7 +59,8 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 	SessionDescription describe(MqttSessionParts parts, boolean shown) {
 		Map<String, KeyWaits> failures = parts.router().watch().failures();
 		SessionSnapshot snapshot = parts.session().fullSnapshot();
-		return new SessionDescription(snapshot.state().name(), parts.leadership().isLeader(snapshot), parts.leadership().leader(), parts.leadership().replicaName(),
+		return new SessionDescription(snapshot.state().name(), parts.leadership().isLeader(snapshot),
+				parts.leadership().leader(), parts.leadership().replicaName(),
 				parts.problems()
 					.stream()
 					.map((problem) -> describe(problem, parts, failures.get(problem.subject()), shown))

@@ -59,7 +59,8 @@ final class InboxMapper {
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true)
 				: new RouterSettings.Inbox(true, maxSize, false, keys.minQos(), keys.isolateFailures(),
-						keys.keepReceiving(), leaderMode, Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
+						keys.keepReceiving(), leaderMode,
+						Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
 						(failoverBuffer != null) ? failoverBuffer.toBytes() : null);
 	}
 

@@ -179,7 +179,8 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			String owner = this.properties.getSessions().containsKey(session) ? session : MqttSessionNames.DEFAULT;
 			throw new MqttConfigurationException(keys(configured) + ".inbox-min-qos",
 					"is 0, but the session '" + session + "' has no inbox",
-					"Set " + SessionSettings.prefix(owner) + InboxMapper.leaderMode(connection, connection.getSession().getMode()).inboxAdvice()
+					"Set " + SessionSettings.prefix(owner)
+							+ InboxMapper.leaderMode(connection, connection.getSession().getMode()).inboxAdvice()
 							+ ", or remove the key.");
 		}
 		return minQos;

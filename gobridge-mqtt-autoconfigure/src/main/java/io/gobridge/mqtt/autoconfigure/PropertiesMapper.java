@@ -390,7 +390,8 @@ final class PropertiesMapper {
 					"is 'retry-later', but dead-letter.store is '" + store.name().toLowerCase(Locale.ROOT)
 							+ "', where no message can wait",
 					"Set dead-letter.store to "
-							+ InboxMapper.leaderMode(this.properties, this.properties.getSession().getMode()).storeAdvice()
+							+ InboxMapper.leaderMode(this.properties, this.properties.getSession().getMode())
+								.storeAdvice()
 							+ ".");
 		}
 		return null;

@@ -83,9 +83,10 @@ final class JdbcDeadLetterTable {
 		return restrict(template, command + " FROM GOBRIDGE_DEAD_LETTER", condition);
 	}
 
-	/** Prepares a statement that is restricted to the rows of this application. In a table
-	 * without the column APPLICATION_NAME, those are all rows. With {@code includeUnowned},
-	 * they include the rows that name no application.
+	/**
+	 * Prepares a statement that is restricted to the rows of this application. In a table
+	 * without the column APPLICATION_NAME, those are all rows. With
+	 * {@code includeUnowned}, they include the rows that name no application.
 	 * @param statement the part of the statement before WHERE
 	 * @param parameters the parameters of that part
 	 */

@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a dead letter whose exception message quotes no payload or other sensitive value
- * ({@link ValueFreeText}), and may therefore be shown to everybody. The mark is a checksum of the exception message, and is appended to the dead letter's
- * identifier. Every store keeps the identifier, so even a custom store keeps the mark.
- * Replacing the exception message invalidates the mark, because the checksum then
- * differs. Dead letters of earlier versions have no mark.
+ * ({@link ValueFreeText}), and may therefore be shown to everybody. The mark is a
+ * checksum of the exception message, and is appended to the dead letter's identifier.
+ * Every store keeps the identifier, so even a custom store keeps the mark. Replacing the
+ * exception message invalidates the mark, because the checksum then differs. Dead letters
+ * of earlier versions have no mark.
  * <p>
  * An identifier of form 1 has 28 hexadecimal digits: 16 that sort by the time of the
  * failure, and 12 random ones. Form 2 adds the mark: {@code v} and the CRC-32 of the

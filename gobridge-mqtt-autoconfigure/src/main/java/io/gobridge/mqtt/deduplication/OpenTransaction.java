@@ -182,9 +182,9 @@ final class OpenTransaction {
 	}
 
 	/**
-	 * Refuses further aborts, and lets the {@link SharingObstacleDetector} inspect the transaction
-	 * before a rollback. After a successful {@link #prepare()}, this method has no
-	 * effect.
+	 * Refuses further aborts, and lets the {@link SharingObstacleDetector} inspect the
+	 * transaction before a rollback. After a successful {@link #prepare()}, this method
+	 * has no effect.
 	 */
 	private void beforeEnd() {
 		if (!this.abort.close() && this.detector != null) {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link GrantSource} that lets sessions run once this process holds the lock of their store
- * directory. The same object serves as the resulting {@link Grant}.
+ * A {@link GrantSource} that lets sessions run once this process holds the lock of their
+ * store directory. The same object serves as the resulting {@link Grant}.
  */
 final class DirectoryLock implements GrantSource, Grant {
 

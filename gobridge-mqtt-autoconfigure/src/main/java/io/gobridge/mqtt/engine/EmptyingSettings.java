@@ -69,10 +69,11 @@ public final class EmptyingSettings {
 			List<TopicFilter> filters) {
 		SessionSettings session = connection.build();
 		StoreSettings stores = used.stores();
-		return new InternalSettings(used, session).emptying(grace(used)).replyTopic(
-				new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0")).stores(
-				new StoreSettings(stores.path(), stores.ledger(), filters, UnknownHistory.FAIL, stores.deadLetters(),
-						stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId())).build();
+		return new InternalSettings(used, session).emptying(grace(used))
+			.replyTopic(new ReplyTopic(ReplyTopic.DEFAULT, session.clientId(), "0"))
+			.stores(new StoreSettings(stores.path(), stores.ledger(), filters, UnknownHistory.FAIL,
+					stores.deadLetters(), stores.deadLetterTopic(), stores.maxDeadLetters(), connection.clusterId()))
+			.build();
 	}
 
 }

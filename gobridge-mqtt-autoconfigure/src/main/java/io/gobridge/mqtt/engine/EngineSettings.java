@@ -77,8 +77,6 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 			.drainTimeout(used.drainTimeout());
 	}
 
-	
-
 	/** Opens and locks an inbox that no session is reading, with this session's limit. */
 	public ClosedInbox openInbox(Path directory) {
 		return new ClosedInbox(this.origin.keys(),

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A session's right to run in this process, obtained from a {@link GrantSource}. Only the grant
- * of a leading replica can end. It ends when the replica loses or releases its lease.
- * Thread-safe.
+ * A session's right to run in this process, obtained from a {@link GrantSource}. Only the
+ * grant of a leading replica can end. It ends when the replica loses or releases its
+ * lease. Thread-safe.
  */
 public interface Grant {
 

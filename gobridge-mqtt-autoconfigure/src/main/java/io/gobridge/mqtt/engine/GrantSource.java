@@ -75,11 +75,12 @@ public interface GrantSource {
 		return null;
 	}
 
-	/** Whether the {@link #refusal} also keeps the sessions from their other stores. May be called from any thread. */
+	/**
+	 * Whether the {@link #refusal} also keeps the sessions from their other stores. May
+	 * be called from any thread.
+	 */
 	default boolean blocksStores() {
 		return refusal() != null;
 	}
-
-	
 
 }

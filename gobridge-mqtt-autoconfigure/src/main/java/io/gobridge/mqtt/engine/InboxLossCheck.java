@@ -112,8 +112,7 @@ public final class InboxLossCheck {
 	 * empty. An operator may then delete the inbox, which must not be reported as a loss.
 	 */
 	private void checkDrainedLater(int run) {
-		this.base.loop.schedule(() -> this.base.inboxWork.execute(() -> checkDrained(run)),
-				DRAIN_CHECK_INTERVAL);
+		this.base.loop.schedule(() -> this.base.inboxWork.execute(() -> checkDrained(run)), DRAIN_CHECK_INTERVAL);
 	}
 
 	private synchronized void checkDrained(int run) {

@@ -84,9 +84,9 @@ public interface Leadership extends SessionLeadership, LeaderStatus {
 		return true;
 	}
 
-	
-
-	/** Whether another replica may have erased the session, so that nothing may be sent. */
+	/**
+	 * Whether another replica may have erased the session, so that nothing may be sent.
+	 */
 	default boolean mayBeErased() {
 		return false;
 	}

@@ -48,8 +48,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Leadership} of a replicated session. The leader is the replica that
- * holds the lease, a database row that it keeps renewing. This {@link GrantSource} polls the
+ * The {@link Leadership} of a replicated session. The leader is the replica that holds
+ * the lease, a database row that it keeps renewing. This {@link GrantSource} polls the
  * lease, takes it when it is free and this replica is fit to lead, and reports any
  * obstacle. Thread-safe.
  */
@@ -156,13 +156,12 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	@Override
 	public void provided(@Nullable Leadership previous, Supplier<CompletableFuture<Boolean>> declared) {
 		if (previous instanceof LeaseLeadership earlier) {
-			// Its record of renewals is needed to detect that the database has lost commits.
+			// Its record of renewals is needed to detect that the database has lost
+			// commits.
 			this.candidate.continueFrom(earlier.candidate);
 		}
 		this.candidate.guard().askWith(declared);
 	}
-
-	
 
 	@Override
 	public boolean mayBeErased() {
@@ -186,8 +185,6 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 		}
 		return this.seen != null && !isHeld();
 	}
-
-	
 
 	@Override
 	public CompletableFuture<?> nextChance(CompletableFuture<?> withdrawn) {
@@ -505,9 +502,10 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 
 	@Override
 	public @Nullable String drainRefusal(boolean lastReplica) {
-		return lastReplica ? null : "The session belongs to all replicas, and the next leader would subscribe again. "
-				+ "To remove the whole service, stop all other replicas, and add \"lastReplica\": true to this "
-				+ "request. A replica needs no drain if others keep running";
+		return lastReplica ? null
+				: "The session belongs to all replicas, and the next leader would subscribe again. "
+						+ "To remove the whole service, stop all other replicas, and add \"lastReplica\": true to this "
+						+ "request. A replica needs no drain if others keep running";
 	}
 
 	@Override

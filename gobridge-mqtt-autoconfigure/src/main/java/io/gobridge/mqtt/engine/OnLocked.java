@@ -6,7 +6,10 @@ public enum OnLocked {
 	/** The start fails. */
 	FAIL,
 
-	/** The process starts as a standby, and takes over when the directory is free. If one session waits, all sessions of its directory do. */
+	/**
+	 * The process starts as a standby, and takes over when the directory is free. If one
+	 * session waits, all sessions of its directory do.
+	 */
 	WAIT
 
 }

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Locks the store directory, or waits for its lock, on behalf of the provided sessions,
- * even while there are none. This object is also the {@link GrantSource} of those sessions. Once
- * the process has the lock, each session opens separately, so that a damaged inbox stops
- * only its own session. Thread-safe.
+ * even while there are none. This object is also the {@link GrantSource} of those
+ * sessions. Once the process has the lock, each session opens separately, so that a
+ * damaged inbox stops only its own session. Thread-safe.
  */
 public final class ProvidedDirectory implements GrantSource {
 

@@ -195,7 +195,9 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 		this.routes.addSession(name);
 		SessionEngine engine = this.factory.create(version.settings());
-		engine.leadership().provided(this.predecessors.remove(name), () -> this.freshAnswer.get().thenApply((none) -> this.wanted.containsKey(name)));
+		engine.leadership()
+			.provided(this.predecessors.remove(name),
+					() -> this.freshAnswer.get().thenApply((none) -> this.wanted.containsKey(name)));
 		this.engines.directory().ifPresent((directory) -> directory.admit(engine));
 		if (this.running) {
 			engine.openPublishing();
@@ -345,12 +347,9 @@ public final class ProvidedSessions implements SessionTarget {
 	 * faulty session does not make the replica unready.
 	 */
 	boolean isUnproven() {
-		List<Slot> first = this.slots.values()
-			.stream()
-			.filter((slot) -> slot.first)
-			.toList();
-		return !first.isEmpty() && first.stream()
-			.allMatch((slot) -> slot.engine.leadership().isUnproven(slot.starting));
+		List<Slot> first = this.slots.values().stream().filter((slot) -> slot.first).toList();
+		return !first.isEmpty()
+				&& first.stream().allMatch((slot) -> slot.engine.leadership().isUnproven(slot.starting));
 	}
 
 	/** Creates the engines of all sessions. */

@@ -74,10 +74,11 @@ final class PublishingAssembly {
 			.mode(SessionMode.EPHEMERAL)
 			.build();
 		PublishSettings publish = used.publish();
-		return new InternalSettings(used, session).publish(
-				new PublishSettings(publish.timeout(), publish.bufferSize(), publish.onOverflow(), null,
-						publish.bufferMemory(), publish.rateLimit(), publish.ackTimeout())).replyTopic(
-				used.replyTopic().of(session.clientId(), instance)).build();
+		return new InternalSettings(used, session)
+			.publish(new PublishSettings(publish.timeout(), publish.bufferSize(), publish.onOverflow(), null,
+					publish.bufferMemory(), publish.rateLimit(), publish.ackTimeout()))
+			.replyTopic(used.replyTopic().of(session.clientId(), instance))
+			.build();
 	}
 
 	/** Counts the publishes over both connections of a session. */

@@ -53,7 +53,8 @@ final class SessionAssembly {
 	 */
 	static SessionAssembly create(EngineSettings settings, SessionStore store, @Nullable Election election,
 			EnginePorts ports, @Nullable Losses shared) {
-		// The coordinator and the outbox call later stages, but only once the session runs.
+		// The coordinator and the outbox call later stages, but only once the session
+		// runs.
 		AtomicReference<@Nullable SessionAssembly> created = new AtomicReference<>();
 		Supplier<SessionAssembly> whole = () -> Objects.requireNonNull(created.get(), "The session is not assembled");
 
@@ -148,8 +149,8 @@ final class SessionAssembly {
 				RouteLimit.ofMqtt311(() -> this.base.handle.protocol() == ProtocolVersion.MQTT_3_1_1, key));
 		RouteLimit mqtt311 = RouteLimit.ofMqtt311(() -> true, key);
 		InvalidSettingException configured = this.base.settings.needOfMqtt5();
-		this.base.handle.needOfMqtt5(() -> (configured != null) ? keys.qualify(configured.key()) + " " + configured.reason()
-				: firstRefusal(name, mqtt311));
+		this.base.handle.needOfMqtt5(() -> (configured != null)
+				? keys.qualify(configured.key()) + " " + configured.reason() : firstRefusal(name, mqtt311));
 	}
 
 	private @Nullable String firstRefusal(String name, RouteLimit limit) {

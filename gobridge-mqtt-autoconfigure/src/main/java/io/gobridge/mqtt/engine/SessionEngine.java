@@ -341,7 +341,8 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Opens the store, activates the routes, then dials. All that waits until it has a {@link Grant}, and the session stands by. Does nothing if it is running.
+	 * Opens the store, activates the routes, then dials. All that waits until it has a
+	 * {@link Grant}, and the session stands by. Does nothing if it is running.
 	 * @throws io.gobridge.mqtt.store.StoreException if a durable session cannot open its
 	 * embedded store, or a session its inbox
 	 * @throws io.gobridge.mqtt.transport.CustomizerFailedException if a customizer of the
@@ -580,7 +581,7 @@ public final class SessionEngine implements AutoCloseable {
 		router().start(inbox, this.base.inboxWork);
 		this.base.pauses.open(false);
 		// A paused route must not begin with its backlog.
-		while ( !grant.isOver() && !arePausesRead(grant)) {
+		while (!grant.isOver() && !arePausesRead(grant)) {
 			grant.ended()
 				.copy()
 				.completeOnTimeout(null, LeaseCandidate.LOOK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
@@ -674,8 +675,8 @@ public final class SessionEngine implements AutoCloseable {
 
 	private void plan() {
 		// New for every start: omits routes that were unregistered since the last one.
-		RoutePlanner planner = new RoutePlanner(this.inbound.router, this.base.loop, this::apply,
-				this.base.callers, settings().declared(), settings().noLocal());
+		RoutePlanner planner = new RoutePlanner(this.inbound.router, this.base.loop, this::apply, this.base.callers,
+				settings().declared(), settings().noLocal());
 		planner.onSubscribing(this.outbound.messages::sendAfter);
 		this.planner = planner;
 		this.outbound.replies.subscribeThrough(planner);
@@ -760,8 +761,8 @@ public final class SessionEngine implements AutoCloseable {
 	}
 
 	/**
-	 * Releases what outlives a stop. Call it on an engine that is stopped or was
-	 * never started.
+	 * Releases what outlives a stop. Call it on an engine that is stopped or was never
+	 * started.
 	 */
 	@Override
 	public void close() {

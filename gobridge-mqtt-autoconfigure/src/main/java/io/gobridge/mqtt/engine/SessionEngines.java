@@ -148,8 +148,8 @@ public final class SessionEngines implements AutoCloseable {
 	}
 
 	private boolean leadsConfigured() {
-		return configured().anyMatch((engine) -> engine.settings().leaderMode().hasLeader() && engine.state() == EngineState.ACTIVE
-				&& !engine.waitsForAnother());
+		return configured().anyMatch((engine) -> engine.settings().leaderMode().hasLeader()
+				&& engine.state() == EngineState.ACTIVE && !engine.waitsForAnother());
 	}
 
 	private boolean areProvidedAutomatic() {

@@ -23,7 +23,8 @@ record SessionRedrive(SessionAssembly session) implements Redrive {
 					"The session has not read from its ledger which routes are paused. Try again when it has "
 							+ "reached the ledger"));
 		}
-		return this.session.inbound.router.redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
+		return this.session.inbound.router
+			.redrive(deadLetter.id(), deadLetter.delivery(), deadLetter.metadata().route())
 			.exceptionallyCompose((failure) -> CompletableFuture.failedFuture(RedriveSource.explain(failure)));
 	}
 

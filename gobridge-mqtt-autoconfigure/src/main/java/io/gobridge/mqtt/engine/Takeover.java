@@ -26,8 +26,8 @@ import io.gobridge.mqtt.store.StoreOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the sessions that wait for the same {@link GrantSource}, such as the lock of a store
- * directory or a replica's lease. If this process has that lock or lease, a session
+ * Starts the sessions that wait for the same {@link GrantSource}, such as the lock of a
+ * store directory or a replica's lease. If this process has that lock or lease, a session
  * starts at once. Otherwise the sessions stand by, and start together as soon as the
  * process gets it. Thread-safe.
  */
@@ -104,7 +104,8 @@ public final class Takeover {
 		return takeover;
 	}
 
-	private static GrantSource directoryLock(EmbeddedStores.Use directory, StoreOwner owner, List<EngineSettings> users, String keys) {
+	private static GrantSource directoryLock(EmbeddedStores.Use directory, StoreOwner owner, List<EngineSettings> users,
+			String keys) {
 		Set<Path> inboxes = new HashSet<>();
 		users.forEach((user) -> inboxes.add(directory.path().resolve(user.stores().path().relativize(inboxOf(user)))));
 		return new DirectoryLock(directory.store(), new DirectoryClaim(directory.store(), owner, inboxes, keys));
@@ -143,7 +144,8 @@ public final class Takeover {
 	 * @return whether the work was postponed
 	 */
 	public boolean defer(Consumer<List<SessionEngine>> work) {
-		return this.source instanceof DirectoryLock directory && this.lock.get(() -> directory.defer(() -> work.accept(this.sessions)));
+		return this.source instanceof DirectoryLock directory
+				&& this.lock.get(() -> directory.defer(() -> work.accept(this.sessions)));
 	}
 
 	/** Starts a session, or lets it stand by. */

@@ -95,8 +95,9 @@ public final class SerialQueue implements Executor {
 
 	/**
 	 * Makes a thread the queue's worker, unless the queue has a worker already. Two
-	 * threads can get here at once: if the pool's {@code execute} throws, {@link #drainer}
-	 * is submitted again later, but the pool may have queued it the first time too.
+	 * threads can get here at once: if the pool's {@code execute} throws,
+	 * {@link #drainer} is submitted again later, but the pool may have queued it the
+	 * first time too.
 	 */
 	private synchronized boolean beginDrain(Thread thread) {
 		if (this.worker != null) {

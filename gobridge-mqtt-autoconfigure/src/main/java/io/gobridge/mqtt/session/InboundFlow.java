@@ -134,7 +134,9 @@ public interface InboundFlow {
 	default void finishStop() {
 	}
 
-	/** Completes when the inbox, if there is one, has stored its progress and is closed. */
+	/**
+	 * Completes when the inbox, if there is one, has stored its progress and is closed.
+	 */
 	default CompletableFuture<Void> closeInbox() {
 		return CompletableFuture.completedFuture(null);
 	}

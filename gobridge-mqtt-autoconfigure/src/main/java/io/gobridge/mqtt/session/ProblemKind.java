@@ -201,7 +201,8 @@ public enum ProblemKind {
 		HEALTH,
 
 		/**
-		 * The problem degrades nothing. It appears only in the details of health and in the meter, so the code that reports it has to log it.
+		 * The problem degrades nothing. It appears only in the details of health and in
+		 * the meter, so the code that reports it has to log it.
 		 */
 		NONE
 

@@ -94,7 +94,8 @@ public final class DatabaseFailures {
 	public static boolean isReadOnly(Throwable failure) {
 		return has(failure, (cause) -> {
 			Sign sign = OutageTable.signOf(cause);
-			return sign == Sign.READ_ONLY_SERVER || (sign == Sign.READ_ONLY && !ReadOnlyWriteDetector.isExplained(cause));
+			return sign == Sign.READ_ONLY_SERVER
+					|| (sign == Sign.READ_ONLY && !ReadOnlyWriteDetector.isExplained(cause));
 		});
 	}
 

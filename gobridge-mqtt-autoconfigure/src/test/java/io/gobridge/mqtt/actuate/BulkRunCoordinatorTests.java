@@ -88,8 +88,6 @@ class BulkRunCoordinatorTests {
 			return false;
 		}
 
-		
-
 	}
 
 }

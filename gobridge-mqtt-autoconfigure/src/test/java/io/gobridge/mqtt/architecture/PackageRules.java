@@ -37,8 +37,8 @@ final class PackageRules {
 	static final List<List<String>> FAMILIES = List.of(
 			List.of("replica", "replica.lease", "replica.volume", "replica.request"),
 			List.of("session", "session.event", "session.lifecycle"),
-			List.of("transport.codec", "transport.socket", "transport"),
-			List.of("route.method", "route.result", "route.payload", "route.transaction", "route.key", "route", "route.json"),
+			List.of("transport.codec", "transport.socket", "transport"), List.of("route.method", "route.result",
+					"route.payload", "route.transaction", "route.key", "route", "route.json"),
 			List.of("inbox.log", "inbox.queue", "inbox"),
 			List.of("router", "router.support", "router.traffic", "router.lane", "router.settlement", "router.dispatch",
 					"router.failure", "router.inbox", "router.inbound"),

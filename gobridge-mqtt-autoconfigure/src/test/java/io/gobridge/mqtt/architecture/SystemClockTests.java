@@ -27,7 +27,8 @@ class SystemClockTests {
 				.map((file) -> file.getFileName().toString().replace(".java", ""))).containsExactlyInAnyOrder(
 						// The default of the bean.
 						"GoBridgeMqttAutoConfiguration", "MqttJdbcAutoConfiguration",
-						// Timers, pools of threads, and the turns and slots that threads wait for.
+						// Timers, pools of threads, and the turns and slots that threads
+						// wait for.
 						"ProcessTimer", "ThreadStarter", "ElasticPool", "PooledSessionLoop", "SuspectSlot",
 						"SettingsFactory",
 						// Pools of connections, and ages that a database measures too.

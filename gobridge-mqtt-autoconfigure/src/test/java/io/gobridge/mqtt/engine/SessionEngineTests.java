@@ -32,9 +32,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /**
- * Tests the state changes of two sessions that share a {@link GrantSource}, which decides when
- * they may run. The test itself is that source: it hands out and ends each {@link Grant},
- * the permission to run.
+ * Tests the state changes of two sessions that share a {@link GrantSource}, which decides
+ * when they may run. The test itself is that source: it hands out and ends each
+ * {@link Grant}, the permission to run.
  */
 @Timeout(60)
 class SessionEngineTests implements GrantSource {

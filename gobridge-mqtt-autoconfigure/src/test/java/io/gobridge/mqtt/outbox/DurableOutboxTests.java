@@ -65,7 +65,8 @@ class DurableOutboxTests {
 
 	private final DeadLetters deadLetters = new DeadLetters();
 
-	private final SessionHandle handle = new SessionHandle(new Degradations("s", this.clock).newOwner(), SessionLeadership.NONE);
+	private final SessionHandle handle = new SessionHandle(new Degradations("s", this.clock).newOwner(),
+			SessionLeadership.NONE);
 
 	private final OutboundMessages messages = new OutboundMessages("s", PublishSettings.DEFAULT,
 			new PacketIdentifiers(), this.loop, this.clock, Runnable::run);

@@ -173,8 +173,8 @@ class OutboxMemoryTests {
 		DurableOutbox durable = new DurableOutbox("s", store,
 				new OutboxSettings(false, Duration.ofSeconds(30), MemoryBudget.fixed(LIMIT), policy,
 						MemoryBudget.fixed(LIMIT), false),
-				messages, new NoDeadLetters(), this.loop, this.clock, new SessionHandle(new Degradations("s", this.clock).newOwner(), SessionLeadership.NONE),
-				executor);
+				messages, new NoDeadLetters(), this.loop, this.clock,
+				new SessionHandle(new Degradations("s", this.clock).newOwner(), SessionLeadership.NONE), executor);
 		return new MqttTemplate(messages, null, new StringMessageConverter(),
 				PublishObservations.observing(this.registry, null), durable);
 	}

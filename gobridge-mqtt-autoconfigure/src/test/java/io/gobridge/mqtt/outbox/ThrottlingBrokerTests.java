@@ -45,7 +45,8 @@ class ThrottlingBrokerTests {
 
 	private final SteppedLoop loop = new SteppedLoop(this.clock);
 
-	private final SessionHandle handle = new SessionHandle(new Degradations("s", this.clock).newOwner(), SessionLeadership.NONE);
+	private final SessionHandle handle = new SessionHandle(new Degradations("s", this.clock).newOwner(),
+			SessionLeadership.NONE);
 
 	private final MemoryOutbox store = new MemoryOutbox();
 

@@ -194,8 +194,8 @@ public final class ElectionCoordinator {
 
 	private SessionFacts observe(long now) {
 		SessionSnapshot durable = this.port.session();
-		return new SessionFacts(now, this.port.role(), durable.state(), durable.connAck() != null,
-				durable.epoch(), (this.second != null) ? this.second.sequencer().transport() : TransportState.DOWN,
+		return new SessionFacts(now, this.port.role(), durable.state(), durable.connAck() != null, durable.epoch(),
+				(this.second != null) ? this.second.sequencer().transport() : TransportState.DOWN,
 				this.port.isSecondConnected());
 	}
 

@@ -43,12 +43,12 @@ import static io.gobridge.mqtt.engine.election.ElectionFlag.WATCHING_LEASE;
  * copied
  * @param deadlines the time limits for taking and keeping the lease
  */
-public record ElectionFacts(SessionFacts observed, Verdict verdict, Set<ElectionFlag> flags,
-		@Nullable String failure, LeaseSnapshot lease, @Nullable BrokerRow adoptedRow, Deadlines deadlines) {
+public record ElectionFacts(SessionFacts observed, Verdict verdict, Set<ElectionFlag> flags, @Nullable String failure,
+		LeaseSnapshot lease, @Nullable BrokerRow adoptedRow, Deadlines deadlines) {
 
 	/**
-	 * The facts before the first event. Their {@link SessionFacts} is a
-	 * placeholder, which the first event replaces.
+	 * The facts before the first event. Their {@link SessionFacts} is a placeholder,
+	 * which the first event replaces.
 	 */
 	static ElectionFacts initial(boolean enabled, long now) {
 		SessionFacts none = new SessionFacts(now, ReplicaRole.STANDBY, SessionState.STOPPED, false, 0,

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Deletes the database rows of one removed session, while holding the lease of its outbox. Deletes in small transactions, so that a large backlog
- * causes no timeout. Methods block. For one thread at a time, which must not have
- * selected a tenant.
+ * Deletes the database rows of one removed session, while holding the lease of its
+ * outbox. Deletes in small transactions, so that a large backlog causes no timeout.
+ * Methods block. For one thread at a time, which must not have selected a tenant.
  */
 class DatabaseErasure {
 
@@ -35,8 +35,6 @@ class DatabaseErasure {
 
 	/** The name under which the session's retries and its outbox are stored. */
 	private final String name;
-
-	
 
 	private final boolean hasRetries;
 
@@ -167,13 +165,15 @@ class DatabaseErasure {
 				JdbcSubscriptionLedger.retirementLease(history));
 	}
 
-	/** Deletes the leases, and the rows that belong to them, as the erasure's last step. */
+	/**
+	 * Deletes the leases, and the rows that belong to them, as the erasure's last step.
+	 */
 	void deleteLeases() {
 		if (this.outbox != null) {
 			deleteOptional(this.outboxDatabase, "GOBRIDGE_OUTBOX_BROKER", "OUTBOX", outboxName());
 			deleteOptional(this.outboxDatabase, "GOBRIDGE_OUTBOX_LEASE", "OUTBOX", outboxName());
 		}
-		
+
 	}
 
 	/**

@@ -57,10 +57,9 @@ final class Erasure {
 		this.stores = inventory.provided();
 		this.session = session;
 		this.hasLocalInbox = inventory.hasProvidedInboxes(inventory.providedDirectory());
-		boolean shared = inventory.isShared(inventory.providedLedgerStore())
-				|| Stream.of(RecordGroup.Type.values())
-					.flatMap((type) -> Stream.ofNullable(inventory.storeOf(this.stores, type)))
-					.anyMatch(inventory::isShared);
+		boolean shared = inventory.isShared(inventory.providedLedgerStore()) || Stream.of(RecordGroup.Type.values())
+			.flatMap((type) -> Stream.ofNullable(inventory.storeOf(this.stores, type)))
+			.anyMatch(inventory::isShared);
 		if (this.hasLocalInbox) {
 			this.database = shared ? new DatabaseErasure(inventory, session) : null;
 		}
@@ -69,7 +68,9 @@ final class Erasure {
 		}
 	}
 
-	/** How many {@link SessionEraser} pauses must pass between a hold and the deletion. */
+	/**
+	 * How many {@link SessionEraser} pauses must pass between a hold and the deletion.
+	 */
 	int noticePauses() {
 		return this.hasLocalInbox ? 0 : NOTICE_PAUSES;
 	}

@@ -35,8 +35,6 @@ final class SessionEraser implements AutoCloseable {
 
 	private static final Duration PAUSE = Lease.RENEWAL_INTERVAL;
 
-	
-
 	/**
 	 * The longest time that an erasure allows for other instances to ask their providers,
 	 * and so to learn that the session is removed.

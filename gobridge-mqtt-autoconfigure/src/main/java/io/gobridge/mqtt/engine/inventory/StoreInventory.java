@@ -229,8 +229,7 @@ public final class StoreInventory {
 	 * import the named records from a store.
 	 */
 	String importName(String session, RecordStore store, String name) {
-		return (isShared(store) && isShared(inboxStore(assignment(session)))) ? ImportNames.ONLY_DATABASE + name
-				: name;
+		return (isShared(store) && isShared(inboxStore(assignment(session)))) ? ImportNames.ONLY_DATABASE + name : name;
 	}
 
 	LeaderMode leaderMode(String session) {

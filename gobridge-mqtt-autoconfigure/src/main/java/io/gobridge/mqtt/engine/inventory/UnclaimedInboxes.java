@@ -69,8 +69,8 @@ public final class UnclaimedInboxes {
 			for (String name : engine.inboxLoss().markedSessions()) {
 				Path inbox = engine.settings().stores().inbox(name);
 				SessionEngine heir = importerOf(name).orElse(engine);
-				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !hasInboxInDatabase(heir) && !isForReplica(inbox)
-						&& !isProvided(name) && heir.inboxLoss().reportIfGone(inbox)) {
+				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !hasInboxInDatabase(heir)
+						&& !isForReplica(inbox) && !isProvided(name) && heir.inboxLoss().reportIfGone(inbox)) {
 					unmark(inbox);
 				}
 			}

@@ -78,10 +78,7 @@ final class Renewal {
 		SessionClock clock = leases.get(0).clock();
 		long askedAt = clock.nanoTime();
 		Renewal renewal = new Renewal(connection, leases);
-		List<RequestPoll> polls = leases.stream()
-			.map((lease) -> lease.requestPoll())
-			.filter(Objects::nonNull)
-			.toList();
+		List<RequestPoll> polls = leases.stream().map((lease) -> lease.requestPoll()).filter(Objects::nonNull).toList();
 		try {
 			boolean all = connection.update((jdbc) -> renewal.statement(jdbc, skipsLocked),
 					renewal.renewableArguments.toArray()) == leases.size();
@@ -90,7 +87,8 @@ final class Renewal {
 			}
 			boolean uncertain = !leases.stream().filter(Lease::takeUncertainty).toList().isEmpty();
 			if ((uncertain || !all) && renewal.readOutcomes(all, clock.nanoTime())) {
-				// A lease was skipped because a request waits. Its request poll has been woken,
+				// A lease was skipped because a request waits. Its request poll has been
+				// woken,
 				// so the second run does not check for requests, and renews the lease.
 				run(connection, leases, skipsLocked);
 			}

@@ -33,7 +33,8 @@ final class CheckingEnumDeserializer extends CheckingDeserializer {
 	}
 
 	@Override
-	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context,
+			@Nullable BeanProperty property) {
 		return new CheckingEnumDeserializer(deserializer, placeOf(property), this.codes);
 	}
 

@@ -132,8 +132,8 @@ final class CheckingReader {
 		@Override
 		public ValueDeserializer<?> modifyEnumDeserializer(DeserializationConfig config, JavaType type,
 				BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
-			return (deserializer.getClass() == EnumDeserializer.class) ? new CheckingEnumDeserializer(deserializer, null, this.codes)
-					: deserializer;
+			return (deserializer.getClass() == EnumDeserializer.class)
+					? new CheckingEnumDeserializer(deserializer, null, this.codes) : deserializer;
 		}
 
 		@Override
@@ -146,8 +146,8 @@ final class CheckingReader {
 			if (ForeignTrees.isReadAsBean(deserializer)) {
 				return new ForeignTrees.ObjectRefusal(deserializer);
 			}
-			ValueDeserializer<?> checking = CheckingTimeDeserializer.appliesTo(type) ? new CheckingTimeDeserializer(deserializer, null, null)
-					: deserializer;
+			ValueDeserializer<?> checking = CheckingTimeDeserializer.appliesTo(type)
+					? new CheckingTimeDeserializer(deserializer, null, null) : deserializer;
 			return SpacedTimes.appliesTo(type) ? new SpacedTimes(checking) : checking;
 		}
 
@@ -158,7 +158,8 @@ final class CheckingReader {
 				return deserializer;
 			}
 			KeyDeserializer spaced = new SpacedTimes.Keys(deserializer);
-			return CheckingTimeDeserializer.appliesTo(type.getRawClass()) ? new CheckingTimeDeserializer.Keys(spaced, null) : spaced;
+			return CheckingTimeDeserializer.appliesTo(type.getRawClass())
+					? new CheckingTimeDeserializer.Keys(spaced, null) : spaced;
 		}
 
 	}

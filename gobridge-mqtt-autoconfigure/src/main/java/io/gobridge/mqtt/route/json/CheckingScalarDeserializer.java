@@ -68,7 +68,8 @@ class CheckingScalarDeserializer extends CheckingDeserializer {
 	}
 
 	@Override
-	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context,
+			@Nullable BeanProperty property) {
 		return of(deserializer, placeOf(property));
 	}
 

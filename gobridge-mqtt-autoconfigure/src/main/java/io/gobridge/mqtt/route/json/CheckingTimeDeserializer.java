@@ -60,7 +60,8 @@ final class CheckingTimeDeserializer extends CheckingDeserializer {
 	}
 
 	@Override
-	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context, @Nullable BeanProperty property) {
+	CheckingDeserializer at(ValueDeserializer<?> deserializer, DeserializationContext context,
+			@Nullable BeanProperty property) {
 		return new CheckingTimeDeserializer(deserializer, placeOf(property), isLegacy(handledType())
 				? Offsets.of(context.getConfig(), findFormatOverrides(context, property, handledType())) : null);
 	}

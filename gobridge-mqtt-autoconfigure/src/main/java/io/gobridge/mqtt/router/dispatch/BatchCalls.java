@@ -159,8 +159,8 @@ final class BatchCalls {
 		return elements.stream().map(Element::takeValue).toList();
 	}
 
-	private void settle(HandlerCall call, List<Element> taken, Deque<Element> left, int together, RollbackDetector watch,
-			@Nullable Throwable failure) {
+	private void settle(HandlerCall call, List<Element> taken, Deque<Element> left, int together,
+			RollbackDetector watch, @Nullable Throwable failure) {
 		List<RoutedDelivery> part = call.deliveries(MessageKeys.Verdict.NEW);
 		call.deliveries(MessageKeys.Verdict.DUPLICATE).forEach(RoutedDelivery::duplicate);
 		if (failure == null || part.isEmpty()) {

@@ -60,7 +60,8 @@ public final class FailureExaminer {
 	/**
 	 * Classifies an exception, and returns the facts in a new set.
 	 * @param requested the failure handler's answer. Unless it is {@code DEFAULT}, the
-	 * verdict needs no facts, and the set is empty. A fact that the history counts would have to be set in that case too
+	 * verdict needs no facts, and the set is empty. A fact that the history counts would
+	 * have to be set in that case too
 	 */
 	Set<Fact> factsOf(Throwable failure, MqttFailureDecision requested, boolean inOutage) {
 		Set<Fact> facts = EnumSet.noneOf(Fact.class);

@@ -81,8 +81,8 @@ final class FailureRules {
 	}
 
 	/**
-	 * If failures are isolated, this verdict is only a proposal, which {@link #byOtherKeys}
-	 * may overrule.
+	 * If failures are isolated, this verdict is only a proposal, which
+	 * {@link #byOtherKeys} may overrule.
 	 */
 	private FailureVerdict bySettings(FailedAttempt attempt, FailureHistory history) {
 		if (attempt.has(Fact.OUTAGE)) {

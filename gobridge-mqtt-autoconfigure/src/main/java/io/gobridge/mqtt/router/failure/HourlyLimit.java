@@ -69,8 +69,8 @@ final class HourlyLimit {
 
 	/**
 	 * Creates the limit of one route.
-	 * @param limit how many dead letters each topic may have in an hour for each cause, or {@code null}
-	 * to drop nothing
+	 * @param limit how many dead letters each topic may have in an hour for each cause,
+	 * or {@code null} to drop nothing
 	 */
 	HourlyLimit(@Nullable Integer limit, LongSupplier nanoTime) {
 		this.limit = limit;

@@ -48,8 +48,8 @@ final class KeyProbeOrder {
 	private static final int PAUSE_FACTOR = 10;
 
 	/**
-	 * If {@link #lastFailures} has more branches than this, the map is cleared to bound the
-	 * memory.
+	 * If {@link #lastFailures} has more branches than this, the map is cleared to bound
+	 * the memory.
 	 */
 	private static final int MAX_BRANCHES = 16_384;
 
@@ -209,8 +209,8 @@ final class KeyProbeOrder {
 
 	/**
 	 * Removes keys from the waiting set, and returns them sorted by
-	 * {@link #compareLastFailures}. The order matters: if the first keys fail, the remaining
-	 * keys may have to wait again without an attempt.
+	 * {@link #compareLastFailures}. The order matters: if the first keys fail, the
+	 * remaining keys may have to wait again without an attempt.
 	 */
 	private List<KeyGate> take(Stream<KeyGate> gates) {
 		List<KeyGate> taken = gates.sorted(this::compareLastFailures).toList();

@@ -43,8 +43,8 @@ final class InboxReceipt implements Settlement {
 	boolean begun;
 
 	/**
-	 * Whether the current call had to go through {@link SuspectSlot}, because the
-	 * message may have caused a crash. Only the thread of that call uses this field.
+	 * Whether the current call had to go through {@link SuspectSlot}, because the message
+	 * may have caused a crash. Only the thread of that call uses this field.
 	 */
 	boolean runsAlone;
 

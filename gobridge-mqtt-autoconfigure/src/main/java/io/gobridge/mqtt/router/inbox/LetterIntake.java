@@ -28,7 +28,8 @@ record LetterIntake(BooleanSupplier owed, CompletableFuture<Void> kept) implemen
 
 	@Override
 	public void refused() {
-		this.kept.completeExceptionally(new IllegalStateException("The inbox has closed, or the connection has ended: the broker keeps it"));
+		this.kept.completeExceptionally(
+				new IllegalStateException("The inbox has closed, or the connection has ended: the broker keeps it"));
 	}
 
 }

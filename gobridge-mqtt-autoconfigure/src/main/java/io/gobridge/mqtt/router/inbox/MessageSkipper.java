@@ -105,8 +105,8 @@ public final class MessageSkipper {
 	public CompletableFuture<SkipResult> skip(@Nullable InboxRouting routing, String route, long sequence) {
 		String prefix = this.context.keys().common();
 		if (routing == null && !this.context.settings().inbox().enabled()) {
-			throw new IllegalStateException("The session has no inbox, so there is no backlog to skip in. Set "
-					+ prefix + this.context.settings().inbox().leaderMode().inboxAdvice());
+			throw new IllegalStateException("The session has no inbox, so there is no backlog to skip in. Set " + prefix
+					+ this.context.settings().inbox().leaderMode().inboxAdvice());
 		}
 		if (routing == null || !routing.isOpen()) {
 			throw new IllegalStateException("The session is stopped. Start it first");

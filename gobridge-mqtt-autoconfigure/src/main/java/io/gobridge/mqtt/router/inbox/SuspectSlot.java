@@ -27,7 +27,8 @@ final class SuspectSlot {
 	static final SuspectSlot OF_PROCESS = new SuspectSlot(Duration.ofSeconds(5), SessionClock.SYSTEM);
 
 	/**
-	 * How often a waiting thread checks for a stop, and whether the slot's holder has timed out.
+	 * How often a waiting thread checks for a stop, and whether the slot's holder has
+	 * timed out.
 	 */
 	private static final long CHECK_MILLIS = 50;
 
@@ -48,8 +49,8 @@ final class SuspectSlot {
 
 	/**
 	 * Waits until no other suspect holds the slot, or until its holder has timed out.
-	 * @param lost runs if this call times out and loses the slot. It runs on the thread of the next
-	 * suspect
+	 * @param lost runs if this call times out and loses the slot. It runs on the thread
+	 * of the next suspect
 	 * @throws CancellationException if the session stops or the message is withdrawn
 	 * first
 	 */
@@ -79,7 +80,8 @@ final class SuspectSlot {
 	}
 
 	/**
-	 * Frees the slot, so that the next suspect can run. If the call has already lost the slot, only {@code ended} runs.
+	 * Frees the slot, so that the next suspect can run. If the call has already lost the
+	 * slot, only {@code ended} runs.
 	 * @param ended runs under the lock, so that neither the next suspect's start nor the
 	 * {@code lost} callback can overlap it
 	 */

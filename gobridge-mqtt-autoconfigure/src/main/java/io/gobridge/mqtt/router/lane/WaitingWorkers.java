@@ -45,8 +45,10 @@ final class WaitingWorkers {
 			this.requests.remove(granted);
 			this.threads.execute(() -> worker.work(granted));
 		});
-		// Add the turn before reading the flags. expectProbe() and finish() set their flag,
-		// and then raise the rank of the added turns. So if they run concurrently and miss
+		// Add the turn before reading the flags. expectProbe() and finish() set their
+		// flag,
+		// and then raise the rank of the added turns. So if they run concurrently and
+		// miss
 		// this turn, this method sees their flag.
 		this.requests.add(turn);
 		turn.request((endsWait || this.ending) ? Rank.ENDING : this.probeDue ? Rank.PROBE : Rank.ORDINARY);

@@ -46,8 +46,7 @@ class Candidacy {
 		String problem = (failure.getMessage() != null) ? failure.getMessage() : failure.toString();
 		this.status.failed(problem);
 		this.handle.degradations()
-			.begin(ProblemKind.TAKEOVER_FAILED, "",
-					this.handle.leadership().takeoverSubject() + " was not taken over",
+			.begin(ProblemKind.TAKEOVER_FAILED, "", this.handle.leadership().takeoverSubject() + " was not taken over",
 					problem);
 	}
 

@@ -148,8 +148,8 @@ final class GracefulStop {
 	}
 
 	private static Duration successorBound(SessionLeadership leadership) {
-		return SUCCESSOR_BOUND
-			.plusMillis(Math.min(SUCCESSOR_BOUND.toMillis(), PER_FURTHER_SESSION.toMillis() * (leadership.sessions() - 1)));
+		return SUCCESSOR_BOUND.plusMillis(
+				Math.min(SUCCESSOR_BOUND.toMillis(), PER_FURTHER_SESSION.toMillis() * (leadership.sessions() - 1)));
 	}
 
 	void begin() {
@@ -252,8 +252,7 @@ final class GracefulStop {
 		}
 		this.phase = Phase.ACKNOWLEDGING;
 		// Or the successor's connection would overtake them, and get the messages again.
-		await(orDeposed(this.cycle.flushAcknowledgements()::isDone), HANDOVER_BOUND,
-				() -> finish(this::handOver));
+		await(orDeposed(this.cycle.flushAcknowledgements()::isDone), HANDOVER_BOUND, () -> finish(this::handOver));
 	}
 
 	private void handOver() {

@@ -48,13 +48,9 @@ final class LockCandidacy extends Candidacy implements Election.Candidate {
 
 	private final SessionLoop loop;
 
-	
-
 	private boolean elected;
 
 	private boolean stopping;
-
-	
 
 	private volatile boolean answered;
 
@@ -236,7 +232,7 @@ final class LockCandidacy extends Candidacy implements Election.Candidate {
 	 */
 	@Override
 	void end(Runnable then) {
-		if ( this.awaitsTakeover) {
+		if (this.awaitsTakeover) {
 			then.run();
 			return;
 		}

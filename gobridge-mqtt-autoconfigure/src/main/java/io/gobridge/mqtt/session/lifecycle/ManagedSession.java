@@ -442,9 +442,9 @@ public final class ManagedSession implements MqttSession {
 			this.life = Life.STOPPING;
 			this.degradations.stopping(true);
 			CompletableFuture<Void> quiesced = this.quiesced;
-			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.leadership, this.inbound, this.outbound,
-					this.clock, this.loop, this.cycle, this.status, this.callbacks, () -> quiesced.complete(null),
-					() -> this.candidacy.end(this::ended));
+			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.leadership, this.inbound,
+					this.outbound, this.clock, this.loop, this.cycle, this.status, this.callbacks,
+					() -> quiesced.complete(null), () -> this.candidacy.end(this::ended));
 			this.stop = stop;
 			this.loop.execute(() -> this.candidacy.stop(stop));
 		}

@@ -70,8 +70,7 @@ final class Situations {
 	}
 
 	static SessionFacts standby(long now) {
-		return new SessionFacts(now, ReplicaRole.STANDBY, SessionState.STANDBY, false, 0, TransportState.DOWN,
-				false);
+		return new SessionFacts(now, ReplicaRole.STANDBY, SessionState.STANDBY, false, 0, TransportState.DOWN, false);
 	}
 
 	/**
@@ -100,14 +99,12 @@ final class Situations {
 
 	private static Stream<SessionFacts> sessionFacts() {
 		return Stream.of(ReplicaRole.values())
-			.flatMap(
-					(role) -> Stream.concat(
-							Stream.of(SessionState.values())
-								.map((state) -> new SessionFacts(0, role, state, false, 0, TransportState.DOWN,
-										false)),
-							Stream.of(TransportState.NEW, TransportState.RESUMED)
-								.map((transport) -> new SessionFacts(0, role, SessionState.ACTIVE, true, 0,
-										transport, false))));
+			.flatMap((role) -> Stream.concat(
+					Stream.of(SessionState.values())
+						.map((state) -> new SessionFacts(0, role, state, false, 0, TransportState.DOWN, false)),
+					Stream.of(TransportState.NEW, TransportState.RESUMED)
+						.map((transport) -> new SessionFacts(0, role, SessionState.ACTIVE, true, 0, transport,
+								false))));
 	}
 
 	private static ElectionFacts facts(SessionFacts observed, Verdict verdict, Set<ElectionFlag> flags,

@@ -191,8 +191,10 @@ class SessionStormTests {
 		});
 		OutboundFlow outbound = mock(OutboundFlow.class);
 		given(outbound.isIdle()).willReturn(true);
-		return new ManagedSession(new SessionHandle(new Degradations(settings.name(), SessionClock.SYSTEM).newOwner(), SessionLeadership.NONE), settings,
-				this.connector, this.identifiers, inbound, outbound, SessionHistory.NONE,
+		return new ManagedSession(
+				new SessionHandle(new Degradations(settings.name(), SessionClock.SYSTEM).newOwner(),
+						SessionLeadership.NONE),
+				settings, this.connector, this.identifiers, inbound, outbound, SessionHistory.NONE,
 				(epoch) -> CompletableFuture.completedFuture(Reconciler.Outcome.CONVERGED), SessionClock.SYSTEM,
 				SessionLoop.pooled(settings.name()), listener,
 				new ApplicationThreads().serial("gobridge-mqtt-" + settings.name() + "-events"),

@@ -56,8 +56,10 @@ public final class SteppedSession {
 	public static ManagedSession of(SessionSettings settings, BrokerConnector connector, InboundFlow inbound,
 			SessionHistory history, Reconciler reconciler, SessionClock clock, SessionLoop loop,
 			DoubleSupplier random) {
-		return new ManagedSession(new SessionHandle(new Degradations(settings.name(), clock).newOwner(), SessionLeadership.NONE), settings, connector,
-				new PacketIdentifiers(), inbound, new NoPublishes(), history, reconciler, clock, loop, (event) -> {
+		return new ManagedSession(
+				new SessionHandle(new Degradations(settings.name(), clock).newOwner(), SessionLeadership.NONE),
+				settings, connector, new PacketIdentifiers(), inbound, new NoPublishes(), history, reconciler, clock,
+				loop, (event) -> {
 				}, Runnable::run, Runnable::run, random);
 	}
 
