@@ -105,6 +105,7 @@ public final class Problem {
 		return this;
 	}
 
+	/** Returns the entry of the catalogue that describes this problem. */
 	public ProblemKind kind() {
 		return this.kind;
 	}
