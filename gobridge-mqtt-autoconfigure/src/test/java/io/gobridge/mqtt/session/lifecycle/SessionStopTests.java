@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.gobridge.mqtt.session.Reconciler;
+import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SessionState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -164,7 +165,8 @@ class SessionStopTests {
 		this.fixture.connector.last().deaf();
 		this.fixture.inbound.idle = false;
 		stop();
-		this.fixture.advance(Duration.ofSeconds(10).plus(GracefulStop.overhead(this.fixture.inbound, null)));
+		this.fixture
+			.advance(Duration.ofSeconds(10).plus(GracefulStop.overhead(this.fixture.inbound, SessionLeadership.NONE)));
 		assertThat(this.stopped).isTrue();
 	}
 
