@@ -25,7 +25,7 @@ public interface LeaderStatus {
 		return false;
 	}
 
-	/** The {@link #replicaName} of the leader, as last seen, or {@code null} for none. */
+	/** The {@link #name} of the leader, as last seen, or {@code null} for none. */
 	default @Nullable String leader() {
 		return null;
 	}
@@ -34,7 +34,7 @@ public interface LeaderStatus {
 	 * This replica's host name with a random suffix, or {@code null} if the session is
 	 * not replicated.
 	 */
-	default @Nullable String replicaName() {
+	default @Nullable String name() {
 		return null;
 	}
 

@@ -179,7 +179,7 @@ final class LeaderView {
 		this.leaders.replicated()
 			.stream()
 			.findFirst()
-			.ifPresent((any) -> view.put("answeredBy", Leaders.replica(any).replicaName()));
+			.ifPresent((any) -> view.put("answeredBy", Leaders.replica(any).name()));
 		return (this.problem != null)
 				? LeaderAnswer.of(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE,
 						view.put("message", this.problem).put(LeaderAnswer.OUTCOME, LeaderAnswer.NOT_RUN))

@@ -11,7 +11,7 @@ import io.gobridge.mqtt.store.UnansweredRequestException;
 public interface ReplicaStatus extends LeaderStatus {
 
 	@Override
-	String replicaName();
+	String name();
 
 	/**
 	 * Asks the leader to run a request, and blocks for the answer. The request runs at

@@ -60,7 +60,7 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 		Map<String, KeyWaits> failures = parts.router().watch().failures();
 		SessionSnapshot snapshot = parts.session().fullSnapshot();
 		return new SessionDescription(snapshot.state().name(), parts.leadership().isLeader(snapshot),
-				parts.leadership().leader(), parts.leadership().replicaName(),
+				parts.leadership().leader(), parts.leadership().name(),
 				parts.problems()
 					.stream()
 					.map((problem) -> describe(problem, parts, failures.get(problem.subject()), shown))

@@ -78,7 +78,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 
 	private final boolean provided;
 
-	private final String name;
+	private final String session;
 
 	private final LeaseCandidate candidate;
 
@@ -110,7 +110,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 
 	LeaseLeadership(EngineSettings settings, LeaseCandidate candidate, ElectionCoordinator coordinator,
 			Degradations degradations, Losses losses) {
-		this.name = settings.session().name();
+		this.session = settings.session().name();
 		this.provided = settings.provided();
 		this.candidate = candidate;
 		this.coordinator = coordinator;
@@ -210,7 +210,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	}
 
 	private Executor newQueue() {
-		return new SerialQueue("gobridge-mqtt-" + this.name + "-standby", GrantSource.THREADS);
+		return new SerialQueue("gobridge-mqtt-" + this.session + "-standby", GrantSource.THREADS);
 	}
 
 	private synchronized void keep(Lease won) {
@@ -230,8 +230,8 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	private void reportLead(LeaseGrant held) {
 		this.degradations.end(ProblemKind.INBOX_NOT_OPEN, OPENING);
 		String former = held.before.holder();
-		logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", this.name, held.lease().number(),
-				this.candidate.holder(),
+		logger.info("Session '{}': this replica leads, with lease number {}, as {}{}", this.session,
+				held.lease().number(), this.candidate.holder(),
 				(former != null)
 						? ". The lease of " + LogText.escaped(former) + " had run out, so its last work may be repeated"
 						: "");
@@ -241,7 +241,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 		this.degradations.end(ProblemKind.INBOX_NOT_OPEN, OPENING);
 		if (held.isLeading() && this.wanted) {
 			logger.warn("Session '{}': this replica has lost its lease, and stands by. The next leader handles "
-					+ "what this one has stored and not finished", this.name);
+					+ "what this one has stored and not finished", this.session);
 		}
 	}
 
@@ -268,7 +268,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 			}
 			if (row.holder() != null && (before == null || !row.holder().equals(before.holder()))) {
 				logger.info("Session '{}' stands by: {} leads. This replica takes over when that one stops or vanishes",
-						this.name, LogText.escaped(row.holder()));
+						this.session, LogText.escaped(row.holder()));
 			}
 			return row;
 		}
@@ -298,7 +298,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	}
 
 	private void pollFailed(SQLException failure) {
-		logger.debug("Session '{}': the lease cannot be read", this.name, failure);
+		logger.debug("Session '{}': the lease cannot be read", this.session, failure);
 		unreachable(LeaseCandidate.describe(failure), remedy(failure));
 		this.coordinator.report(ElectionFacts::leaseReadFailed);
 	}
@@ -308,7 +308,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 			this.losses.add(Loss.LEASE_WENT_BACK, 1, lost.first(), lost.last());
 			logger.warn("Session '{}': the database has lost the commits from about {} to {}, as in a failover, and "
 					+ "the former leader has not stored them again. Messages that it acknowledged in that time may "
-					+ "be lost. {}", this.name, lost.first(), lost.last(), Loss.LEASE_WENT_BACK.remedy());
+					+ "be lost. {}", this.session, lost.first(), lost.last(), Loss.LEASE_WENT_BACK.remedy());
 		}
 	}
 
@@ -395,7 +395,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	@Override
 	public void giveUp(Throwable failure) {
 		logger.error("Session '{}': this replica cannot take over, and leaves the lease to another one. It is "
-				+ "FAILED until it is restarted", this.name, failure);
+				+ "FAILED until it is restarted", this.session, failure);
 	}
 
 	@Override
@@ -524,7 +524,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	}
 
 	@Override
-	public String replicaName() {
+	public String name() {
 		return this.candidate.holder();
 	}
 

@@ -79,7 +79,7 @@ class BulkRunCoordinatorTests {
 		}
 
 		@Override
-		public String replicaName() {
+		public String name() {
 			return "web2";
 		}
 

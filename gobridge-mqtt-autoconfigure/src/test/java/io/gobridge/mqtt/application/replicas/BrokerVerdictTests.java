@@ -288,7 +288,7 @@ class BrokerVerdictTests {
 	}
 
 	private static String name(FleetReplica replica) {
-		return replica.engine().parts().replica().replicaName();
+		return replica.engine().parts().replica().name();
 	}
 
 	@Test

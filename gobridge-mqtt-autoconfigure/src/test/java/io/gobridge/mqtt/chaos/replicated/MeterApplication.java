@@ -119,7 +119,7 @@ class MeterApplication implements ChildApplication.Answers {
 			}
 			if (event instanceof ContextRefreshedEvent refreshed) {
 				SessionEngines sessions = refreshed.getApplicationContext().getBean(SessionEngines.class);
-				tell("name " + sessions.parts().get(0).replica().replicaName());
+				tell("name " + sessions.parts().get(0).replica().name());
 				SpringApplication.getShutdownHandlers().add(() -> look(sessions));
 				daemon(() -> {
 					while (true) {
