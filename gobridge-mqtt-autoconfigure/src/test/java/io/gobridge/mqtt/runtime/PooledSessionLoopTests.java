@@ -2,11 +2,11 @@ package io.gobridge.mqtt.runtime;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,7 +94,7 @@ class PooledSessionLoopTests {
 
 	@Test
 	void scheduledTasksRunByTimeAndCanBeTakenBack() throws Exception {
-		List<String> order = Collections.synchronizedList(new ArrayList<>());
+		List<String> order = new CopyOnWriteArrayList<>();
 		CompletableFuture<Void> done = new CompletableFuture<>();
 		this.loop.execute(() -> {
 			SessionLoop.Cancellable cancelled = this.loop.schedule(() -> order.add("cancelled"), Duration.ofNanos(1));
@@ -138,7 +138,7 @@ class PooledSessionLoopTests {
 	void aReopenedLoopWaitsForTheTaskThatClosedIt() throws Exception {
 		CountDownLatch closed = new CountDownLatch(1);
 		CountDownLatch release = new CountDownLatch(1);
-		List<String> order = Collections.synchronizedList(new ArrayList<>());
+		List<String> order = new CopyOnWriteArrayList<>();
 		this.loop.execute(() -> {
 			this.loop.close();
 			closed.countDown();
