@@ -88,7 +88,7 @@ final class InboundParts {
 	 * messages suffice, since that window may be far smaller than our Receive Maximum.
 	 */
 	private boolean hasBacklog() {
-		return !this.base.settings.router().inbox().enabled()
+		return !this.router.isInboxEnabled()
 				&& this.router.snapshot().unsettled() >= Math.min(2, this.base.settings.router().receiveMaximum());
 	}
 

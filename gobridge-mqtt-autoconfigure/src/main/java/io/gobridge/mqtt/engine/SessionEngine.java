@@ -567,7 +567,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.inbound.recovery.started();
 		openSessionPublishing();
 		Path inbox = grant.inbox(InboxName.directory(settings()));
-		if (settings().router().inbox().shared()) {
+		if (settings().isReplicated()) {
 			openSharedInbox(inbox, grant);
 		}
 		else {

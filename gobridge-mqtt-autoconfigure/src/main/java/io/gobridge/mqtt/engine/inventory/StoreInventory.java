@@ -203,7 +203,7 @@ public final class StoreInventory {
 
 	/** The database or directory in which a session keeps its inbox. */
 	RecordStore inboxStore(StoreAssignment assignment) {
-		return Objects.requireNonNull(choose(assignment, assignment.settings().router().inbox().shared()));
+		return Objects.requireNonNull(choose(assignment, assignment.settings().isReplicated()));
 	}
 
 	/** Whether the provided sessions keep their inboxes in this store. */
@@ -221,7 +221,8 @@ public final class StoreInventory {
 	 * replicated session.
 	 */
 	List<StoreAssignment> localNeighboursOf(String session) {
-		return bySession().values().stream().filter((other) -> inboxStore(other) == directoryOf(session)).toList();
+		RecordStore directory = directoryOf(session);
+		return bySession().values().stream().filter((other) -> inboxStore(other) == directory).toList();
 	}
 
 	/**

@@ -56,7 +56,9 @@ public final class UnclaimedInboxes {
 		this.hasProvider = inventory.hasProvider();
 		// Sort replicated sessions last, so that an unclaimed inbox is reported by a
 		// session that keeps its own inbox in the directory.
-		this.engines = engines.stream().sorted(Comparator.comparing(UnclaimedInboxes::hasInboxInDatabase)).toList();
+		this.engines = engines.stream()
+			.sorted(Comparator.comparing((engine) -> engine.settings().isReplicated()))
+			.toList();
 		this.all = all;
 		this.importFrom = importFrom;
 	}
@@ -69,7 +71,7 @@ public final class UnclaimedInboxes {
 			for (String name : engine.inboxLoss().markedSessions()) {
 				Path inbox = engine.settings().stores().inbox(name);
 				SessionEngine heir = importerOf(name).orElse(engine);
-				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !hasInboxInDatabase(heir)
+				if (!configured.contains(EmbeddedStores.canonical(inbox)) && !heir.settings().isReplicated()
 						&& !isForReplica(inbox) && !isProvided(name) && heir.inboxLoss().reportIfGone(inbox)) {
 					unmark(inbox);
 				}
@@ -92,23 +94,21 @@ public final class UnclaimedInboxes {
 	}
 
 	private Optional<SessionEngine> importerOf(String name) {
-		return this.engines.stream().filter((engine) -> !hasInboxInDatabase(engine) && names(engine, name)).findFirst();
+		return this.engines.stream()
+			.filter((engine) -> !engine.settings().isReplicated() && names(engine, name))
+			.findFirst();
 	}
 
 	private boolean isForReplica(Path inbox) {
 		String name = StoreSettings.sessionOf(inbox);
 		return this.all.stream()
-			.anyMatch((engine) -> hasInboxInDatabase(engine) && names(engine, name)
+			.anyMatch((engine) -> engine.settings().isReplicated() && names(engine, name)
 					&& EmbeddedStores.canonical(engine.settings().stores().inbox(name))
 						.equals(EmbeddedStores.canonical(inbox)));
 	}
 
 	private boolean names(SessionEngine engine, String session) {
 		return new ImportNames(this.importFrom.apply(nameOf(engine))).namesInbox(session);
-	}
-
-	private static boolean hasInboxInDatabase(SessionEngine engine) {
-		return engine.settings().router().inbox().shared();
 	}
 
 	private void unmark(Path inbox) {

@@ -92,7 +92,7 @@ final class UnreadDirectories {
 	 * a database.
 	 */
 	boolean isHome() {
-		return !this.provided.settings().router().inbox().shared();
+		return !this.provided.settings().isReplicated();
 	}
 
 	/** Returns the inboxes that may hold messages. */
