@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.test;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,9 @@ final class TestMessageKeys implements MessageKeys.Factory {
 	 */
 	private final Map<ByteBuffer, Set<ByteBuffer>> known = new ConcurrentHashMap<>();
 
+	/** The de-duplication keys whose handlers are running. */
+	private final Set<ByteBuffer> claimed = new HashSet<>();
+
 	private final ConfigurableListableBeanFactory beans;
 
 	TestMessageKeys(ConfigurableListableBeanFactory beans) {
@@ -51,19 +56,25 @@ final class TestMessageKeys implements MessageKeys.Factory {
 		HandlerTransaction transaction = hasManager() ? HandlerTransaction.of(this.beans, method) : null;
 		return new MessageKeys() {
 
-			// This method reads and later updates entries of 'known' without a lock.
-			// Messages with the same de-duplication key have the same route and topic. A
-			// route that orders by topic, as by default, handles such messages one at a
-			// time, so no two threads work on the same entry.
 			@Override
 			public <T> T transact(List<Key> keys, boolean redriven, Work<T> work) throws Exception {
-				Map<ByteBuffer, Set<ByteBuffer>> written = new HashMap<>();
-				List<Verdict> verdicts = keys.stream().map((key) -> judge(key, redriven, written)).toList();
-				T result = (transaction != null) ? transaction.execute(() -> work.run(verdicts)) : work.run(verdicts);
-				written.clear();
-				keys.subList(0, work.usedKeys(keys.size())).forEach((key) -> judge(key, redriven, written));
-				TestMessageKeys.this.known.putAll(written);
-				return result;
+				Set<ByteBuffer> values = keys.stream()
+					.map((key) -> ByteBuffer.wrap(key.value()))
+					.collect(Collectors.toSet());
+				claim(values);
+				try {
+					Map<ByteBuffer, Set<ByteBuffer>> written = new HashMap<>();
+					List<Verdict> verdicts = keys.stream().map((key) -> judge(key, redriven, written)).toList();
+					T result = (transaction != null) ? transaction.execute(() -> work.run(verdicts))
+							: work.run(verdicts);
+					written.clear();
+					keys.subList(0, work.usedKeys(keys.size())).forEach((key) -> judge(key, redriven, written));
+					TestMessageKeys.this.known.putAll(written);
+					return result;
+				}
+				finally {
+					release(values);
+				}
 			}
 
 		};
@@ -72,6 +83,23 @@ final class TestMessageKeys implements MessageKeys.Factory {
 	@Override
 	public RouteTransaction transaction(String session, @Nullable MethodTarget method) {
 		return hasManager() ? HandlerTransaction.shared(this.beans, method) : Callable::call;
+	}
+
+	/**
+	 * Waits until no running handler has one of the keys, as the table's primary key
+	 * makes a transaction wait. With {@code orderBy}, one key can reach two lanes at
+	 * once.
+	 */
+	private synchronized void claim(Set<ByteBuffer> values) throws InterruptedException {
+		while (!Collections.disjoint(this.claimed, values)) {
+			wait();
+		}
+		this.claimed.addAll(values);
+	}
+
+	private synchronized void release(Set<ByteBuffer> values) {
+		this.claimed.removeAll(values);
+		notifyAll();
 	}
 
 	private boolean hasManager() {
