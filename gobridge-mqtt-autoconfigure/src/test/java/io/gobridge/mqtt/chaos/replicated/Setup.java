@@ -33,15 +33,15 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	static final int BATCH_SIZE = 20;
 
 	/**
-	 * The handler rejects one message in this many. It is a prime, so that the bad
-	 * messages visit every device.
+	 * The handler rejects one in this many messages of the unreliable devices. It is a
+	 * prime, so that the bad messages visit each of them.
 	 */
 	private static final int BAD_EVERY = 211;
 
 	/**
-	 * How many devices send bad messages in a round with the {@link Guest}. Each route
-	 * then has so few devices that all could fail at once, and the route would assume an
-	 * outage and wait for minutes. It does not while over a third of its devices succeed.
+	 * How many devices send bad messages. If all did, each would reach a bad message in a
+	 * long backlog, and the route would infer an outage and wait for minutes. It does not
+	 * while over a third of its devices succeed.
 	 */
 	private static final int UNRELIABLE_DEVICES = 30;
 
@@ -107,7 +107,7 @@ record Setup(String platform, int databases, int replicas, int sessions, String 
 	 * number.
 	 */
 	boolean isBad(int number) {
-		return number > 0 && number % BAD_EVERY == 0 && (!this.guest || device(number) < UNRELIABLE_DEVICES);
+		return number > 0 && number % BAD_EVERY == 0 && device(number) < UNRELIABLE_DEVICES;
 	}
 
 	static String clientId(String session) {
