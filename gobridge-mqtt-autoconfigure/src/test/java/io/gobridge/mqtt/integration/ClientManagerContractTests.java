@@ -22,6 +22,7 @@ import io.gobridge.mqtt.autoconfigure.MqttIntegrationAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttMetricsAutoConfiguration;
 import io.gobridge.mqtt.autoconfigure.MqttObservationAutoConfiguration;
 import io.gobridge.mqtt.broker.TcpTap;
+import io.gobridge.mqtt.broker.TestBroker;
 import io.gobridge.mqtt.broker.TestClient;
 import io.gobridge.mqtt.harness.CatchAllObservationHandler;
 import io.gobridge.mqtt.harness.TestApplication;
@@ -103,14 +104,8 @@ abstract class ClientManagerContractTests {
 
 	private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
-	abstract String url();
-
-	abstract int port();
-
-	/** Ends the broker without a farewell where it can; sessions are kept. */
-	abstract void stopBroker();
-
-	abstract void startBroker();
+	/** Returns a broker that keeps its sessions across a restart. */
+	abstract TestBroker broker();
 
 	private void run(Class<?> flows, Check check, String... properties) {
 		String clientId = "manager-" + getClass().getSimpleName() + ++clients;
@@ -118,7 +113,7 @@ abstract class ClientManagerContractTests {
 			assertThat(context).hasNotFailed();
 			awaitActive(context);
 			context.getBeansOfType(MeterBinder.class).values().forEach((binder) -> binder.bindTo(this.meters));
-			try (TestClient peer = TestClient.connect(port())) {
+			try (TestClient peer = TestClient.connect(broker().port())) {
 				check.on(context, peer);
 			}
 		});
@@ -128,7 +123,7 @@ abstract class ClientManagerContractTests {
 		return TestApplication
 			.runner(MqttIntegrationAutoConfiguration.class, MqttMetricsAutoConfiguration.class,
 					MqttObservationAutoConfiguration.class)
-			.withPropertyValues("gobridge.mqtt.url=" + url(), "gobridge.mqtt.client-id=" + clientId,
+			.withPropertyValues("gobridge.mqtt.url=" + broker().url(), "gobridge.mqtt.client-id=" + clientId,
 					"gobridge.mqtt.store.path=" + this.store, "gobridge.mqtt.route.retry.initial-interval=1ms",
 					"gobridge.mqtt.reconnect.initial-delay=20ms", "gobridge.mqtt.reconnect.max-delay=100ms",
 					"gobridge.mqtt.shutdown.drain-timeout=100ms")
@@ -242,9 +237,9 @@ abstract class ClientManagerContractTests {
 			};
 			peer.publish("flow/a", 1, "hello");
 			assertThat(entered.await(60, TimeUnit.SECONDS)).isTrue();
-			stopBroker();
+			broker().stop();
 			await().until(() -> !context.getBean(MqttSessionClientManager.class).isConnected());
-			startBroker();
+			broker().start();
 			awaitActive(context);
 			leave.countDown();
 			await().until(() -> this.arrived.size() == 2);
@@ -333,16 +328,16 @@ abstract class ClientManagerContractTests {
 			awaitSubscribed();
 			peer.publish("flow/a", 1, "one");
 			await().until(() -> this.arrived.size() == 1);
-			stopBroker();
+			broker().stop();
 			await().until(() -> !context.getBean(MqttSessionClientManager.class).isConnected());
 			Mqttv5PahoMessageDrivenChannelAdapter adapter = context
 				.getBean(Mqttv5PahoMessageDrivenChannelAdapter.class);
 			adapter.stop();
 			assertThat(route(context).state()).isEqualTo(RouteState.PAUSED);
 			adapter.addTopic("flow/more", 1);
-			startBroker();
+			broker().start();
 			awaitActive(context);
-			try (TestClient again = TestClient.connect(port())) {
+			try (TestClient again = TestClient.connect(broker().port())) {
 				again.publish("flow/a", 1, "two");
 				again.publish("flow/more", 1, "three");
 			}
@@ -362,7 +357,7 @@ abstract class ClientManagerContractTests {
 			awaitActive(context);
 			awaitSubscribed();
 		});
-		try (TestClient peer = TestClient.connect(port())) {
+		try (TestClient peer = TestClient.connect(broker().port())) {
 			peer.publish("flow/a", 1, "kept");
 		}
 		runner(clientId, LateAdapter.class).withPropertyValues("gobridge.mqtt.router.unmatched-grace=10ms")
@@ -405,7 +400,7 @@ abstract class ClientManagerContractTests {
 
 	/** For a broker that keeps sending while acknowledgements are held back. */
 	void removeATopicUnderTraffic(boolean inbox) {
-		try (TcpTap tap = TcpTap.to(port())) {
+		try (TcpTap tap = TcpTap.to(broker().port())) {
 			run(OneAdapter.class, (context, peer) -> {
 				awaitSubscribed();
 				MqttRouteRegistry registry = context.getBean(MqttRouteRegistry.class);
@@ -530,7 +525,7 @@ abstract class ClientManagerContractTests {
 			// The session is active before the adapters are, and the broker must know
 			// both.
 			await().until(() -> this.events.stream().filter(MqttSubscribedEvent.class::isInstance).count() == 2);
-			stopBroker();
+			broker().stop();
 			await().until(() -> !context.getBean(MqttSessionClientManager.class).isConnected());
 			Mqttv5PahoMessageHandler handler = context.getBean(Mqttv5PahoMessageHandler.class);
 			handler.setAsync(true);
@@ -540,7 +535,7 @@ abstract class ClientManagerContractTests {
 					.setHeader(MqttHeaders.QOS, 1)
 					.build());
 			}
-			startBroker();
+			broker().start();
 			await().until(() -> this.arrived.size() == 3);
 			assertThat(this.arrived).extracting(ClientManagerContractTests::text).containsExactly("0", "1", "2");
 		});
@@ -556,11 +551,11 @@ abstract class ClientManagerContractTests {
 			assertThat(manager.isConnected()).isTrue();
 			assertThat(manager.getClient()).isSameAs(early.client);
 			MqttConnectionOptions options = manager.getConnectionInfo();
-			assertThat(options.getServerURIs()).containsExactly(url().replace("mqtt:", "tcp:"));
+			assertThat(options.getServerURIs()).containsExactly(broker().url().replace("mqtt:", "tcp:"));
 			assertThat(options.isCleanStart()).isFalse();
 			assertThat(options.getSessionExpiryInterval()).isEqualTo(86_400);
 			assertThat(options.getReceiveMaximum()).isEqualTo(192);
-			assertThat(manager.getUrl()).isEqualTo(url());
+			assertThat(manager.getUrl()).isEqualTo(broker().url());
 			assertThat(manager.getClientId()).startsWith("manager-");
 		});
 	}

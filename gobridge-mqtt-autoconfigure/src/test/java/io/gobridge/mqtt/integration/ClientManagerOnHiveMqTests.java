@@ -21,23 +21,8 @@ class ClientManagerOnHiveMqTests extends ClientManagerContractTests {
 	}
 
 	@Override
-	String url() {
-		return broker.url();
-	}
-
-	@Override
-	int port() {
-		return broker.port();
-	}
-
-	@Override
-	void stopBroker() {
-		broker.stop();
-	}
-
-	@Override
-	void startBroker() {
-		broker.start();
+	HiveMqBroker broker() {
+		return broker;
 	}
 
 }

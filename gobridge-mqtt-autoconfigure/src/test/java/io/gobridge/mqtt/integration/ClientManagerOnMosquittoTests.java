@@ -25,23 +25,8 @@ class ClientManagerOnMosquittoTests extends ClientManagerContractTests {
 	}
 
 	@Override
-	String url() {
-		return broker.url();
-	}
-
-	@Override
-	int port() {
-		return broker.port();
-	}
-
-	@Override
-	void stopBroker() {
-		broker.stop();
-	}
-
-	@Override
-	void startBroker() {
-		broker.start();
+	MosquittoBroker broker() {
+		return broker;
 	}
 
 	@ParameterizedTest

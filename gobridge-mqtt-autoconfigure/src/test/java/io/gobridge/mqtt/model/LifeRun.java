@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import io.gobridge.mqtt.reconcile.ReconcileState;
 import io.gobridge.mqtt.reconcile.SubscriptionState;
 import io.gobridge.mqtt.router.inbox.InboxSnapshot;
-import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
 
@@ -145,11 +144,11 @@ final class LifeRun {
 			case LOOP_ONE -> current.loop.runOne();
 			case LOOP -> current.loop.runReady();
 			case LANES -> lanesOrDisk(current, a);
-			case WIRE -> read(1 + a % 4);
-			case BROKER -> write(1 + a % 4);
+			case WIRE -> this.world.broker.read(1 + a % 4);
+			case BROKER -> this.world.broker.write(1 + a % 4);
 			case ACCEPT -> this.world.broker.accept();
 			case REFUSE -> this.world.broker.refuse();
-			case DROP -> drop(b % 4);
+			case DROP -> this.world.broker.drop(b % 4);
 			case CRASH -> {
 				if (this.world.inbox != null && b % 5 < 2) {
 					stop(current);
@@ -242,28 +241,6 @@ final class LifeRun {
 		}
 	}
 
-	private void read(int count) {
-		Link link = this.world.broker.link;
-		if (link != null) {
-			link.read(count);
-		}
-	}
-
-	private void write(int count) {
-		Link link = this.world.broker.link;
-		if (link != null) {
-			link.write(count);
-		}
-	}
-
-	private void drop(int written) {
-		Link link = this.world.broker.link;
-		if (link != null && link.connected) {
-			link.write(written);
-			link.end(new Disconnection(Disconnection.Kind.LOST, -1, "end of stream", null));
-		}
-	}
-
 	/** Everything that can go on does, but for handlers that have not ended. */
 	private void goOn(Life current) {
 		move(current);
@@ -273,9 +250,9 @@ final class LifeRun {
 	private void move(Life current) {
 		this.world.broker.accept();
 		for (int i = 0; i < 3; i++) {
-			write(Integer.MAX_VALUE);
+			this.world.broker.write(Integer.MAX_VALUE);
 			current.loop.runReady();
-			read(Integer.MAX_VALUE);
+			this.world.broker.read(Integer.MAX_VALUE);
 			current.loop.runReady();
 			current.runDisk();
 			lanes(current);

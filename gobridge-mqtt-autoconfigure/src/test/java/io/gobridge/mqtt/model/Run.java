@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 
+import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.message.AckMode;
 import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.session.Disconnection;
 
 /**
  * Plays one script and then lets everything come to rest, checking all the way.
@@ -101,11 +100,11 @@ final class Run {
 			case LOOP -> this.world.loop.runReady();
 			case LANE -> lane(a);
 			case LANES -> lanes();
-			case WIRE -> read(1 + a % 4);
-			case BROKER -> write(1 + a % 4);
+			case WIRE -> this.world.broker.read(1 + a % 4);
+			case BROKER -> this.world.broker.write(1 + a % 4);
 			case ACCEPT -> this.world.broker.accept();
 			case REFUSE -> this.world.broker.refuse();
-			case DROP -> drop(b % 4);
+			case DROP -> this.world.broker.drop(b % 4);
 			case FORGET -> this.world.broker.forget();
 			case CLOCK -> this.world.delay(Duration.ofMillis(100L * (a % 400)));
 			case ADVANCE -> this.world.loop.advance(Duration.ofMillis(100L * (a % 150)));
@@ -199,11 +198,11 @@ final class Run {
 		}
 		this.inside = true;
 		switch (this.random.nextInt(this.handlers.calm ? 4 : 7)) {
-			case 0 -> read(2);
-			case 1 -> write(2);
+			case 0 -> this.world.broker.read(2);
+			case 1 -> this.world.broker.write(2);
 			case 2 -> this.world.loop.runOne();
 			case 3 -> lane(this.random.nextInt(8));
-			case 4 -> drop(this.random.nextInt(3));
+			case 4 -> this.world.broker.drop(this.random.nextInt(3));
 			case 5 -> {
 				if (route.registered) {
 					unregister(route);
@@ -231,28 +230,6 @@ final class Run {
 	private void lanes() {
 		while (!this.world.lanes.isEmpty()) {
 			this.world.lanes.remove().run();
-		}
-	}
-
-	private void read(int count) {
-		Link link = this.world.broker.link;
-		if (link != null) {
-			link.read(count);
-		}
-	}
-
-	private void write(int count) {
-		Link link = this.world.broker.link;
-		if (link != null) {
-			link.write(count);
-		}
-	}
-
-	private void drop(int written) {
-		Link link = this.world.broker.link;
-		if (link != null && link.connected) {
-			link.write(written);
-			link.end(new Disconnection(Disconnection.Kind.LOST, -1, "end of stream", null));
 		}
 	}
 
@@ -294,9 +271,9 @@ final class Run {
 	private void goOn(Duration duration) {
 		this.world.broker.accept();
 		for (int i = 0; i < 3; i++) {
-			write(Integer.MAX_VALUE);
+			this.world.broker.write(Integer.MAX_VALUE);
 			this.world.loop.runReady();
-			read(Integer.MAX_VALUE);
+			this.world.broker.read(Integer.MAX_VALUE);
 			this.world.loop.runReady();
 			lanes();
 			while (!this.handlers.isIdle()) {

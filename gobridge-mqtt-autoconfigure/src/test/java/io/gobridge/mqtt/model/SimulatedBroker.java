@@ -175,6 +175,26 @@ final class SimulatedBroker implements BrokerConnector {
 		return current != null && current.connected && !current.over;
 	}
 
+	void read(int count) {
+		if (this.link != null) {
+			this.link.read(count);
+		}
+	}
+
+	void write(int count) {
+		if (this.link != null) {
+			this.link.write(count);
+		}
+	}
+
+	void drop(int written) {
+		Link dropped = this.link;
+		if (dropped != null && dropped.connected) {
+			dropped.write(written);
+			dropped.end(new Disconnection(Disconnection.Kind.LOST, -1, "end of stream", null));
+		}
+	}
+
 	boolean isIdle() {
 		return this.queue.isEmpty() && this.flights.isEmpty();
 	}
