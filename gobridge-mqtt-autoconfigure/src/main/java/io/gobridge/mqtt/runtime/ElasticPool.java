@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * so callers must limit how many tasks they submit.
  * <p>
  * A thread serves one {@link #executor} for life, since a task may leave thread-local
- * values behind. If an executor needs a new thread while at least {@code SPARE_THREADS}
- * threads of other executors are idle, one of those is ended.
+ * values behind. An executor that needs a new thread may end a spare thread of another
+ * executor, but never that executor's only idle thread.
  * <p>
  * While the system refuses new threads, an executor's tasks wait in order. They run when
  * one of its threads becomes free, or when another executor's thread ends and so makes
@@ -26,10 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class ElasticPool {
 
 	/**
-	 * While at least this many threads are idle, one of them is ended for each new
-	 * thread. The pool thus has at most this many threads more than its peak load needed.
-	 * Without spare threads, two executors that get tasks alternately would end each
-	 * other's thread, and start a thread for each task.
+	 * While at least this many threads are spare, one of them is ended for each new
+	 * thread. A thread is spare if it is idle, and its executor has another idle thread.
+	 * The pool thus has at most this many threads more than its peak load needed, and one
+	 * for each executor. Without these threads, executors that get tasks in turn would
+	 * end each other's thread, and start a thread for each task.
 	 */
 	static final int SPARE_THREADS = 32;
 
@@ -105,9 +107,9 @@ public final class ElasticPool {
 			taker.next = task;
 			return taker;
 		}
+		PooledThread replaced = findExcess();
 		owner.waiting.add(task);
 		this.waitingTasks++;
-		PooledThread replaced = (this.idle.size() >= SPARE_THREADS) ? this.idle.getLast() : null;
 		if (replaced != null) {
 			retire(replaced);
 		}
@@ -121,6 +123,12 @@ public final class ElasticPool {
 			}
 		}
 		return null;
+	}
+
+	/** Returns the spare thread that has been idle longest, if there are too many. */
+	private @Nullable PooledThread findExcess() {
+		List<PooledThread> spares = this.idle.stream().filter((thread) -> thread.owner.idleThreads > 1).toList();
+		return (spares.size() >= SPARE_THREADS) ? spares.get(spares.size() - 1) : null;
 	}
 
 	private void startMissing(Owner owner) {

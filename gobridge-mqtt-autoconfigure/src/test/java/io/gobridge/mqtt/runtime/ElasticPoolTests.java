@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -47,12 +48,29 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void manyExecutorsKeepOnlyTheLatestIdleThreads() {
-		List<Thread> threads = Stream.generate(() -> idleThreadOf(this.pool.executor("a-", null)))
-			.limit(10 + ElasticPool.SPARE_THREADS)
+	void manyExecutorsThatGetTasksInTurnKeepTheirThreads() {
+		List<Executor> executors = Stream.generate(() -> this.pool.executor("a-", null))
+			.limit(2 * ElasticPool.SPARE_THREADS)
 			.toList();
-		await().until(() -> threads.stream().filter(Thread::isAlive).toList(),
-				threads.subList(10, threads.size())::equals);
+		List<Thread> threads = executors.stream().map(ElasticPoolTests::idleThreadOf).toList();
+		assertThat(executors.stream().map(ElasticPoolTests::idleThreadOf)).containsExactlyElementsOf(threads);
+	}
+
+	@Test
+	void eachNewThreadEndsASpareThreadOfAnEarlierPeak() throws InterruptedException {
+		CountDownLatch running = new CountDownLatch(10 + ElasticPool.SPARE_THREADS);
+		CompletableFuture<Void> gate = new CompletableFuture<>();
+		List<CompletableFuture<Thread>> peak = Stream.generate(() -> CompletableFuture.supplyAsync(() -> {
+			running.countDown();
+			gate.join();
+			return Thread.currentThread();
+		}, this.executor)).limit(10 + ElasticPool.SPARE_THREADS).toList();
+		running.await();
+		gate.complete(null);
+		List<Thread> threads = peak.stream().map(CompletableFuture::join).toList();
+		threads.forEach(ElasticPoolTests::awaitIdle);
+		threads.forEach((thread) -> idleThreadOf(this.pool.executor("b-", null)));
+		await().until(() -> threads.stream().filter(Thread::isAlive).count() == ElasticPool.SPARE_THREADS - 1);
 	}
 
 	@Test
