@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -52,6 +53,9 @@ public final class ProvidedSessions implements SessionTarget {
 	private final Supplier<CompletableFuture<Void>> freshAnswer;
 
 	private final ApplicationThreads threads;
+
+	/** Runs the steps of the context's shutdown, of which each session has several. */
+	private final Executor shutdown;
 
 	private final Rivals rivals = new Rivals();
 
@@ -106,6 +110,7 @@ public final class ProvidedSessions implements SessionTarget {
 	ProvidedSessions(SessionEngines engines, EngineSettings blueprint, SessionAdmission admission, Factory factory,
 			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer, ApplicationThreads threads) {
 		this.threads = threads;
+		this.shutdown = threads.parallel("gobridge-mqtt-shutdown-", this.loader);
 		this.engines = engines;
 		this.blueprint = blueprint;
 		this.admission = admission;
@@ -319,7 +324,7 @@ public final class ProvidedSessions implements SessionTarget {
 			if (slot == null || slot.engine != engine) {
 				return CompletableFuture.completedFuture(null);
 			}
-			return slot.engine.isLeaving() ? slot.work : slot.then(step);
+			return slot.engine.isLeaving() ? slot.work : slot.then(step, this.shutdown);
 		});
 	}
 
@@ -437,7 +442,11 @@ public final class ProvidedSessions implements SessionTarget {
 		}
 
 		CompletableFuture<Void> then(Function<SessionEngine, CompletableFuture<Void>> step) {
-			this.work = this.work.thenComposeAsync((none) -> step.apply(this.engine), this::runAlone)
+			return then(step, this::runAlone);
+		}
+
+		CompletableFuture<Void> then(Function<SessionEngine, CompletableFuture<Void>> step, Executor executor) {
+			this.work = this.work.thenComposeAsync((none) -> step.apply(this.engine), executor)
 				.exceptionally((failure) -> {
 					logger.error("Session '{}': a step of its start or stop has failed", this.name, failure);
 					return null;

@@ -96,6 +96,14 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 		return new SerialQueue(threadName, this.callers.executor("gobridge-mqtt-callers-", null));
 	}
 
+	/**
+	 * Returns an executor that runs each task at once, and reuses its idle threads. Tasks
+	 * of several sessions may use it only if they run none of the application's code.
+	 */
+	public Executor parallel(String prefix, @Nullable ClassLoader loader) {
+		return this.callers.executor(prefix, loader);
+	}
+
 	static String prefix(String session, String role) {
 		return "gobridge-mqtt-" + session + "-" + role + "-";
 	}
