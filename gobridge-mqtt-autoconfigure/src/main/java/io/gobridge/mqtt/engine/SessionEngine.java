@@ -24,6 +24,7 @@ import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
+import io.gobridge.mqtt.runtime.CallerThreads;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.ConnectRequest;
@@ -668,15 +669,14 @@ public final class SessionEngine implements AutoCloseable {
 
 	private CompletableFuture<Void> apply(SubscriptionPlan plan) {
 		CompletableFuture<Void> applied = reconciler().plan(plan);
-		// Without a connection this fails, and the next one reconciles.
-		session().reconcile();
+		session().reconcileSoon();
 		return applied;
 	}
 
 	private void plan() {
 		// New for every start: omits routes that were unregistered since the last one.
 		RoutePlanner planner = new RoutePlanner(this.inbound.router, this.base.loop, this::apply, this.base.callers,
-				settings().declared(), settings().noLocal());
+				CallerThreads.SHARED, settings().declared(), settings().noLocal());
 		planner.onSubscribing(this.outbound.messages::sendAfter);
 		this.planner = planner;
 		this.outbound.replies.subscribeThrough(planner);

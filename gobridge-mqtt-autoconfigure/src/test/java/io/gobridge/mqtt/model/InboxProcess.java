@@ -150,7 +150,7 @@ final class InboxProcess {
 		}, configuration);
 		routes.forEach(this.registry::declare);
 		RoutePlanner planner = new RoutePlanner(this.router, this.loop,
-				(plan) -> CompletableFuture.completedFuture(null), Runnable::run, List.of(), false);
+				(plan) -> CompletableFuture.completedFuture(null), Runnable::run, Runnable::run, List.of(), false);
 		this.registry.attach("model", planner);
 		planner.start();
 		this.router.coverage(Coverage.of(filters.stream().map(TopicFilter::of).toList(), List.of(), Map.of()));

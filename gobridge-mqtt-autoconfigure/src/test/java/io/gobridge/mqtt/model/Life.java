@@ -130,7 +130,8 @@ final class Life implements ReconcileListener, InboundFlow {
 					.build(),
 				world.broker, this, this.reconciling.history(), this::reconcile, world.clock, this.loop,
 				world.random::nextDouble);
-		RoutePlanner planner = new RoutePlanner(this.router, this.loop, this::apply, Runnable::run, List.of(), false);
+		RoutePlanner planner = new RoutePlanner(this.router, this.loop, this::apply, Runnable::run, Runnable::run,
+				List.of(), false);
 		version.declared().forEach((route) -> this.registry.declare(definition(route)));
 		if (world.files != null) {
 			this.router.start(world.files.directory(), this.disk::add);

@@ -138,7 +138,7 @@ final class World implements ReconcileListener, InboundFlow, BrokerWatch {
 			.reconnect(new ReconnectSettings(Duration.ofSeconds(1), Duration.ofSeconds(4), 2.0))
 			.build(), this.broker, this, this::reconcile, this.clock, this.loop, random::nextDouble);
 		this.plannerLoop = TappedLoop.of(this.loop, this.expected);
-		this.planner = new RoutePlanner(this.router, this.plannerLoop, this::apply, Runnable::run,
+		this.planner = new RoutePlanner(this.router, this.plannerLoop, this::apply, Runnable::run, Runnable::run,
 				setup.declared() ? List.of(demand("c")) : List.of(), false);
 	}
 

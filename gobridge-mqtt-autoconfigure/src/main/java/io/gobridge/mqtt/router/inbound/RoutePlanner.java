@@ -52,6 +52,8 @@ public final class RoutePlanner implements RouteRegistryListener {
 
 	private final Executor callers;
 
+	private final Executor shared;
+
 	private final List<Demand> declared;
 
 	private final boolean noLocal;
@@ -100,18 +102,21 @@ public final class RoutePlanner implements RouteRegistryListener {
 	 * @param target gets the plan
 	 * @param callers completes what the application waits for, on threads that its
 	 * callbacks may block
+	 * @param shared completes the futures that only the engine has, so that a takeover of
+	 * many sessions starts no thread for them
 	 * @param declared filters that are wanted without a route
 	 * @param noLocal whether every route asks for No Local, except with a shared
 	 * subscription
 	 */
-	public RoutePlanner(Router router, SessionLoop loop, PlanTarget target, Executor callers, List<Demand> declared,
-			boolean noLocal) {
+	public RoutePlanner(Router router, SessionLoop loop, PlanTarget target, Executor callers, Executor shared,
+			List<Demand> declared, boolean noLocal) {
 		this.dispatcher = router.dispatcher();
 		this.scaleIn = router.scaleIn();
 		this.loop = loop;
 		this.standby = router::isStandby;
 		this.target = target;
 		this.callers = callers;
+		this.shared = shared;
 		this.declared = List.copyOf(declared);
 		this.noLocal = noLocal;
 	}
@@ -143,7 +148,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 			start(wanted);
 		}
 		finally {
-			wanted.unrouted().forEach((routed) -> complete(routed, null));
+			wanted.unrouted().forEach(this::completeRouted);
 			this.lock.run(() -> {
 				this.starting = false;
 				submit();
@@ -167,12 +172,13 @@ public final class RoutePlanner implements RouteRegistryListener {
 		this.routed.addAll(current);
 		this.dispatcher.routes(current, plan);
 		this.target.plan(plan)
-			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), Map.of(), this.first, failure));
+			.whenComplete((done, failure) -> answered(new LinkedHashSet<>(), Map.of(), completion(this.first, wanted),
+					failure));
 	}
 
 	@Override
 	public CompletableFuture<Void> registered(RouteRegistration route) {
-		return subscribing(change(() -> this.routes.add(route)));
+		return subscribing(change(!route.isProvided(), () -> this.routes.add(route)));
 	}
 
 	@Override
@@ -302,17 +308,17 @@ public final class RoutePlanner implements RouteRegistryListener {
 			whenDrained(ended, () -> {
 			});
 			CompletableFuture<Void> applied = this.target.plan(subscribed(plan));
-			applied.whenComplete((done, failure) -> answered(removed, leaving, future, failure));
+			applied.whenComplete((done, failure) -> answered(removed, leaving, completion(future, wanted), failure));
 			if (standsBy && !wanted.promised()) {
 				// Otherwise each answer would leave its futures, for months.
 				applied.cancel(false);
 			}
 		}
 		catch (RuntimeException ex) {
-			complete(future, ex);
+			completion(future, wanted).accept(ex);
 		}
 		finally {
-			wanted.unrouted().forEach((routed) -> complete(routed, null));
+			wanted.unrouted().forEach(this::completeRouted);
 		}
 	}
 
@@ -344,16 +350,16 @@ public final class RoutePlanner implements RouteRegistryListener {
 	}
 
 	private void answered(Set<RouteRegistration> removed, Map<RouteRegistration, List<TopicFilter>> leaving,
-			CompletableFuture<Void> future, @Nullable Throwable failure) {
+			Consumer<@Nullable Throwable> completion, @Nullable Throwable failure) {
 		if (failure != null) {
 			// The session was stopped, and its loop takes no tasks any more.
-			complete(future, failure);
+			completion.accept(failure);
 			return;
 		}
 		this.loop.execute(() -> {
 			if (!leaving.isEmpty() && this.dispatcher.isSuspended()) {
 				// Messages of these filters may wait for the inbox to be opened again.
-				this.loop.schedule(() -> answered(removed, leaving, future, null), DRAIN_CHECK);
+				this.loop.schedule(() -> answered(removed, leaving, completion, null), DRAIN_CHECK);
 				return;
 			}
 			if (this.routed.removeAll(removed) || !leaving.isEmpty()) {
@@ -361,7 +367,7 @@ public final class RoutePlanner implements RouteRegistryListener {
 				// A newer plan may have followed the one that the broker has answered.
 				this.dispatcher.routes(this.routed, this.dispatcher.plan());
 			}
-			whenDrained(removed, () -> complete(future, null));
+			whenDrained(removed, () -> completion.accept(null));
 		});
 	}
 
@@ -385,12 +391,17 @@ public final class RoutePlanner implements RouteRegistryListener {
 	public void stopped() {
 		List<CompletableFuture<Void>> unfinished = this.lock.get(() -> List.copyOf(this.unfinished));
 		ConnectionClosedException stopped = new ConnectionClosedException("The session was stopped");
-		unfinished.forEach((future) -> complete(future, stopped));
-		this.lock.get(() -> List.copyOf(this.unrouted)).forEach((routed) -> complete(routed, null));
+		unfinished.forEach((future) -> this.callers.execute(() -> future.completeExceptionally(stopped)));
+		this.lock.get(() -> List.copyOf(this.unrouted)).forEach(this::completeRouted);
 	}
 
-	private void complete(CompletableFuture<Void> future, @Nullable Throwable failure) {
-		this.callers.execute(() -> Futures.complete(future, null, failure));
+	private Consumer<@Nullable Throwable> completion(CompletableFuture<Void> future, Wanted wanted) {
+		Executor executor = wanted.promised() ? this.callers : this.shared;
+		return (failure) -> executor.execute(() -> Futures.complete(future, null, failure));
+	}
+
+	private void completeRouted(CompletableFuture<Void> routed) {
+		this.shared.execute(() -> routed.complete(null));
 	}
 
 	private SubscriptionPlan plan(Wanted wanted) {

@@ -240,6 +240,14 @@ public final class ManagedSession implements MqttSession {
 		return request;
 	}
 
+	/**
+	 * Like {@link #reconcile()}, but has no future, whose completion would need a thread.
+	 * Does nothing without a connection, since the next connection reconciles anyway.
+	 */
+	public void reconcileSoon() {
+		this.loop.execute(this.runs::request);
+	}
+
 	@Override
 	public CompletableFuture<Void> reconnect() {
 		return reconnect(settings().drainTimeout());

@@ -105,6 +105,10 @@ final class ReconcileRuns {
 			return;
 		}
 		this.next.add(future);
+		request();
+	}
+
+	void request() {
 		this.wanted = true;
 		runIfPossible();
 	}
@@ -164,10 +168,7 @@ final class ReconcileRuns {
 	}
 
 	private void retryLater() {
-		this.retry.set(() -> {
-			this.wanted = true;
-			runIfPossible();
-		}, this.backoff.next());
+		this.retry.set(this::request, this.backoff.next());
 	}
 
 }

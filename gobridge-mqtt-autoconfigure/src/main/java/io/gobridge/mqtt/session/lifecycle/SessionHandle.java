@@ -147,7 +147,7 @@ public final class SessionHandle {
 	 * connection nothing happens: the next one reconciles anyway.
 	 */
 	public void reconcile() {
-		session().reconcile();
+		session().reconcileSoon();
 	}
 
 	/**

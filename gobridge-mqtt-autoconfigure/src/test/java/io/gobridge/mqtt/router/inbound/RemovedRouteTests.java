@@ -49,7 +49,8 @@ class RemovedRouteTests extends RouterFixture implements ReconcileListener {
 			.stream()
 			.map((filter) -> new Demand("declared", TopicFilter.of(filter), 1, false, false, RetainHandling.DEFAULT))
 			.toList();
-		RoutePlanner planner = new RoutePlanner(this.router, this.loop, this::apply, Runnable::run, demands, false);
+		RoutePlanner planner = new RoutePlanner(this.router, this.loop, this::apply, Runnable::run, Runnable::run,
+				demands, false);
 		this.registry.attach("default", planner);
 		planner.start();
 		InboundFlow.OfEpoch opened = this.router.open(this.epoch);

@@ -38,7 +38,7 @@ class RoutePlannerTests extends RouterFixture {
 	private final RoutePlanner planner = new RoutePlanner(this.router, this.loop, (plan) -> {
 		this.plans.add(plan);
 		return this.answer;
-	}, this.completions::add, List.of(), false);
+	}, this.completions::add, Runnable::run, List.of(), false);
 
 	@Test
 	void whatIsRegisteredBeforeTheStartIsDoneWhenTheBrokerHasAnswered() {
@@ -82,6 +82,18 @@ class RoutePlannerTests extends RouterFixture {
 		this.loop.runReady();
 		this.router.dispatcher().releasePostponed();
 		assertThat(dispatches().stream().mapToInt(RouteDispatch::queued).sum()).isOne();
+	}
+
+	@Test
+	void providedRoutesNeedNoThreadOfTheApplication() {
+		provide(Map.of("edited", "a"));
+		this.registry.attach("default", this.planner);
+		this.planner.start();
+		this.answer.complete(null);
+		provide(Map.of("edited", "b"));
+		this.loop.runReady();
+		assertThat(this.plans).hasSize(2);
+		assertThat(this.completions).isEmpty();
 	}
 
 	private void provide(Map<String, String> topics) {
