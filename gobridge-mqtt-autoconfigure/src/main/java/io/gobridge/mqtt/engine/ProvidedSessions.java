@@ -110,7 +110,7 @@ public final class ProvidedSessions implements SessionTarget {
 	ProvidedSessions(SessionEngines engines, EngineSettings blueprint, SessionAdmission admission, Factory factory,
 			ProvidedRoutes routes, Supplier<CompletableFuture<Void>> freshAnswer, ApplicationThreads threads) {
 		this.threads = threads;
-		this.shutdown = threads.parallel("gobridge-mqtt-shutdown-", this.loader);
+		this.shutdown = threads.pooled("gobridge-mqtt-shutdown-", this.loader);
 		this.engines = engines;
 		this.blueprint = blueprint;
 		this.admission = admission;

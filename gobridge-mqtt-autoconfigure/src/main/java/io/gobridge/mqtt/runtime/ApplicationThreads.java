@@ -100,7 +100,7 @@ public final class ApplicationThreads implements SmartInitializingSingleton {
 	 * Returns an executor that runs each task at once, and reuses its idle threads. Tasks
 	 * of several sessions may use it only if they run none of the application's code.
 	 */
-	public Executor parallel(String prefix, @Nullable ClassLoader loader) {
+	public Executor pooled(String prefix, @Nullable ClassLoader loader) {
 		return this.callers.executor(prefix, loader);
 	}
 
