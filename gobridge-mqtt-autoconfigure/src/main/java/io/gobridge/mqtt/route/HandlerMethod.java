@@ -21,7 +21,7 @@ import io.gobridge.mqtt.route.method.SuspendingFunction;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.result.ReturnValues;
 import io.gobridge.mqtt.transaction.DeclaredTransaction;
-import io.gobridge.mqtt.transaction.ReadOnlyWriteDetector;
+import io.gobridge.mqtt.transaction.FailureNotes;
 import jakarta.validation.Validator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -183,7 +183,7 @@ final class HandlerMethod {
 
 	/** Tells the failures of its own read-only transaction from a read-only server. */
 	@Nullable CompletionStage<?> watch(@Nullable CompletionStage<?> work) {
-		return (this.readOnly && work != null) ? ReadOnlyWriteDetector.declared(ReturnValues.resolve(work)) : work;
+		return (this.readOnly && work != null) ? FailureNotes.declared(ReturnValues.resolve(work)) : work;
 	}
 
 	@Nullable DeclaredTransaction transaction() {

@@ -42,14 +42,28 @@ public final class DatabaseFailures {
 	 */
 	private static final Set<String> PACKET_TYPES = Set.of("PacketTooBigException", "MaxAllowedPacketException");
 
+	/** A failed optimistic lock. Spring Data reports it alike for all its stores. */
+	static final Predicate<Throwable> STALE_VERSION = OutageTable.type("",
+			"org.springframework.dao.OptimisticLockingFailureException", "jakarta.persistence.OptimisticLockException",
+			"org.hibernate.StaleStateException", "org.jooq.exception.DataChangedException");
+
 	/**
 	 * Exceptions that another transaction may have caused, such as a failed optimistic
 	 * lock, or a rollback after an error that the handler has caught.
 	 */
-	private static final Predicate<Throwable> POSSIBLE_CONFLICT_TYPES = OutageTable.type("",
-			"org.springframework.dao.ConcurrencyFailureException", "jakarta.persistence.OptimisticLockException",
-			"org.hibernate.StaleStateException", "java.sql.SQLTransactionRollbackException",
-			"org.springframework.transaction.UnexpectedRollbackException");
+	private static final Predicate<Throwable> POSSIBLE_CONFLICT_TYPES = OutageTable
+		.type("", "org.springframework.dao.ConcurrencyFailureException", "java.sql.SQLTransactionRollbackException",
+				"org.springframework.transaction.UnexpectedRollbackException")
+		.or(STALE_VERSION);
+
+	private static final Set<String> NEO4J_CONFLICTS = Set.of("Neo.TransientError.Transaction.DeadlockDetected",
+			"Neo.TransientError.Transaction.LockAcquisitionTimeout", "Neo.TransientError.Transaction.Outdated");
+
+	/**
+	 * The classes that Spring gives some lock conflicts, although a retry may succeed.
+	 */
+	private static final Set<String> MISFILED_TYPES = Set.of("org.springframework.dao.NonTransientDataAccessException",
+			"org.springframework.dao.DataIntegrityViolationException");
 
 	private DatabaseFailures() {
 	}
@@ -95,7 +109,7 @@ public final class DatabaseFailures {
 		return has(failure, (cause) -> {
 			Sign sign = OutageTable.signOf(cause);
 			return sign == Sign.READ_ONLY_SERVER
-					|| (sign == Sign.READ_ONLY && !ReadOnlyWriteDetector.isExplained(cause));
+					|| (sign == Sign.READ_ONLY && !FailureNotes.Note.READ_ONLY.isOn(cause));
 		});
 	}
 
@@ -146,22 +160,41 @@ public final class DatabaseFailures {
 	 * Whether data has broken a constraint of the database or of Bean Validation, or does
 	 * not fit its column (SQL state classes 23 and 22). A missing partition and a used-up
 	 * sequence have such states too, but do not count, since the data is not at fault.
+	 * Nor does a write conflict of MongoDB, which Spring reports as a violation.
 	 * @param failure any exception
 	 * @return whether the data is at fault, and not a dependency
 	 */
 	public static boolean isConstraintViolation(Throwable failure) {
 		return has(failure, CONSTRAINT) && !has(failure, SqlError.NO_PARTITION::is)
-				&& !has(failure, SqlError.SEQUENCE_USED_UP::is);
+				&& !has(failure, SqlError.SEQUENCE_USED_UP::is) && !isLockConflict(failure);
 	}
 
 	/**
 	 * Whether a statement has lost against another transaction: a deadlock, a
-	 * serialization failure or a lock timeout.
+	 * serialization failure, a write conflict or a lock timeout.
 	 * @param failure any exception
 	 * @return whether locks are at fault
 	 */
 	public static boolean isLockConflict(Throwable failure) {
-		return has(failure, SqlError.LOCK_CONFLICT::is);
+		return has(failure, SqlError.LOCK_CONFLICT::is) || has(failure, DatabaseFailures::isConflictWithoutSql);
+	}
+
+	private static boolean isConflictWithoutSql(Throwable failure) {
+		if (DriverMethod.MONGODB_LABELS.ask(failure) instanceof Set<?> labels) {
+			// After a commit with an unknown result, a retry could double the writes.
+			return labels.contains("TransientTransactionError") && !labels.contains("UnknownTransactionCommitResult");
+		}
+		return DriverMethod.NEO4J_CODE.ask(failure) instanceof String code && NEO4J_CONFLICTS.contains(code);
+	}
+
+	/**
+	 * Whether an optimistic lock has failed, and all transactions of the handler's call
+	 * were rolled back.
+	 * @param failure what the call has thrown
+	 * @return whether the call can be repeated with the current version
+	 */
+	public static boolean isRolledBackStaleVersion(Throwable failure) {
+		return has(failure, FailureNotes.Note.ROLLED_BACK::isOn);
 	}
 
 	/**
@@ -178,15 +211,13 @@ public final class DatabaseFailures {
 
 	/**
 	 * Whether a failure is a lock conflict that Spring classifies as non-transient, which
-	 * is Spring's default for every error that it does not know.
+	 * is Spring's default for every error that it does not know, or as a violation.
 	 * @param type a class that the failure, or one of its causes, belongs to
 	 * @param failure any exception
-	 * @return whether the class is {@code NonTransientDataAccessException} although a
-	 * retry may succeed
+	 * @return whether the class says that a retry cannot help, although it may
 	 */
 	public static boolean isMisfiledConflict(Class<?> type, Throwable failure) {
-		return type.getName().equals("org.springframework.dao.NonTransientDataAccessException")
-				&& isLockConflict(failure);
+		return MISFILED_TYPES.contains(type.getName()) && isLockConflict(failure);
 	}
 
 	/**

@@ -36,7 +36,11 @@ enum DriverMethod {
 
 	R2DBC_ROUTINE("io.r2dbc.postgresql.api.ErrorDetails", "getRoutine"),
 
-	MARIADB_CANCEL("org.mariadb.jdbc.Connection", "cancelCurrentQuery");
+	MARIADB_CANCEL("org.mariadb.jdbc.Connection", "cancelCurrentQuery"),
+
+	MONGODB_LABELS("com.mongodb.MongoException", "getErrorLabels"),
+
+	NEO4J_CODE("org.neo4j.driver.exceptions.Neo4jException", "code");
 
 	private final String typeName;
 
@@ -81,6 +85,16 @@ enum DriverMethod {
 		}
 		catch (ReflectiveOperationException ex) {
 			throw new SQLException("The driver's " + this.methodName + " has failed", ex);
+		}
+	}
+
+	/** Calls a getter. Returns {@code null} if the target lacks it, or the call fails. */
+	@Nullable Object ask(@Nullable Object target) {
+		try {
+			return call(target);
+		}
+		catch (SQLException ex) {
+			return null;
 		}
 	}
 

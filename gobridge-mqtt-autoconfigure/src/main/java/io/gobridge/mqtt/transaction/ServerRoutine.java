@@ -1,6 +1,5 @@
 package io.gobridge.mqtt.transaction;
 
-import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -21,15 +20,10 @@ final class ServerRoutine {
 	 */
 	static Predicate<Throwable> is(String name) {
 		return (report) -> {
-			try {
-				DriverMethod details = (report instanceof SQLWarning) ? DriverMethod.POSTGRESQL_WARNING
-						: DriverMethod.POSTGRESQL_ERROR;
-				return name.equals(DriverMethod.POSTGRESQL_ROUTINE.call(details.call(report))) || Optional.of(name)
-					.equals(DriverMethod.R2DBC_ROUTINE.call(DriverMethod.R2DBC_ERROR.call(report)));
-			}
-			catch (SQLException ex) {
-				return false;
-			}
+			DriverMethod details = (report instanceof SQLWarning) ? DriverMethod.POSTGRESQL_WARNING
+					: DriverMethod.POSTGRESQL_ERROR;
+			return name.equals(DriverMethod.POSTGRESQL_ROUTINE.ask(details.ask(report)))
+					|| Optional.of(name).equals(DriverMethod.R2DBC_ROUTINE.ask(DriverMethod.R2DBC_ERROR.ask(report)));
 		};
 	}
 

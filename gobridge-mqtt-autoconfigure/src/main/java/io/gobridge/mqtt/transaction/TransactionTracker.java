@@ -44,7 +44,7 @@ public final class TransactionTracker implements TransactionExecutionListener {
 		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 		if (listeners.stream().noneMatch(TransactionTracker.class::isInstance)) {
 			listeners.add(new TransactionTracker(manager instanceof JtaTransactionManager));
-			listeners.add(new ReadOnlyWriteDetector.Listener());
+			listeners.add(new FailureNotes.Listener());
 			manager.setTransactionExecutionListeners(listeners);
 		}
 	}

@@ -33,7 +33,7 @@ public final class ClassDataArchive implements LauncherSessionListener {
 	/** Libraries that no forked application needs, by their group's directory. */
 	private static final Pattern RARE = Pattern
 		.compile("[/\\\\](activemq|artemis|moquette|rocksdb|xodus|bouncycastle|collections|oshi|jna"
-				+ "|archunit|docker-java|kafka|mongodb|rabbitmq|alibaba)[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+\\.jar$");
+				+ "|archunit|docker-java|kafka|mongodb|neo4j|rabbitmq|alibaba)[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+\\.jar$");
 
 	private static final List<String> CLASS_PATH = List
 		.of(System.getProperty("java.class.path").split(File.pathSeparator));

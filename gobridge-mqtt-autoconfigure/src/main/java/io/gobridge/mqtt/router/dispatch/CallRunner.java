@@ -29,7 +29,7 @@ import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.SessionLoop;
-import io.gobridge.mqtt.transaction.ReadOnlyWriteDetector;
+import io.gobridge.mqtt.transaction.FailureNotes;
 import io.gobridge.mqtt.transaction.RollbackDetector;
 import org.jspecify.annotations.Nullable;
 
@@ -376,7 +376,7 @@ public final class CallRunner {
 		List<DurablePublishFuture> publishes;
 		HandlerPublishes handlerPublishes = HandlerPublishes.start();
 		try {
-			returned = ReadOnlyWriteDetector.during(() -> this.context.ports().observations().attempt(call));
+			returned = FailureNotes.during(() -> this.context.ports().observations().attempt(call));
 		}
 		catch (Exception ex) {
 			if (maySettleDespite(ex, call)) {

@@ -16,17 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param number the number of the attempt, from 1
  * @param probes how many of the message's attempts were probes, made while it waited in
  * memory
+ * @param lane the index of the message's lane
  * @param requested the answer of the route's failure handler, or {@code DEFAULT}
  * @param key the message's order key if the failure makes only that key wait;
  * {@code null} if it makes the whole lane wait
  */
-record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecision requested, @Nullable Key key) {
+record FailedAttempt(int number, int probes, int lane, Set<Fact> facts, MqttFailureDecision requested,
+		@Nullable Key key) {
 
 	/**
 	 * An attempt that a stop may have interrupted. Its verdict needs no other facts, and
 	 * no failure handler is asked.
 	 */
-	static final FailedAttempt INTERRUPTED = new FailedAttempt(0, 0, EnumSet.of(Fact.INTERRUPTED),
+	static final FailedAttempt INTERRUPTED = new FailedAttempt(0, 0, 0, EnumSet.of(Fact.INTERRUPTED),
 			MqttFailureDecision.DEFAULT, null);
 
 	boolean has(Fact fact) {
@@ -36,7 +38,7 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 	FailedAttempt with(Fact fact) {
 		Set<Fact> more = EnumSet.of(fact);
 		more.addAll(this.facts);
-		return new FailedAttempt(this.number, this.probes, more, this.requested, this.key);
+		return new FailedAttempt(this.number, this.probes, this.lane, more, this.requested, this.key);
 	}
 
 	/**
@@ -44,12 +46,11 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 	 * keys.
 	 *
 	 * @param name the order key, which is normally the topic
-	 * @param lane the index of the key's lane
 	 * @param arrival when the message arrived
 	 * @param cause {@code null} if no outage may be inferred from the failure: the
 	 * attempt lacks {@link Fact#MAY_INFER_OUTAGE}, or has {@link Fact#OWN_FAULT}
 	 */
-	record Key(String name, int lane, Instant arrival, @Nullable FailureCause cause) {
+	record Key(String name, Instant arrival, @Nullable FailureCause cause) {
 	}
 
 	enum Fact {
@@ -87,10 +88,13 @@ record FailedAttempt(int number, int probes, Set<Fact> facts, MqttFailureDecisio
 		MAY_BE_CONFLICT,
 
 		/**
-		 * The database has reported a deadlock, a lock timeout or a serialization
-		 * failure.
+		 * The database has reported a deadlock, a lock timeout, a write conflict or a
+		 * serialization failure.
 		 */
 		LOCK_CONFLICT,
+
+		/** An optimistic lock has failed, and the call's transaction was rolled back. */
+		STALE_VERSION,
 
 		/** The {@link HourlyLimit} would drop the message after its last retry. */
 		FLOOD,

@@ -214,14 +214,15 @@ final class FailedDelivery {
 			Fact.LONG_CALL.addTo(facts,
 					call != null && call.since().plus(SlowBranchTracker.BUDGET).isBefore(this.scheduler.clock.now()));
 		}
+		Route route = this.delivery.route();
 		FailedAttempt.Key key = null;
 		if (this.scheduler.isolates(this.delivery)) {
-			Route route = this.delivery.route();
 			boolean mayBeOutage = facts.contains(Fact.MAY_INFER_OUTAGE) && !facts.contains(Fact.OWN_FAULT);
-			key = new FailedAttempt.Key(route.orderKey(message.topic()), route.laneIndex(message.topic()),
-					message.receivedAt(), mayBeOutage ? FailureCause.of(this.failure) : null);
+			key = new FailedAttempt.Key(route.orderKey(message.topic()), message.receivedAt(),
+					mayBeOutage ? FailureCause.of(this.failure) : null);
 		}
-		return new FailedAttempt(this.attempt, this.delivery.probes(), facts, requested, key);
+		return new FailedAttempt(this.attempt, this.delivery.probes(), route.laneIndex(message.topic()), facts,
+				requested, key);
 	}
 
 	/**

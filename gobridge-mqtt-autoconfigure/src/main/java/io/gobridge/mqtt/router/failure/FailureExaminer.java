@@ -76,6 +76,7 @@ public final class FailureExaminer {
 				|| DatabaseFailures.causes(failure).stream().anyMatch(FailureExaminer::blamesMessage));
 		Fact.MAY_BE_CONFLICT.addTo(facts, DatabaseFailures.mayBeConflict(failure));
 		Fact.LOCK_CONFLICT.addTo(facts, DatabaseFailures.isLockConflict(failure));
+		Fact.STALE_VERSION.addTo(facts, DatabaseFailures.isRolledBackStaleVersion(failure));
 		return facts;
 	}
 

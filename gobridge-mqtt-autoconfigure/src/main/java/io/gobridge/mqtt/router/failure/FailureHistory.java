@@ -21,10 +21,16 @@ final class FailureHistory {
 	int attempts;
 
 	/**
-	 * How many attempts do not count as retries because of an outage. The probes that
-	 * {@link RoutedDelivery#probes} counts are not included.
+	 * How many attempts do not count as retries because of an outage or a stale version.
+	 * The probes that {@link RoutedDelivery#probes} counts are not included.
 	 */
 	int uncounted;
+
+	/** How many {@link QuickRetries} the message has had, or -1 once they have ended. */
+	int quickRetries;
+
+	/** When the message's {@link QuickRetries} end, in nanoseconds. */
+	long quickRetriesEnd;
 
 	/**
 	 * When the message's outage timeout began to run, or {@code null} if the next failure

@@ -304,7 +304,7 @@ public final class FailurePolicy implements FailureHandling {
 		int attempt = stored.metadata().attempts() + 1;
 		boolean inOutage = this.outages.excuses(stored, failure);
 		MqttFailureDecision requested = this.examiner.askFailureHandler(stored.delivery(), failure, attempt);
-		return new FailedAttempt(attempt, 0, this.examiner.factsOf(failure, requested, inOutage), requested, null);
+		return new FailedAttempt(attempt, 0, 0, this.examiner.factsOf(failure, requested, inOutage), requested, null);
 	}
 
 	@Override

@@ -13,6 +13,7 @@ import io.gobridge.mqtt.router.failure.FailedAttempt.Fact;
 import io.gobridge.mqtt.router.failure.FailedAttempt.Key;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.SessionClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Judges the failed attempts of one route. {@link #judge} shows the order in which the
@@ -34,11 +35,14 @@ final class FailureRules {
 
 	private final SessionClock clock;
 
+	private final QuickRetries quickRetries;
+
 	FailureRules(RouterSettings.Retry retry, MqttFailureDecision end, KeyOutcomes keys, SessionClock clock) {
 		this.retry = retry;
 		this.end = new GiveUp(end);
 		this.keys = keys;
 		this.clock = clock;
+		this.quickRetries = new QuickRetries(clock::nanoTime);
 	}
 
 	/** Judges an attempt, and adds it to its message's history. */
@@ -49,6 +53,10 @@ final class FailureRules {
 			return new Leave();
 		}
 		history.attempts = attempt.number();
+		Retry quick = quickRetry(attempt, history);
+		if (quick != null) {
+			return quick;
+		}
 		FailureVerdict verdict;
 		if (attempt.requested() != MqttFailureDecision.DEFAULT) {
 			verdict = byFailureHandler(attempt, history);
@@ -67,6 +75,28 @@ final class FailureRules {
 		// time to see whether other keys succeed.
 		return (attempt.key() != null && !history.suspectsOutage)
 				? new Retry(next.delay(), history.shorten(next.delay())) : next;
+	}
+
+	/**
+	 * Retries a stale version as a conflict. Such an attempt uses up no retry, and is no
+	 * evidence of an outage or a broken key.
+	 */
+	private @Nullable Retry quickRetry(FailedAttempt attempt, FailureHistory history) {
+		if (!attempt.has(Fact.STALE_VERSION) || !getsExtraRetries(attempt) || attempt.has(Fact.FLOOD)) {
+			return null;
+		}
+		Key key = attempt.key();
+		// No topic has a wildcard, so the name of a lane cannot be that of a key.
+		Duration delay = this.quickRetries.next((key != null) ? key.name() : "#" + attempt.lane(), history);
+		if (delay == null) {
+			return null;
+		}
+		history.uncounted++;
+		history.outageFailures = 0;
+		if (key != null) {
+			this.keys.evidence.endWait(key.name());
+		}
+		return new Retry(delay, delay);
 	}
 
 	/**
@@ -106,8 +136,15 @@ final class FailureRules {
 	 * Heavy contention can use up any number of retries, although the message is fine.
 	 */
 	private boolean outlastsRetries(FailedAttempt attempt) {
-		return attempt.has(Fact.LOCK_CONFLICT) && attempt.has(Fact.RETRYABLE) && this.retry.maxRetries() > 0
-				&& attempt.has(Fact.MAY_INFER_OUTAGE) && !attempt.has(Fact.TIMED_OUT);
+		return attempt.has(Fact.LOCK_CONFLICT) && getsExtraRetries(attempt);
+	}
+
+	/**
+	 * Whether the route's settings let a conflict have more than the ordinary retries.
+	 */
+	private boolean getsExtraRetries(FailedAttempt attempt) {
+		return attempt.has(Fact.RETRYABLE) && this.retry.maxRetries() > 0 && attempt.has(Fact.MAY_INFER_OUTAGE)
+				&& !attempt.has(Fact.TIMED_OUT);
 	}
 
 	/**
@@ -152,14 +189,14 @@ final class FailureRules {
 			this.keys.rests.excuse(key.name());
 		}
 		else {
-			this.keys.rests.failed(key.lane(), key.name(), attempt.has(Fact.DELAYED_OTHERS));
+			this.keys.rests.failed(attempt.lane(), key.name(), attempt.has(Fact.DELAYED_OTHERS));
 		}
-		boolean slow = !ownFault && (attempt.has(Fact.LONG_CALL) || this.keys.rests.isResting(key.lane()));
+		boolean slow = !ownFault && (attempt.has(Fact.LONG_CALL) || this.keys.rests.isResting(attempt.lane()));
 		history.ownFault = ownFault;
 		history.cause = key.cause();
 		history.exemption = this.keys.blame.exempt(key.name(), history, key.arrival());
 		if (recognized ? history.outageFailures == 0 : first && slow && history.exemption == Exemption.NONE) {
-			this.keys.branches.failed(key.name(), Duration.ofNanos(this.keys.rests.callLength(key.lane())));
+			this.keys.branches.failed(key.name(), Duration.ofNanos(this.keys.rests.callLength(attempt.lane())));
 		}
 		// A failure counts towards an outage even if its cause is blamed on bad messages.
 		// Otherwise a real outage with that cause could go unnoticed until a busy key has

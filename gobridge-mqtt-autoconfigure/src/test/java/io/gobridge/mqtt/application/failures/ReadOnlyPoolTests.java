@@ -25,8 +25,8 @@ import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.MariaDb;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.transaction.DatabaseFailures;
+import io.gobridge.mqtt.transaction.FailureNotes;
 import io.gobridge.mqtt.transaction.ReadOnlyConnections;
-import io.gobridge.mqtt.transaction.ReadOnlyWriteDetector;
 import io.gobridge.mqtt.transaction.TransactionTracker;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -144,7 +144,7 @@ class ReadOnlyPoolTests {
 		TransactionTemplate transaction = new TransactionTemplate(manager);
 		transaction.setReadOnly(true);
 		Routes routes = new Routes(new JdbcTemplate(this.pool));
-		Throwable failure = catchThrowable(() -> ReadOnlyWriteDetector.during(() -> {
+		Throwable failure = catchThrowable(() -> FailureNotes.during(() -> {
 			transaction.executeWithoutResult((status) -> routes.store("first"));
 			return null;
 		}));

@@ -75,7 +75,7 @@ class ConflictRetryTests extends IsolatingRouterFixture {
 	}
 
 	@Test
-	void aStaleVersionGetsItsRetriesAndBreaksNoKey() {
+	void aStaleVersionWithoutARollbackGetsItsRetriesAndBreaksNoKey() {
 		deploy(readings(Style.PLAIN));
 		this.fault = (reading) -> (reading.device() == 0) ? new OptimisticLockingFailureException("stale") : null;
 		send(0, 1, 0);

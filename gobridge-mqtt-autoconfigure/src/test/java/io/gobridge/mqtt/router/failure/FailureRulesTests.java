@@ -15,6 +15,7 @@ import io.gobridge.mqtt.session.SteppedClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,12 +56,15 @@ class FailureRulesTests {
 					a lock conflict times out         | RETRYABLE LOCK_CONFLICT MAY_INFER_OUTAGE TIMED_OUT | 3 | 0 | DEFAULT | DEAD_LETTER | DEAD_LETTER
 					a lock conflict, on-outage=fail   | RETRYABLE LOCK_CONFLICT | 3 | 0 | DEFAULT | DEAD_LETTER | DEAD_LETTER
 					a lock conflict is not retryable  | LOCK_CONFLICT MAY_INFER_OUTAGE | 1 | 0 | DEFAULT | DEAD_LETTER | DEAD_LETTER
+					a stale version is retried soon   | RETRYABLE STALE_VERSION MAY_INFER_OUTAGE | 1 | 0 | DEFAULT | DEAD_LETTER | retry in 0 s
+					a stale version, on-outage=fail   | RETRYABLE STALE_VERSION | 1 | 0 | DEFAULT | DEAD_LETTER | retry in 1 s
+					a stale version is not retryable  | STALE_VERSION MAY_INFER_OUTAGE | 1 | 0 | DEFAULT | DEAD_LETTER | DEAD_LETTER
 					""")
 	void aSingleMessageIsJudgedAlikeWithAndWithoutIsolation(String name, String facts, int attempt, int probes,
 			MqttFailureDecision requested, MqttFailureDecision end, String verdict) {
 		this.rules = rules(end, 2);
 		for (FailedAttempt.Key key : Arrays.asList(null, key("a", facts))) {
-			assertThat(judge(new FailedAttempt(attempt, probes, facts(facts), requested, key), new FailureHistory()))
+			assertThat(judge(new FailedAttempt(attempt, probes, 0, facts(facts), requested, key), new FailureHistory()))
 				.isEqualTo(verdict);
 		}
 	}
@@ -105,10 +109,11 @@ class FailureRulesTests {
 		assertThat(fail("a", facts, new FailureHistory())).isEqualTo(verdict);
 	}
 
-	@Test
-	void aLockConflictIsNotRetriedOnARouteWithoutRetries() {
+	@ParameterizedTest
+	@ValueSource(strings = { "LOCK_CONFLICT", "STALE_VERSION" })
+	void aConflictIsNotRetriedOnARouteWithoutRetries(String conflict) {
 		this.rules = rules(MqttFailureDecision.DEAD_LETTER, 0);
-		assertThat(fail("a", UNKNOWN + " LOCK_CONFLICT", new FailureHistory())).isEqualTo("DEAD_LETTER");
+		assertThat(fail("a", UNKNOWN + " " + conflict, new FailureHistory())).isEqualTo("DEAD_LETTER");
 	}
 
 	@Test
@@ -129,9 +134,8 @@ class FailureRulesTests {
 	}
 
 	private String fail(String key, String facts, FailureHistory history) {
-		return judge(
-				new FailedAttempt(history.attempts + 1, 0, facts(facts), MqttFailureDecision.DEFAULT, key(key, facts)),
-				history);
+		return judge(new FailedAttempt(history.attempts + 1, 0, 0, facts(facts), MqttFailureDecision.DEFAULT,
+				key(key, facts)), history);
 	}
 
 	private String judge(FailedAttempt attempt, FailureHistory history) {
@@ -147,7 +151,7 @@ class FailureRulesTests {
 
 	private FailedAttempt.Key key(String name, String facts) {
 		boolean mayBeOutage = facts.contains("MAY_INFER_OUTAGE") && !facts.contains("OWN_FAULT");
-		return new FailedAttempt.Key(name, 0, this.clock.now(), mayBeOutage ? CAUSE : null);
+		return new FailedAttempt.Key(name, this.clock.now(), mayBeOutage ? CAUSE : null);
 	}
 
 	private static Set<Fact> facts(String names) {

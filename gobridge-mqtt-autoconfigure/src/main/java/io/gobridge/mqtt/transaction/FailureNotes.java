@@ -13,18 +13,20 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Distinguishes two failures that both have the SQL state 25006: a write in the
- * application's own read-only transaction, and a write to a read-only server. Only the
- * second is an outage. This class watches the transactions of a handler's thread. If a
- * read-only transaction has caused a failure, it marks the failure by adding a note as a
- * suppressed exception.
- * <p>
- * A write in a read-only transaction is still mistaken for an outage if that transaction
- * runs on another thread, or is reactive and not declared on the handler.
+ * Watches the transactions of a handler's thread, and adds a note to a failure whose
+ * meaning depends on them. A note is a suppressed exception. There are two:
+ * <ul>
+ * <li>The application's own read-only transaction has refused a write. A read-only server
+ * reports the same SQL state, 25006, but only that is an outage.
+ * <li>A stale version has rolled back a transaction, and the call has committed no other.
+ * The call can then be repeated often without doubling its writes.
+ * </ul>
+ * A transaction on another thread leads to no note. Nor does a reactive transaction,
+ * unless it is read-only and declared on the handler.
  */
-public final class ReadOnlyWriteDetector {
+public final class FailureNotes {
 
-	private static final ThreadLocal<@Nullable ReadOnlyWriteDetector> CURRENT = new ThreadLocal<>();
+	private static final ThreadLocal<@Nullable FailureNotes> CURRENT = new ThreadLocal<>();
 
 	/** Whether a read-only transaction was rolled back. */
 	private boolean rolledBack;
@@ -42,7 +44,11 @@ public final class ReadOnlyWriteDetector {
 	 */
 	private boolean intact;
 
-	private ReadOnlyWriteDetector() {
+	private boolean writesRolledBack;
+
+	private boolean writesCommitted;
+
+	private FailureNotes() {
 	}
 
 	/**
@@ -52,17 +58,20 @@ public final class ReadOnlyWriteDetector {
 	 * @throws Exception what the attempt throws
 	 */
 	public static @Nullable CompletionStage<?> during(Callable<@Nullable CompletionStage<?>> attempt) throws Exception {
-		ReadOnlyWriteDetector detector = new ReadOnlyWriteDetector();
-		CURRENT.set(detector);
+		FailureNotes notes = new FailureNotes();
+		CURRENT.set(notes);
 		try {
 			CompletionStage<?> stage = attempt.call();
-			if (stage != null && detector.rolledBack) {
-				return stage.whenComplete((result, failure) -> detector.explain(failure));
+			if (stage != null && notes.rolledBack) {
+				return stage.whenComplete((result, failure) -> notes.explain(failure));
 			}
 			return stage;
 		}
 		catch (Exception ex) {
-			detector.explain(ex);
+			notes.explain(ex);
+			if (notes.writesRolledBack && !notes.writesCommitted) {
+				add(Note.ROLLED_BACK, ex, DatabaseFailures.STALE_VERSION);
+			}
 			throw ex;
 		}
 		finally {
@@ -88,32 +97,30 @@ public final class ReadOnlyWriteDetector {
 	}
 
 	private static void explain(@Nullable Throwable failure, Predicate<Throwable> ours) {
-		if (failure == null) {
-			return;
+		if (failure != null) {
+			add(Note.READ_ONLY, failure, ours.and((cause) -> OutageTable.signOf(cause) == OutageTable.Sign.READ_ONLY));
 		}
+	}
+
+	private static void add(Note note, Throwable failure, Predicate<Throwable> concerned) {
 		for (Throwable cause : DatabaseFailures.causes(failure)) {
-			if (ours.test(cause) && OutageTable.signOf(cause) == OutageTable.Sign.READ_ONLY && !isExplained(cause)) {
-				cause.addSuppressed(new Note());
+			if (concerned.test(cause) && !note.isOn(cause)) {
+				cause.addSuppressed(note);
 			}
 		}
 	}
 
-	/** Whether a read-only transaction of the application has caused an exception. */
-	static boolean isExplained(Throwable failure) {
-		return Arrays.stream(failure.getSuppressed()).anyMatch(Note.class::isInstance);
-	}
-
 	/**
-	 * Records the rollbacks of read-only transactions. A separate class, because
-	 * {@code spring-tx} is optional.
+	 * Records how transactions end. A separate class, because {@code spring-tx} is
+	 * optional.
 	 */
 	static final class Listener implements TransactionExecutionListener {
 
 		@Override
 		public void beforeRollback(TransactionExecution execution) {
-			ReadOnlyWriteDetector detector = CURRENT.get();
-			if (detector != null && execution.isReadOnly()) {
-				detector.intact = TransactionSynchronizationManager.getResourceMap()
+			FailureNotes notes = CURRENT.get();
+			if (notes != null && execution.isReadOnly()) {
+				notes.intact = TransactionSynchronizationManager.getResourceMap()
 					.values()
 					.stream()
 					.noneMatch(AbortedTransactions::isAborted);
@@ -126,22 +133,43 @@ public final class ReadOnlyWriteDetector {
 		 */
 		@Override
 		public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-			ReadOnlyWriteDetector detector = CURRENT.get();
-			if (detector != null && execution.isReadOnly()) {
-				detector.rolledBack = true;
-				detector.aborted |= !detector.intact;
-				detector.intact = false;
+			FailureNotes notes = CURRENT.get();
+			if (notes != null && execution.isReadOnly()) {
+				notes.rolledBack = true;
+				notes.aborted |= !notes.intact;
+				notes.intact = false;
+			}
+			else if (notes != null && execution.isNewTransaction()) {
+				notes.writesRolledBack = true;
+			}
+		}
+
+		@Override
+		public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
+			FailureNotes notes = CURRENT.get();
+			if (notes != null && execution.isNewTransaction() && !execution.isReadOnly()) {
+				notes.writesCommitted = true;
 			}
 		}
 
 	}
 
-	private static final class Note extends Exception {
+	static final class Note extends Exception {
+
+		static final Note READ_ONLY = new Note(
+				"The application's transaction is read-only. Remove readOnly = true from it");
+
+		static final Note ROLLED_BACK = new Note("The handler's transaction was rolled back");
 
 		private static final long serialVersionUID = 1L;
 
-		Note() {
-			super("The application's transaction is read-only. Remove readOnly = true from it", null, false, false);
+		private Note(String text) {
+			super(text, null, false, false);
+		}
+
+		/** Whether an exception has this note. Its causes are not examined. */
+		boolean isOn(Throwable failure) {
+			return Arrays.asList(failure.getSuppressed()).contains(this);
 		}
 
 	}
