@@ -16,6 +16,7 @@ import io.gobridge.mqtt.route.method.MethodTarget;
 import io.gobridge.mqtt.route.transaction.RouteTransaction;
 import io.gobridge.mqtt.route.transaction.SharingObstacle;
 import io.gobridge.mqtt.runtime.AbandonableCall;
+import io.gobridge.mqtt.transaction.MissingDataSource;
 import io.gobridge.mqtt.transaction.TransactionAdvice;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -182,6 +183,10 @@ public final class HandlerTransaction implements RouteTransaction {
 			return manager;
 		}
 		List<String> names = List.of(beans.getBeanNamesForType(PlatformTransactionManager.class));
+		if (names.isEmpty() && MissingDataSource.isDueToR2dbc(beans)) {
+			throw new InvalidHandlerException(setting + " needs JDBC, but " + MissingDataSource.BESIDE_R2DBC,
+					"Declare a DataSource and a JdbcTransactionManager, or remove " + setting + ".");
+		}
 		throw names.isEmpty()
 				? new InvalidHandlerException(setting + " needs a database, but there is no transaction manager",
 						"Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa with a DataSource, or remove "

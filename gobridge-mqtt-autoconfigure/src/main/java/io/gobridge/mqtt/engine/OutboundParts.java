@@ -57,6 +57,7 @@ final class OutboundParts {
 				() -> inbound.get().router.pollReaderPaused());
 		this.messages.refuseWhile(base.leadership::mayBeErased);
 		this.messages.reportTo(base.losses);
+		this.messages.unstarted(true);
 		this.outbox = createOutbox(base, inbound);
 		OutboundFlow flow = (this.outbox != null) ? this.outbox : this.messages;
 		this.replies = new RequestReplies((subscription) -> new RequestFlow(this.messages, flow, settings.publish(),

@@ -41,6 +41,23 @@ final class RouteStartLog {
 		}
 	}
 
+	/**
+	 * Warns if a rename in the code would change the id under which the inbox keeps a
+	 * backlog.
+	 */
+	static void warnOfDefaultIds(String session, List<RouteRegistration> routes) {
+		List<String> ids = routes.stream()
+			.filter(RouteRegistration::hasDefaultId)
+			.map((route) -> "id = \"" + shortened(route.id()) + "\"")
+			.toList();
+		if (!ids.isEmpty()) {
+			logger.warn(
+					"Session '{}' has routes without an id. Their backlogs and dead letters belong to the default id, "
+							+ "which changes when you rename the bean or method. Write it into each @MqttRoute: {}",
+					session, LogText.some(ids));
+		}
+	}
+
 	private static String describe(RouteRegistration route) {
 		MqttRouteDefinition definition = route.definition();
 		List<TopicFilter> filters = definition.filters();

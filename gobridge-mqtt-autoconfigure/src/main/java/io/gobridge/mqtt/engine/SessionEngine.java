@@ -22,6 +22,7 @@ import io.gobridge.mqtt.reconcile.FilterReconciler;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.retire.StoredWork;
 import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.runtime.CallerThreads;
@@ -366,11 +367,17 @@ public final class SessionEngine implements AutoCloseable {
 			return;
 		}
 		degradations().start();
+		this.outbound.messages.unstarted(false);
+		publisher().forEach((second) -> second.outbound.messages.unstarted(false));
 		SessionSettings dialled = settings().session();
 		this.base.connector.tryCustomizers(
 				() -> ConnectRequest.of(dialled, dialled.addresses().get(0), ProtocolVersion.MQTT_5, false));
 		if (!this.auxiliary) {
-			RouteStartLog.write(this.name, this.base.registry.routes(this.name));
+			List<RouteRegistration> routes = this.base.registry.routes(this.name);
+			RouteStartLog.write(this.name, routes);
+			if (settings().router().inbox().enabled()) {
+				RouteStartLog.warnOfDefaultIds(this.name, routes);
+			}
 		}
 		try {
 			SecondConnection second = this.base.coordinator.secondConnection();

@@ -8,6 +8,7 @@ import java.util.Set;
 import io.gobridge.mqtt.message.MqttDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.publish.PublishOptions;
+import io.gobridge.mqtt.route.payload.ClientMessages;
 import org.eclipse.paho.mqttv5.common.MqttMessage;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.UserProperty;
@@ -16,9 +17,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts messages to and from Paho's types.
  */
-final class PahoMessages {
+final class PahoMessages implements ClientMessages {
 
-	private PahoMessages() {
+	@Override
+	public Class<?> type() {
+		return MqttMessage.class;
+	}
+
+	@Override
+	public Object copyOf(MqttDelivery delivery) {
+		MqttMessage message = of(delivery, 0, Set.of());
+		message.setPayload(delivery.payload().clone());
+		byte[] correlationData = delivery.correlationData();
+		if (correlationData != null) {
+			message.getProperties().setCorrelationData(correlationData.clone());
+		}
+		return message;
 	}
 
 	/**

@@ -129,7 +129,7 @@ public interface SubscriptionLedger {
 
 	/**
 	 * Names the place where it is kept, for messages.
-	 * @return the place, phrased to follow the words {@code the wrong}
+	 * @return the place, phrased to follow the words {@code the ledger in the}
 	 */
 	default String place() {
 		return "database";

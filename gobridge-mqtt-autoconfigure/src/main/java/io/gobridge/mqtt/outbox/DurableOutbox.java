@@ -100,7 +100,7 @@ public final class DurableOutbox implements OutboundFlow, DurablePublishing, Out
 		this.outbox = outbox;
 		this.settings = settings;
 		this.messages = messages;
-		this.callers = new WaitingCallers(loop, clock, completions, messages::wasOfflineSince, settings.callerMemory());
+		this.callers = new WaitingCallers(loop, clock, completions, messages, settings.callerMemory());
 		this.loop = loop;
 		this.clock = clock;
 		this.handle = handle;

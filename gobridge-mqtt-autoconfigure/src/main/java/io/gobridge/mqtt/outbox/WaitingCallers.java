@@ -11,13 +11,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 import io.gobridge.mqtt.publish.DurableResult;
 import io.gobridge.mqtt.publish.MqttPublishException;
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
 import io.gobridge.mqtt.publish.OfflineFailures;
+import io.gobridge.mqtt.publish.OutboundMessages;
 import io.gobridge.mqtt.runtime.MemoryBudget;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -58,7 +58,7 @@ final class WaitingCallers {
 
 	private final TimeoutSweep sweep;
 
-	private final LongPredicate offlineSince;
+	private final OutboundMessages messages;
 
 	private final MemoryBudget budget;
 
@@ -71,11 +71,11 @@ final class WaitingCallers {
 
 	private long contextBytes;
 
-	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor, LongPredicate offlineSince,
+	WaitingCallers(SessionLoop loop, SessionClock clock, Executor executor, OutboundMessages messages,
 			MemoryBudget budget) {
 		this.budget = budget;
 		this.memory = budget.newShare();
-		this.offlineSince = offlineSince;
+		this.messages = messages;
 		this.sweep = new TimeoutSweep(loop, clock, this::expire);
 		this.clock = clock;
 		this.executor = executor;
@@ -246,7 +246,8 @@ final class WaitingCallers {
 		late.forEach((caller) -> run(() -> {
 			if (caller.stored) {
 				timeOutStored(caller,
-						"is stored, but the broker did not confirm it before the timeout; it continues to be sent");
+						this.messages.explain("is stored, but the broker did not confirm it before the timeout",
+								"; it continues to be sent"));
 			}
 			else {
 				// Waiting within the transaction would keep it open forever.
@@ -257,11 +258,12 @@ final class WaitingCallers {
 	}
 
 	private void timeOutStored(Caller caller, String problem) {
-		failStored(caller, OfflineFailures.mark(timeout(caller, problem), this.offlineSince.test(caller.since)));
+		failStored(caller, OfflineFailures.mark(timeout(caller, problem), this.messages.wasOfflineSince(caller.since)));
 	}
 
 	private void failStored(Caller caller, MqttPublishException failure) {
-		caller.result.fail(OfflineFailures.markStored(failure, () -> this.offlineSince.test(this.clock.nanoTime())));
+		caller.result
+			.fail(OfflineFailures.markStored(failure, () -> this.messages.wasOfflineSince(this.clock.nanoTime())));
 	}
 
 	private static MqttPublishException timeout(Caller caller, String problem) {

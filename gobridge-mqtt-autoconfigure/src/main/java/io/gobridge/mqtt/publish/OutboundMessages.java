@@ -58,6 +58,9 @@ public final class OutboundMessages implements OutboundFlow {
 
 	private static final String NO_ROOM = "there was no room in the publish buffer before the timeout";
 
+	private static final String NOT_STARTED = ", because the session has not started. It starts after the beans are "
+			+ "created, unless auto-startup is false. Publish in an ApplicationRunner, or on ApplicationReadyEvent";
+
 	private static final boolean REACTOR_PRESENT = ClassUtils.isPresent("reactor.core.scheduler.NonBlocking",
 			OutboundMessages.class.getClassLoader());
 
@@ -104,6 +107,9 @@ public final class OutboundMessages implements OutboundFlow {
 	private volatile @Nullable OutboundMessages instead;
 
 	private Life life = Life.OPEN;
+
+	/** Whether the session exists, but has never been started. */
+	private volatile boolean unstarted;
 
 	/** When the current connection began. */
 	private long connectedAt;
@@ -171,6 +177,20 @@ public final class OutboundMessages implements OutboundFlow {
 		this.results.adviseOnAccess(advice);
 	}
 
+	/** Sets whether failures are to say that the session has never been started. */
+	public void unstarted(boolean unstarted) {
+		this.unstarted = unstarted;
+	}
+
+	/**
+	 * Completes the text of a timeout or a full buffer.
+	 * @param advice the remedy for a session that has started: empty, or text that begins
+	 * with its punctuation
+	 */
+	public String explain(String problem, String advice) {
+		return problem + (this.unstarted ? NOT_STARTED : advice);
+	}
+
 	/** Reports the failure of a publish whose caller may never look at its future. */
 	void report(@Nullable Throwable failure) {
 		if (!(failure instanceof MqttPublishException failed)) {
@@ -179,6 +199,13 @@ public final class OutboundMessages implements OutboundFlow {
 		if (failed.getKind() == Kind.STOPPED) {
 			// The stop has its own warnings.
 			this.losses.add(Loss.PUBLISH_FAILED);
+		}
+		else if (String.valueOf(failed.getMessage()).endsWith(NOT_STARTED)) {
+			// The usual remedies for this loss would mislead.
+			this.losses.add(Loss.PUBLISH_FAILED);
+			if (this.refused.compareAndSet(false, true)) {
+				logger.warn("Session '{}': {}", this.session, failed.getMessage());
+			}
 		}
 		else {
 			this.losses.addAndLog(Loss.PUBLISH_FAILED, ValueFreeText.isMarked(failed) ? failed.getMessage()
@@ -458,10 +485,9 @@ public final class OutboundMessages implements OutboundFlow {
 		if (!this.queue.offer(pending)) {
 			if (this.settings.onOverflow() != OverflowPolicy.WAIT || !mayWait()) {
 				return failure(pending, Kind.BUFFER_FULL,
-						"the publish buffer is full"
-								+ ((this.settings.onOverflow() == OverflowPolicy.WAIT)
-										? ", and this thread must not wait" : "")
-								+ ". Publish more slowly, or raise " + this.keys.common()
+						"the publish buffer is full" + ((this.settings.onOverflow() == OverflowPolicy.WAIT)
+								? ", and this thread must not wait" : ""),
+						". Publish more slowly, or raise " + this.keys.common()
 								+ "publish.buffer-size or buffer-memory");
 			}
 			this.queue.line(pending, this.lock);
@@ -635,7 +661,11 @@ public final class OutboundMessages implements OutboundFlow {
 				? ". Incoming data is ahead of the broker's answer. With " + this.keys.own()
 						+ "publish.own-connection=true, ordinary publishes do not wait behind it"
 				: "";
-		return OfflineFailures.mark(PublishResults.failure(pending, kind, why + advice),
+		return failure(pending, kind, why, advice);
+	}
+
+	private MqttPublishException failure(PendingPublish pending, Kind kind, String why, String advice) {
+		return OfflineFailures.mark(PublishResults.failure(pending, kind, explain(why, advice)),
 				isOfflineSince(pending.timedFrom));
 	}
 

@@ -251,15 +251,12 @@ public final class RecordedHistory implements SessionHistory {
 			return null;
 		}
 		KeyPrefix keys = this.settings.keys();
-		return new MigrationRequired("another instance or developer may use the same " + keys.own()
-				+ "client-id: the broker has kept a session "
-				+ "(Session Present = 1) of whose subscriptions nothing is recorded. If not, this is the wrong "
-				+ this.ledger.place() + ", or " + keys.common()
-				+ "ledger.store has changed, or the record was lost, or another client library has made the session",
+		return new MigrationRequired(
+				"probably its working directory, volume or database has changed. Compare the " + this.ledger.place()
+						+ " with that of its last run. The broker has a session of whose subscriptions "
+						+ "nothing is recorded",
 				List.of(),
-				List.of("set a " + keys.own()
-						+ "client-id of your own if somebody else uses this one, since the other ways "
-						+ "would take messages from them",
+				List.of("set another " + keys.own() + "client-id if somebody else uses this one",
 						"restore the ledger of the older installation (" + keys.common()
 								+ "store.path or its database)",
 						"name the exact filters that the older installation has left behind"

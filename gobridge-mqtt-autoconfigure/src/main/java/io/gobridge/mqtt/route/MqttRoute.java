@@ -31,8 +31,9 @@ import io.gobridge.mqtt.topic.RetainHandling;
  * <li>the payload: the parameter with
  * {@link org.springframework.messaging.handler.annotation.Payload @Payload}, or else the
  * one parameter that is none of the following. {@code byte[]} gets the bytes themselves,
- * {@link java.nio.ByteBuffer} a read-only view; {@code String} is decoded strictly, as
- * UTF-8 or by the charset of the content type, and any other type is converted by the
+ * {@link java.nio.ByteBuffer} a read-only view, and Paho v5's {@code MqttMessage} a copy
+ * with the QoS, flags and properties; {@code String} is decoded strictly, as UTF-8 or by
+ * the charset of the content type, and any other type is converted by the
  * {@code MessageConverter} beans and then as JSON. {@code @Valid} and {@code @Validated}
  * are honored. An empty payload is an empty array, buffer or String, and an empty
  * {@link java.util.Optional}. A type that needs conversion gets {@code null}, unless the

@@ -12,6 +12,7 @@ import io.gobridge.mqtt.route.method.InvalidHandlerException;
 import io.gobridge.mqtt.route.method.KotlinDefaults;
 import io.gobridge.mqtt.route.method.PayloadValidation;
 import io.gobridge.mqtt.route.method.ValidationRequest;
+import io.gobridge.mqtt.route.payload.ClientMessages;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.PayloadConversion;
 import io.gobridge.mqtt.route.payload.PayloadText;
@@ -19,6 +20,8 @@ import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.route.payload.UnreadablePayloadException;
 import io.gobridge.mqtt.runtime.ValueFreeText;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
@@ -37,6 +40,8 @@ import org.springframework.validation.Validator;
  * @param route what the route says about its payloads
  */
 record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, RouteContent route) {
+
+	private static final Logger logger = LoggerFactory.getLogger(PayloadArguments.class);
 
 	/**
 	 * Creates the argument of the payload parameter.
@@ -124,6 +129,15 @@ record PayloadArguments(HandlerMethodSettings settings, boolean beanValidation, 
 		}
 		if (raw == String.class || raw == CharSequence.class) {
 			return ofContent(text());
+		}
+		if (raw == ClientMessages.PAHO.type()) {
+			return ofContent(ClientMessages.PAHO::copyOf);
+		}
+		if (ClientMessages.isUnsupported(raw)) {
+			logger.warn(
+					"{} takes {}, a class of another MQTT client, which the starter cannot fill. Take MqttDelivery "
+							+ "instead: it has the payload, topic, QoS and properties",
+					this.route.warnings().owner(), raw.getName());
 		}
 		PayloadFormat format = this.settings.format();
 		if (format == null && this.settings.converters().isEmpty() && !PayloadConversion.isScalar(raw)) {

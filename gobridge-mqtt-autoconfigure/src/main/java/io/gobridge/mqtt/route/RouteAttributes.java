@@ -5,8 +5,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
+import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -20,7 +24,11 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
  */
 record RouteAttributes(ConfigurableBeanFactory beanFactory, String description) {
 
+	private static final Logger logger = LoggerFactory.getLogger(RouteAttributes.class);
+
 	private static final String PLACEHOLDER = "${";
+
+	private static final Pattern PROPERTY = Pattern.compile("\\$\\{([\\w.-]+)[:}]");
 
 	/**
 	 * Starts the definition of a route.
@@ -98,9 +106,57 @@ record RouteAttributes(ConfigurableBeanFactory beanFactory, String description) 
 	private String[] topics(String[] declared) {
 		List<String> topics = new ArrayList<>();
 		for (String topic : declared) {
-			addTopics(topics, value("topic", topic));
+			addTopics(topics, topic(topic));
 		}
 		return topics.toArray(String[]::new);
+	}
+
+	/** Resolves one topic, and points out a list that was meant as several topics. */
+	private @Nullable Object topic(String declared) {
+		String list = listIn(declared);
+		String problem = "the property '" + list + "' is a list, which a placeholder cannot read";
+		String remedy = "Write it as one value with commas between the topics, and set " + splitting("${" + list + "}")
+				+ ".";
+		Object value;
+		try {
+			value = value("topic", declared);
+		}
+		catch (InvalidRouteException ex) {
+			throw (list != null) ? new InvalidRouteException(this.description, problem, remedy, null) : ex;
+		}
+		if (list != null) {
+			logger.warn("MQTT route {}: {}. {}", this.description, problem, remedy);
+		}
+		else if (value instanceof String filter && filter.contains(",") && !declared.contains("#{")) {
+			logger.warn("MQTT route {}: {} is one filter with a comma in it, and not a list. For several, set {}",
+					this.description, TopicNames.printable(filter), declared.contains(PLACEHOLDER) ? splitting(declared)
+							: "topic = { \"" + declared.replaceAll(" *, *", "\", \"") + "\" }");
+		}
+		return value;
+	}
+
+	private static String splitting(String declared) {
+		return "topic = \"#{'" + declared + "'.split(' *, *')}\"";
+	}
+
+	/** Returns the name of a placeholder's property that is set only as a list. */
+	private @Nullable String listIn(String declared) {
+		return PROPERTY.matcher(declared)
+			.results()
+			.map((match) -> match.group(1))
+			.filter((name) -> !isSet(name) && isSet(name + "[0]"))
+			.findFirst()
+			.orElse(null);
+	}
+
+	private boolean isSet(String property) {
+		try {
+			String value = this.beanFactory.resolveEmbeddedValue(PLACEHOLDER + property + "}");
+			return value != null && !value.contains(PLACEHOLDER);
+		}
+		catch (RuntimeException ex) {
+			return false;
+		}
 	}
 
 	// An expression may result in several topics.

@@ -77,6 +77,11 @@ public final class RouteRegistration {
 		return this.definition.id();
 	}
 
+	/** Whether the id is made from the names of the handler's bean and method. */
+	public boolean hasDefaultId() {
+		return !this.definition.hasExplicitId();
+	}
+
 	/**
 	 * The earlier ids of the route, whose backlog it takes over.
 	 * @return the ids

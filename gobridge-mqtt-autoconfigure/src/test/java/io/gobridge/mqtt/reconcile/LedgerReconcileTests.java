@@ -221,10 +221,9 @@ class LedgerReconcileTests {
 	@Test
 	void b173AnUnknownPastIsNotAnEmptyOne() {
 		MigrationRequired objection = connect(true);
-		assertThat(objection.reason()).contains("Session Present = 1");
-		assertThat(objection.reason())
-			.startsWith("another instance or developer may use the same gobridge.mqtt.sessions.test.client-id");
-		assertThat(objection.waysOut().get(0)).contains("client-id").doesNotContain("ledger");
+		assertThat(objection.reason()).contains("of whose subscriptions nothing is recorded");
+		assertThat(objection.waysOut().get(0)).contains("gobridge.mqtt.sessions.test.client-id")
+			.doesNotContain("ledger");
 		assertThat(objection.waysOut()).hasSize(4)
 			.anyMatch((way) -> way.contains("ledger.baseline"))
 			.anyMatch((way) -> way.contains("unknown-history=clean"))

@@ -49,6 +49,8 @@ public final class MqttRouteTester {
 
 	private final ReentrantLock lock = new ReentrantLock();
 
+	private final TestTransactionWarning transactionWarning = new TestTransactionWarning();
+
 	private final WirelessBroker broker;
 
 	private final CapturedDeadLetters deadLetters;
@@ -132,6 +134,7 @@ public final class MqttRouteTester {
 	 * cannot start, or none subscribes to it and a provider of routes fails
 	 */
 	public MqttRouteResult send(TestMessage message, Duration timeout) {
+		this.transactionWarning.check();
 		if (!this.lock.tryLock()) {
 			ManagedSession asking = sessions().stream().anyMatch((session) -> isReply(session, message))
 					? receiver(message.topic()) : null;

@@ -39,6 +39,8 @@ public final class MqttTestBroker implements AutoCloseable {
 
 	private final PublishCapture capture = new PublishCapture(CAPTURE_LIMIT);
 
+	private final TestTransactionWarning transactionWarning = new TestTransactionWarning();
+
 	private final BrokerServices services = new BrokerServices(this.capture);
 
 	private final EmbeddedHiveMq broker;
@@ -108,6 +110,7 @@ public final class MqttTestBroker implements AutoCloseable {
 	 * @param message the message
 	 */
 	public void publish(TestMessage message) {
+		this.transactionWarning.check();
 		await(this.services.publish(message), "publish");
 	}
 

@@ -4,7 +4,9 @@ import java.lang.reflect.Proxy;
 import java.util.UUID;
 
 import io.gobridge.mqtt.autoconfigure.stores.DatabaseStores;
+import io.gobridge.mqtt.autoconfigure.stores.JdbcStores;
 import io.gobridge.mqtt.replica.ReplicaIdentity;
+import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
@@ -22,22 +24,26 @@ final class PrivateLeases implements BeanPostProcessor {
 
 	@Override
 	public Object postProcessAfterInitialization(Object bean, String name) {
-		if (!(bean instanceof DatabaseStores stores)) {
+		if (!(bean instanceof JdbcStores stores)) {
 			return bean;
 		}
 		return Proxy.newProxyInstance(DatabaseStores.class.getClassLoader(), new Class<?>[] { DatabaseStores.class },
 				(proxy, method, arguments) -> method.getName().equals("lease")
-						? stores.lease(privateKey((String) arguments[0]), (String) arguments[1])
+						? privateLease(stores, (String) arguments[0], (String) arguments[1])
 						: ReflectionUtils.invokeMethod(method, stores, arguments));
 	}
 
 	/**
 	 * Makes a lease's key unique to this context. The key of a session from a topology
-	 * provider must end with the session's name, so it cannot just get a suffix.
+	 * provider must end with the session's name, so it cannot just get a suffix. Any
+	 * other lease gets an application of its own too. Otherwise its inbox would be
+	 * reported as stranded while the context is paused, since no session has that client
+	 * identifier.
 	 */
-	private String privateKey(String key) {
+	private LeaseCandidate privateLease(JdbcStores stores, String key, String prefix) {
 		String session = new ReplicaIdentity(key, "").providedSession();
-		return (session != null) ? ReplicaIdentity.ofProvided(this.suffix, session).clientId() : key + this.suffix;
+		return (session != null) ? stores.lease(ReplicaIdentity.ofProvided(this.suffix, session).clientId(), prefix)
+				: stores.lease(new ReplicaIdentity(key + this.suffix, this.suffix), prefix);
 	}
 
 }

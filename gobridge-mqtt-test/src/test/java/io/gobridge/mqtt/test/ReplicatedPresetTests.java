@@ -8,9 +8,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.publish.MqttOperations;
 import io.gobridge.mqtt.route.MqttRoute;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.route.TopicVariable;
+import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.store.JdbcSchemaMigrator;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
 import org.awaitility.Awaitility;
@@ -18,10 +21,14 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -37,6 +44,7 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests the route tester and {@code @EmbeddedMqttBroker} with {@code preset=replicated}.
@@ -118,6 +126,41 @@ class ReplicatedPresetTests {
 	@Nested
 	@Tag("slow")
 	class WithBroker {
+
+		@Test
+		@ExtendWith(OutputCaptureExtension.class)
+		void theInboxOfAPausedContextIsNotReportedAsStranded(CapturedOutput log) {
+			TestContext test = new TestContextManager(First.class).getTestContext();
+			try (MqttTestBroker other = MqttTestBroker.run(0)) {
+				ConfigurableApplicationContext context = (ConfigurableApplicationContext) test.getApplicationContext();
+				leaveBacklog(context, context.getBean(MqttTestBroker.class));
+				context.pause();
+
+				// This inbox is stranded later than the first, so its report comes no
+				// sooner.
+				try (ConfigurableApplicationContext gone = new SpringApplicationBuilder(Application.class,
+						SharedDatabase.class)
+					.properties(PRESET, "spring.application.name=meters", "gobridge.mqtt.client-id=gone",
+							"gobridge.mqtt.url=" + other.url())
+					.run()) {
+					leaveBacklog(gone, other);
+				}
+
+				await().until(log::getAll, (text) -> text.contains("the inbox 'gone'"));
+				assertThat(log).doesNotContain("the inbox 'meters-test-");
+			}
+			finally {
+				test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+			}
+		}
+
+		private void leaveBacklog(ApplicationContext context, MqttTestBroker broker) {
+			broker.awaitSubscriber("meters/good");
+			context.getBean(MqttRouteRegistry.class).pause("meters");
+			broker.publish("meters/good", "1");
+			Router router = context.getBean(SessionEngines.class).get("default").router();
+			await().until(() -> router.inbox().routes().get("meters").messages() == 1);
+		}
 
 		@Test
 		void contextsThatShareADatabaseAllLead() {

@@ -67,6 +67,7 @@ public final class IgnoredKeyReporter {
 		}
 		ignored.addAll(variablesAmongSystemProperties(sources));
 		Placeholders.unreferenced(ignored, sources).forEach((key) -> warn(key, maps));
+		MistypedPrefix.report(sources);
 	}
 
 	/**
@@ -89,7 +90,7 @@ public final class IgnoredKeyReporter {
 		return (found != null) ? List.of(KnownKeys.ROOT + "." + found) : List.of();
 	}
 
-	private static boolean isServiceLink(ConfiguredKey key) {
+	static boolean isServiceLink(ConfiguredKey key) {
 		return SERVICE_LINK.matcher(key.written()).matches()
 				|| (key.written().endsWith("_PORT") && SERVICE_ADDRESS.matcher(key.value().toString()).matches());
 	}

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.autoconfigure.properties;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +29,17 @@ public record ConfiguredKey(ConfigurationPropertySource source, ConfigurationPro
 	 */
 	public static List<ConfiguredKey> below(ConfigurationPropertyName prefix,
 			Iterable<ConfigurationPropertySource> sources) {
+		return matching(prefix::isAncestorOf, sources);
+	}
+
+	/** Returns the keys whose names pass a test, in the same order as {@link #below}. */
+	public static List<ConfiguredKey> matching(Predicate<ConfigurationPropertyName> test,
+			Iterable<ConfigurationPropertySource> sources) {
 		List<ConfiguredKey> keys = new ArrayList<>();
 		for (ConfigurationPropertySource source : sources) {
 			if (source instanceof IterableConfigurationPropertySource names
 					&& !(source.getUnderlyingSource() instanceof AliasPropertySource)) {
-				for (ConfigurationPropertyName name : names.filter(prefix::isAncestorOf)) {
+				for (ConfigurationPropertyName name : names.filter(test)) {
 					ConfigurationProperty property = source.getConfigurationProperty(name);
 					if (property != null) {
 						keys.add(new ConfiguredKey(source, name,

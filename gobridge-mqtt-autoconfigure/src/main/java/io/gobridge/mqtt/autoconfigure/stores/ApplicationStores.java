@@ -10,6 +10,7 @@ import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.engine.AsyncStores;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.store.StoreThreads;
+import io.gobridge.mqtt.transaction.MissingDataSource;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -45,6 +46,10 @@ public final class ApplicationStores implements AutoCloseable {
 		this.beanFactory = beanFactory;
 		this.user = user;
 		this.sessions = sessions;
+	}
+
+	boolean hasOnlyR2dbc() {
+		return MissingDataSource.isDueToR2dbc(this.beanFactory);
 	}
 
 	/** The same object for all sessions that share a bean. */

@@ -33,6 +33,7 @@ import io.gobridge.mqtt.store.BrokerSchema;
 import io.gobridge.mqtt.store.JdbcLease;
 import io.gobridge.mqtt.store.JdbcStore;
 import io.gobridge.mqtt.store.StoreThreads;
+import io.gobridge.mqtt.transaction.MissingDataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,7 +126,12 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 
 	@Override
 	public LeaseCandidate lease(String clientId, String keys) {
-		return replica(keys).leases().join(new ReplicaIdentity(clientId, this.application));
+		return lease(new ReplicaIdentity(clientId, this.application), keys);
+	}
+
+	/** For the test support, whose leases must not pass for those of the application. */
+	public LeaseCandidate lease(ReplicaIdentity identity, String keys) {
+		return replica(keys).leases().join(identity);
 	}
 
 	@Override
@@ -177,7 +183,8 @@ public final class JdbcStores implements DatabaseStores, AutoCloseable {
 		if (this.applicationStore == null) {
 			throw new MqttConfigurationException(keys + "publish.outbox.store",
 					"is 'jdbc', but the application has no DataSource, whose transactions an outbox takes part in",
-					"Configure spring.datasource.url; if there are several DataSources, mark one as @Primary.");
+					"Configure spring.datasource.url; if there are several DataSources, mark one as @Primary. "
+							+ MissingDataSource.BESIDE_R2DBC + ", so there you have to declare that bean.");
 		}
 		JdbcOutbox outbox = new JdbcOutbox(this.applicationStore, this.outboxWatch, this.outboxTable, choice.name(),
 				choice.maxRecords(), keys, this.clock);

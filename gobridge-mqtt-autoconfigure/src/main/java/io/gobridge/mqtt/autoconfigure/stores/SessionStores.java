@@ -49,6 +49,7 @@ import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.store.StoreOwner;
 import io.gobridge.mqtt.store.StoreThreads;
+import io.gobridge.mqtt.transaction.MissingDataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,6 +235,14 @@ public final class SessionStores implements AutoCloseable {
 
 	private DatabaseStores database(SessionSettings session, String key) {
 		DatabaseStores stores = this.database.get();
+		if (stores == null && this.application != null && this.application.hasOnlyR2dbc()) {
+			String prefix = SessionSettings.prefix(session.name());
+			throw new MqttConfigurationException(prefix + key, "is 'jdbc', but " + MissingDataSource.BESIDE_R2DBC,
+					key.equals("publish.outbox.store") ? "Declare a DataSource bean, or set it to embedded."
+							: "Set " + prefix
+									+ "jdbc.url, jdbc.username and jdbc.password. That needs the JDBC driver and "
+									+ "spring-boot-starter-jdbc.");
+		}
 		if (stores == null && key.equals("inbox.store")) {
 			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + key,
 					"is 'jdbc', as preset=replicated sets it, but there is no DataSource to be used",

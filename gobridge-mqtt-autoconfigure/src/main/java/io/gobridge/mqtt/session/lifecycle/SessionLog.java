@@ -29,6 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
+import org.springframework.util.StringUtils;
+
 /**
  * Writes the log lines for a session's state changes, each with its remedy.
  */
@@ -187,9 +189,11 @@ final class SessionLog {
 
 	void migrationRequired(MigrationRequired migration) {
 		List<String> filters = migration.filters();
-		logger.error("Session '{}' is suspended until somebody decides, and acknowledges nothing: {}", this.name,
+		// Only the safest way out. The runbook and the endpoint have the others.
+		logger.error("Session '{}' is suspended: {}", this.name,
 				LogText.sentences(migration.reason(), filters.isEmpty() ? null : "Filters: " + filters,
-						"What you can do: " + String.join("; or ", migration.waysOut()), Runbook.MIGRATION_REQUIRED));
+						migration.waysOut().stream().findFirst().map(StringUtils::capitalize).orElse(null),
+						Runbook.MIGRATION_REQUIRED));
 	}
 
 	void decided() {

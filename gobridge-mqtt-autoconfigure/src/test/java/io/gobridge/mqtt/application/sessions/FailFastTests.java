@@ -60,10 +60,9 @@ class FailFastTests {
 	void aMigrationThatIsRequiredFailsAtOnce() {
 		try (ScriptedBroker broker = ScriptedBroker.run()) {
 			broker.respondWith(Responder.connack(Packets.connack().sessionPresent().build()));
-			assertFails(at(broker.url()), "or another client library has made the session",
+			assertFails(at(broker.url()), "of whose subscriptions nothing is recorded",
 					"gobridge.mqtt.ledger.baseline");
-			assertFails(at(broker.url()),
-					"If not, this is the wrong store path " + this.folder.toAbsolutePath().resolve("store"),
+			assertFails(at(broker.url()), "Compare the store path " + this.folder.toAbsolutePath().resolve("store"),
 					"gobridge.mqtt.ledger.unknown-history=clean");
 		}
 	}
