@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import io.gobridge.mqtt.autoconfigure.properties.AliasPropertySource;
 import io.gobridge.mqtt.autoconfigure.properties.MapEntries;
@@ -11,6 +12,7 @@ import io.gobridge.mqtt.autoconfigure.properties.MapEntryCache;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttSessionNames;
 import io.gobridge.mqtt.autoconfigure.properties.SessionBeanNames;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.integration.MqttSessionClientManager;
 import io.gobridge.mqtt.publish.MqttTemplate;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
@@ -63,10 +65,10 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		registerConnectionDetails(beanFactory, registry, names);
 		for (String name : names.names()) {
 			boolean primary = name.equals(names.primary());
-			register(registry, MqttSessionNames.beanName(name, "Session"),
-					definition(ManagedSession.class, ENGINES, "session", name, primary));
-			register(registry, MqttSessionNames.beanName(name, "Template"),
-					definition(MqttTemplate.class, ENGINES, "template", name, primary));
+			register(registry, MqttSessionNames.beanName(name, "Session"), definition(ManagedSession.class,
+					() -> beanFactory.getBean(ENGINES, SessionEngines.class).session(name), primary));
+			register(registry, MqttSessionNames.beanName(name, "Template"), definition(MqttTemplate.class,
+					() -> beanFactory.getBean(ENGINES, SessionEngines.class).template(name), primary));
 		}
 		if (registry.containsBeanDefinition(CLIENT_MANAGERS)) {
 			registerClientManagers(beanFactory, registry, names);
@@ -81,8 +83,9 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 			BeanDefinitionRegistry registry, MqttSessionNames names) {
 		boolean others = beanFactory.getBeanNamesForType(ClientManager.class, true, false).length > 0;
 		for (String name : names.names()) {
-			RootBeanDefinition definition = definition(MqttSessionClientManager.class, CLIENT_MANAGERS, "clientManager",
-					name, !others && name.equals(names.primary()));
+			RootBeanDefinition definition = definition(MqttSessionClientManager.class,
+					() -> beanFactory.getBean(CLIENT_MANAGERS, ClientManagers.class).clientManager(name),
+					!others && name.equals(names.primary()));
 			definition.setFallback(others);
 			register(registry, MqttSessionNames.beanName(name, "ClientManager"), definition);
 		}
@@ -143,13 +146,9 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		});
 	}
 
-	private static RootBeanDefinition definition(Class<?> type, String factory, String factoryMethod, String session,
-			boolean primary) {
-		RootBeanDefinition definition = new RootBeanDefinition();
-		definition.setTargetType(type);
-		definition.setFactoryBeanName(factory);
-		definition.setFactoryMethodName(factoryMethod);
-		definition.getConstructorArgumentValues().addIndexedArgumentValue(0, session);
+	/** Uses a supplier, since a native image has no hints for a factory method's name. */
+	private static <T> RootBeanDefinition definition(Class<T> type, Supplier<T> supplier, boolean primary) {
+		RootBeanDefinition definition = new RootBeanDefinition(type, supplier);
 		definition.setPrimary(primary);
 		return definition;
 	}

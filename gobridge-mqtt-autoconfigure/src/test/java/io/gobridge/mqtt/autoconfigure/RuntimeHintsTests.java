@@ -3,9 +3,11 @@ package io.gobridge.mqtt.autoconfigure;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.ResourceBundle;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.actuate.MqttConsoleEndpoint;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
+import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.JdbcSchemaHints;
 import io.gobridge.mqtt.transport.PahoHints;
@@ -19,6 +21,9 @@ import org.springframework.aot.hint.TypeReference;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.beans.factory.aot.AotServices;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.convert.support.GenericConversionService;
 import org.springframework.format.support.FormattingConversionService;
@@ -58,6 +63,26 @@ class RuntimeHintsTests {
 		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(lookup)).accepts(this.hints);
 		Class<?> adapter = Class.forName(FormattingConversionService.class.getName() + "$ParserConverter");
 		assertThat(RuntimeHintsPredicates.reflection().onFieldAccess(adapter, "parser")).accepts(this.hints);
+	}
+
+	@Test
+	void theBeansOfASessionAreCreatedWithoutReflection() {
+		TestApplication.runner(MqttIntegrationAutoConfiguration.class)
+			.withPropertyValues("gobridge.mqtt.client-id=app", "gobridge.mqtt.auto-startup=false")
+			.run((context) -> {
+				ConfigurableListableBeanFactory beans = context.getBeanFactory();
+				// Ahead-of-time processing generates neither code nor hints for these.
+				List<String> ignored = Stream.of(beans.getBeanDefinitionNames())
+					.filter((name) -> beans.getBeanDefinition(name)
+						.hasAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE))
+					.toList();
+				assertThat(ignored).contains("mqttSession", "mqttTemplate", "mqttClientManager")
+					.allSatisfy((name) -> assertThat(
+							((AbstractBeanDefinition) beans.getBeanDefinition(name)).getInstanceSupplier())
+						.as(name)
+						.isNotNull());
+				assertThat(beans.getDependentBeans(SessionBeans.ENGINES)).contains("mqttSession", "mqttTemplate");
+			});
 	}
 
 	@Test
