@@ -173,13 +173,24 @@ final class PropertiesMapper {
 			return new EngineSettings(settings, network, router(settings, durable, inbox), reconcile(settings, durable),
 					publish(), replyTopic(settings), this.properties.getRoute().isErrorReplies(),
 					lanes(settings, handlers, inbox.enabled()), declared(settings),
-					this.properties.getSession().isNoLocal(), stores(settings, builder.clusterId()), outbox(),
-					retries(), needOfMqtt5(settings), exclusive(settings), ownConnection(), narrowWindow,
+					this.properties.getSession().isNoLocal(), stores(settings, clusterId(builder, settings, details)),
+					outbox(), retries(), needOfMqtt5(settings), exclusive(settings), ownConnection(), narrowWindow,
 					this.origin.apply(settings));
 		}
 		catch (InvalidSettingException ex) {
 			throw new MqttConfigurationException(this.session, ex);
 		}
+	}
+
+	/**
+	 * Treats a service of Docker Compose as a cluster, whose address may change. The
+	 * ledger then also takes over the history that is stored under the present address.
+	 */
+	private static @Nullable String clusterId(SessionSettings.Builder builder, SessionSettings settings,
+			MqttConnectionDetails details) {
+		// A customizer may have replaced the service's address.
+		return (builder.clusterId() == null && details instanceof ComposeBroker service
+				&& settings.addresses().equals(service.getAddresses())) ? service.clusterId() : builder.clusterId();
 	}
 
 	private ConnectTextCheck textCheck(SessionSettings settings) {

@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
 final class MqttContainerConnectionDetailsFactory
 		extends ContainerConnectionDetailsFactory<GenericContainer<?>, MqttConnectionDetails> {
 
-	private static final List<String> CONNECTION_NAMES = List.of("mqtt", "eclipse-mosquitto", "emqx/emqx",
+	private static final List<String> CONNECTION_NAMES = List.of("mqtt", "eclipse-mosquitto", "emqx", "emqx/emqx",
 			"emqx/emqx-enterprise", "hivemq/hivemq-ce", "hivemq/hivemq4", "hivemq/hivemq-edge");
 
 	/** One factory for all: Boot refuses a container that two of them know. */

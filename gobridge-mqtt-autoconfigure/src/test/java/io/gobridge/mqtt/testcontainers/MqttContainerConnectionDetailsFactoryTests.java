@@ -31,7 +31,7 @@ class MqttContainerConnectionDetailsFactoryTests {
 				"gobridge.mqtt.url=mqtt://production.invalid");
 
 	@ParameterizedTest
-	@ValueSource(strings = { "eclipse-mosquitto:2.0", "docker.io/eclipse-mosquitto", "emqx/emqx:5.8",
+	@ValueSource(strings = { "eclipse-mosquitto:2.0", "docker.io/eclipse-mosquitto", "emqx:5.8", "emqx/emqx:5.8",
 			"hivemq/hivemq-ce:2025.5", "hivemq/hivemq4" })
 	void knowsBrokersByTheirImage(String image) {
 		Containers.broker = new NotStarting(image);

@@ -2,6 +2,7 @@ package io.gobridge.mqtt.docker.compose;
 
 import java.util.List;
 
+import io.gobridge.mqtt.autoconfigure.ComposeBroker;
 import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +38,14 @@ final class MqttDockerComposeConnectionDetailsFactory
 	/**
 	 * With an SSL bundle among its labels the service is asked for its port with TLS.
 	 */
-	private static final class MqttDockerComposeConnectionDetails extends DockerComposeConnectionDetails
-			implements MqttConnectionDetails {
+	private static class MqttDockerComposeConnectionDetails extends DockerComposeConnectionDetails
+			implements ComposeBroker {
 
 		private final @Nullable SslBundle sslBundle;
 
 		private final String address;
+
+		private final String clusterId;
 
 		MqttDockerComposeConnectionDetails(RunningService service) {
 			super(service);
@@ -50,6 +53,12 @@ final class MqttDockerComposeConnectionDetailsFactory
 			boolean tls = this.sslBundle != null;
 			this.address = (tls ? "mqtts://" : "mqtt://") + service.host() + ":"
 					+ service.ports().get(tls ? TLS_PORT : PORT);
+			this.clusterId = "compose:" + service.host() + "/" + service.name();
+		}
+
+		@Override
+		public String clusterId() {
+			return this.clusterId;
 		}
 
 		@Override
@@ -65,6 +74,46 @@ final class MqttDockerComposeConnectionDetailsFactory
 		@Override
 		public @Nullable SslBundle getSslBundle() {
 			return this.sslBundle;
+		}
+
+	}
+
+	/**
+	 * Recognizes Docker's official image of EMQX, as a {@link ComposeBroker.Fallback}.
+	 */
+	static final class OfficialEmqx extends DockerComposeConnectionDetailsFactory<MqttConnectionDetails> {
+
+		OfficialEmqx() {
+			super("emqx");
+		}
+
+		@Override
+		protected @Nullable MqttConnectionDetails getDockerComposeConnectionDetails(
+				DockerComposeConnectionSource source) {
+			try {
+				return new FallbackDetails(source.getRunningService());
+			}
+			catch (IllegalStateException ex) {
+				// The service does not publish the MQTT port.
+				return null;
+			}
+		}
+
+	}
+
+	private static final class FallbackDetails extends MqttDockerComposeConnectionDetails
+			implements ComposeBroker.Fallback {
+
+		private final List<Integer> ports;
+
+		FallbackDetails(RunningService service) {
+			super(service);
+			this.ports = service.ports().getAll();
+		}
+
+		@Override
+		public List<Integer> ports() {
+			return this.ports;
 		}
 
 	}

@@ -3,7 +3,9 @@ package io.gobridge.mqtt.docker.compose;
 import java.util.List;
 import java.util.Map;
 
+import io.gobridge.mqtt.autoconfigure.MqttConnectionDetails;
 import io.gobridge.mqtt.harness.TestApplication;
+import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +38,8 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 				"gobridge.mqtt.url=mqtt://production.invalid");
 
 	@ParameterizedTest
-	@ValueSource(strings = { "eclipse-mosquitto:2.0", "emqx/emqx:5.8", "hivemq/hivemq-ce:2025.5", "hivemq/hivemq4" })
+	@ValueSource(strings = { "eclipse-mosquitto:2.0", "emqx:5.8", "emqx/emqx:5.8", "hivemq/hivemq-ce:2025.5",
+			"hivemq/hivemq4" })
 	void knowsBrokersByTheirImage(String image) {
 		assertConnects(new Service(image, Map.of()), "mqtt://127.0.0.1:41883");
 	}
@@ -67,6 +71,50 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 			});
 	}
 
+	@Test
+	void theOfficialEmqxImageIsLeftAloneIfItsPortIsNotPublished() {
+		assertConnects(new Service("broker", "emqx:5.8", "127.0.0.1", 0, Map.of()), "mqtt://production.invalid");
+	}
+
+	@Test
+	void theOfficialEmqxImageYieldsToAnotherBroker() {
+		this.contextRunner
+			.withInitializer((context) -> running(context, new Service("other", "emqx:5.8", "10.0.0.1", Map.of()),
+					new Service("broker", "eclipse-mosquitto", "10.0.0.2", Map.of())))
+			.run((context) -> assertThat(context.getBean(MqttConnectionDetails.class).getAddresses())
+				.containsExactly("mqtt://10.0.0.2:41883")
+				.isEqualTo(context.getBean(ManagedSession.class).settings().addresses()));
+	}
+
+	@Test
+	void severalNodesOfTheOfficialEmqxImageLeaveTheConfiguredAddress() {
+		this.contextRunner
+			.withInitializer((context) -> running(context, new Service("node1", "emqx:5.8", "10.0.0.1", Map.of()),
+					new Service("node2", "emqx:5.8", "10.0.0.2", Map.of())))
+			.run((context) -> assertThat(context.getBean(ManagedSession.class).settings().addresses())
+				.containsExactly("mqtt://production.invalid"));
+	}
+
+	@Test
+	void theOfficialEmqxImageAddsNoSession() {
+		TestApplication.runner()
+			.withPropertyValues("spring.application.name=app", "gobridge.mqtt.auto-startup=false",
+					"gobridge.mqtt.sessions.plant.url=mqtt://production.invalid")
+			.withInitializer((context) -> running(context, new Service("emqx:5.8", Map.of())))
+			.run((context) -> assertThat(context).hasSingleBean(ManagedSession.class));
+	}
+
+	@Test
+	void propertiesThatAlreadyNameTheOfficialEmqxImageKeepTheirAddressAndLogin() {
+		this.contextRunner.withPropertyValues("gobridge.mqtt.url=mqtt://localhost:41883", "gobridge.mqtt.username=app")
+			.withInitializer((context) -> running(context, new Service("emqx:5.8", Map.of())))
+			.run((context) -> {
+				SessionSettings settings = context.getBean(ManagedSession.class).settings();
+				assertThat(settings.addresses()).containsExactly("mqtt://localhost:41883");
+				assertThat(settings.credentials().credentials().username()).isEqualTo("app");
+			});
+	}
+
 	private void assertConnects(RunningService service, String address) {
 		this.contextRunner.withInitializer((context) -> running(context, service))
 			.run((context) -> assertThat(context.getBean(ManagedSession.class).settings().addresses())
@@ -74,7 +122,7 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 	}
 
 	@SuppressWarnings({ "rawtypes", "unchecked" })
-	private static void running(ConfigurableApplicationContext context, RunningService... services) {
+	static void running(ConfigurableApplicationContext context, RunningService... services) {
 		try {
 			DockerComposeServicesReadyEvent event = BeanUtils.instantiateClass(
 					DockerComposeServicesReadyEvent.class.getDeclaredConstructor(ApplicationContext.class, List.class),
@@ -93,8 +141,13 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 		}
 	}
 
-	private record Service(String name, String imageName, String host,
+	/** A service that publishes the port 1883 as {@code port}, or not at all with 0. */
+	record Service(String name, String imageName, String host, int port,
 			Map<String, String> labels) implements RunningService {
+
+		Service(String name, String imageName, String host, Map<String, String> labels) {
+			this(name, imageName, host, 41883, labels);
+		}
 
 		Service(String imageName, Map<String, String> labels) {
 			this("broker", imageName, "127.0.0.1", labels);
@@ -111,12 +164,13 @@ class MqttDockerComposeConnectionDetailsFactoryTests {
 
 				@Override
 				public int get(int containerPort) {
-					return containerPort + 40000;
+					Assert.state(containerPort == 1883 && Service.this.port != 0, "No host port mapping found");
+					return Service.this.port;
 				}
 
 				@Override
 				public List<Integer> getAll() {
-					return List.of();
+					return List.of(Service.this.port);
 				}
 
 				@Override
