@@ -8,7 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
+import io.gobridge.mqtt.message.AckMode;
+import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
+import io.gobridge.mqtt.route.MqttRouteContext;
+import io.gobridge.mqtt.route.MqttRouteDefinition;
+import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
+import io.gobridge.mqtt.route.MqttRouteRegistry;
+import io.gobridge.mqtt.route.OnFailure;
+import io.gobridge.mqtt.route.RouteRegistration;
+import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.topology.LocalChangeWarning;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.integration.IntegrationMessageHeaderAccessor;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.channel.FixedSubscriberChannel;
@@ -18,19 +29,6 @@ import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.MessagingException;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.support.GenericMessage;
-
-import io.gobridge.mqtt.message.AckMode;
-import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
-import io.gobridge.mqtt.route.MqttConversionException;
-import io.gobridge.mqtt.route.MqttRouteContext;
-import io.gobridge.mqtt.route.MqttRouteDefinition;
-import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
-import io.gobridge.mqtt.route.MqttRouteRegistry;
-import io.gobridge.mqtt.route.OnFailure;
-import io.gobridge.mqtt.route.RouteRegistration;
-import io.gobridge.mqtt.runtime.Futures;
-import io.gobridge.mqtt.runtime.ValueFreeText;
-import io.gobridge.mqtt.topology.LocalChangeWarning;
 
 /**
  * An inbound channel adapter that is a route: it sends the messages of the route to the
@@ -247,29 +245,12 @@ public class MqttRouteMessageProducer extends MessageProducerSupport {
 		if (converter != null) {
 			return route.handler(byte[].class, (payload, context) -> {
 				Map<String, Object> headers = headers(context, id);
-				send(convert(converter, new GenericMessage<>(payload, headers)), headers);
+				Message<byte[]> message = new GenericMessage<>(payload, headers);
+				send(InboundConverter.convert(converter, this.payloadType,
+						() -> converter.fromMessage(message, this.payloadType)), headers);
 			});
 		}
 		return route.handler(this.payloadType, (payload, context) -> send(payload, headers(context, id)));
-	}
-
-	private Object convert(MessageConverter converter, Message<byte[]> message) {
-		Object payload;
-		try {
-			payload = converter.fromMessage(message, this.payloadType);
-		}
-		catch (RuntimeException ex) {
-			throw ValueFreeText.mark(new MqttConversionException(notConverted(converter), ex));
-		}
-		if (payload == null) {
-			throw ValueFreeText.mark(new MqttConversionException(notConverted(converter)));
-		}
-		return payload;
-	}
-
-	private String notConverted(MessageConverter converter) {
-		return "The payload cannot be converted to " + this.payloadType.getTypeName() + " by "
-				+ converter.getClass().getName();
 	}
 
 	private Map<String, Object> headers(MqttRouteContext context, String id) {

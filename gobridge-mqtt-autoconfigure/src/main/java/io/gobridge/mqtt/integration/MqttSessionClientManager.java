@@ -280,6 +280,7 @@ public final class MqttSessionClientManager implements ClientManager<IMqttAsyncC
 	}
 
 	private void prepare(Mqttv5PahoMessageDrivenChannelAdapter adapter, SessionClient client) {
+		InboundConverter.install(adapter);
 		if (this.observed) {
 			adapter.registerObservationRegistry(ObservationRegistry.NOOP);
 		}
