@@ -29,12 +29,15 @@ final class ConnectOptions {
 	/**
 	 * Creates the options of one attempt, and gives the customizers the last word.
 	 * @param identification adds who we are
+	 * @param ignored is told which options the customizers have set in vain
 	 * @throws CustomizerFailedException if a customizer throws
 	 */
 	static MqttConnectionOptions customized(String session, ConnectRequest request, BrokerAddress address,
-			Consumer<MqttConnectionOptions> identification, List<MqttConnectionOptionsCustomizer> customizers) {
+			Consumer<MqttConnectionOptions> identification, List<MqttConnectionOptionsCustomizer> customizers,
+			Consumer<String> ignored) {
 		MqttConnectionOptions options = of(request, address);
 		identification.accept(options);
+		IgnoredOptions unused = new IgnoredOptions(options, request.protocol(), address);
 		for (MqttConnectionOptionsCustomizer customizer : customizers) {
 			try {
 				customizer.customize(session, options);
@@ -42,6 +45,10 @@ final class ConnectOptions {
 			catch (RuntimeException | Error ex) {
 				throw new CustomizerFailedException(customizer, ex);
 			}
+		}
+		List<String> changed = unused.changed();
+		if (!changed.isEmpty()) {
+			ignored.accept(String.join(", ", changed));
 		}
 		// The decoder resolves no topic alias.
 		options.setTopicAliasMaximum(0);

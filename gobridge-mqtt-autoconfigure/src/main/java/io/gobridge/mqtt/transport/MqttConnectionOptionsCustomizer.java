@@ -9,10 +9,14 @@ import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
  * more before the first attempt, on the thread that starts the session: an exception then
  * fails the start.
  * <p>
- * What the engine depends on cannot be changed: one address, no automatic reconnect, no
- * topic alias, MQTT 5. Everything else is used as you leave it, even if that weakens a
- * guarantee: with a Session Expiry Interval of 0, for example, the session is not
- * durable.
+ * What the engine depends on cannot be changed: the address, reconnecting, topic aliases,
+ * subscription identifiers and the version of MQTT. Options of Paho's own client, such as
+ * its executor's timeout, have no effect either. Beside an SSL bundle or a TLS socket
+ * factory, only the cipher suites of the SSL properties apply. A warning names each
+ * option that you set and the connection ignores.
+ * <p>
+ * Everything else is used as you leave it, even if that weakens a guarantee: with a
+ * Session Expiry Interval of 0, for example, the session is not durable.
  */
 @FunctionalInterface
 public interface MqttConnectionOptionsCustomizer {

@@ -3,6 +3,8 @@ package io.gobridge.mqtt.transport;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
@@ -21,6 +23,8 @@ import io.gobridge.mqtt.transport.codec.Breaches;
 import io.gobridge.mqtt.transport.socket.HostAddresses;
 import io.gobridge.mqtt.transport.socket.NetworkSettings;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Dials the broker of one session. Eclipse Paho supplies the options and encodes the MQTT
@@ -36,6 +40,8 @@ import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
  * class from it has all signatures verified.
  */
 public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable {
+
+	private static final Logger logger = LoggerFactory.getLogger(PahoBrokerConnector.class);
 
 	private final String session;
 
@@ -61,6 +67,9 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 	private final ThreadPoolExecutor identities;
 
 	private final Breaches breaches = new Breaches();
+
+	/** The ignored options that were logged, since each attempt finds them again. */
+	private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
 	private volatile boolean closed;
 
@@ -100,8 +109,10 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 			connection.attemptFailed(new IllegalStateException("The connector was closed"), false);
 		}
 		else {
-			this.threads.startReader(connection, () -> connection.run(this.session,
-					(identity) -> this.customizing.get(() -> options(request, identity)), this.breaches));
+			this.threads.startReader(connection,
+					() -> connection.run(this.session,
+							(identity) -> this.customizing.get(() -> options(request, identity)), this.breaches,
+							this::warnOfIgnored));
 		}
 		return connection;
 	}
@@ -123,7 +134,14 @@ public final class PahoBrokerConnector implements BrokerConnector, AutoCloseable
 
 	private MqttConnectionOptions options(ConnectRequest request, Consumer<MqttConnectionOptions> identity) {
 		return ConnectOptions.customized(this.session, request, BrokerAddress.parse(request.uri()), identity,
-				this.customizers);
+				this.customizers, this::warnOfIgnored);
+	}
+
+	private void warnOfIgnored(String options) {
+		if (this.warned.add(options)) {
+			logger.warn("Session '{}' ignores what an MqttConnectionOptionsCustomizer has set: {}", this.session,
+					options);
+		}
 	}
 
 	/**

@@ -132,9 +132,10 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 	 * Connects, and reads until the connection has ended. This is the reader's task.
 	 * @param customized creates the options, given what adds the client's identity
 	 * @param breaches what the broker has broken before
+	 * @param ignored is told which TLS properties have no effect
 	 */
 	void run(String session, Function<Consumer<MqttConnectionOptions>, MqttConnectionOptions> customized,
-			Breaches breaches) {
+			Breaches breaches, Consumer<String> ignored) {
 		try {
 			if (this.end.isDecided() || !this.identification.begin()) {
 				return;
@@ -147,7 +148,7 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 				BrokerAddress.checkSafeForCredentials(this.request.uri(), session);
 			}
 			if (!this.end.isDecided()) {
-				connect(session, options, breaches);
+				connect(session, options, breaches, ignored);
 			}
 		}
 		catch (MqttException | RuntimeException | Error ex) {
@@ -155,7 +156,8 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 		}
 	}
 
-	private void connect(String session, MqttConnectionOptions options, Breaches breaches) throws MqttException {
+	private void connect(String session, MqttConnectionOptions options, Breaches breaches, Consumer<String> ignored)
+			throws MqttException {
 		this.keepAliveSeconds = options.getKeepAliveInterval();
 		this.identification.sent(options.getAuthMethod());
 		PacketFrames frames = PacketFrames.of(this.request, options.getMaximumPacketSize(), breaches);
@@ -166,7 +168,8 @@ final class PahoConnection implements BrokerConnection, WireWriter.Events {
 				this.listener, breaches);
 		InboundPackets packets = new InboundPackets(this, frames, decoder, this.listener, breaches);
 		byte[] connect = ConnectOptions.packet(this.request, options);
-		Transport transport = new SocketOpener(session, this, BrokerAddress.parse(this.request.uri()), options).open();
+		Transport transport = new SocketOpener(session, this, BrokerAddress.parse(this.request.uri()), options)
+			.open(ignored);
 		if (transport != null && !this.end.isCut()) {
 			WireThreads.enter();
 			startWriter(transport);

@@ -10,9 +10,12 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+
 import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -71,8 +74,9 @@ final class SocketOpener {
 	/**
 	 * Opens the transport. On a failure, ends the connection attempt and returns
 	 * {@code null}.
+	 * @param ignored is told which TLS properties have no effect
 	 */
-	@Nullable Transport open() {
+	@Nullable Transport open(Consumer<String> ignored) {
 		boolean inHandshake = false;
 		try {
 			this.connection.end().guard(this::interruptUntilReturned);
@@ -84,7 +88,7 @@ final class SocketOpener {
 			if (this.address.tls()) {
 				inHandshake = true;
 				socket = TlsHandshake.run(socket, this.address, this.options,
-						this.connection.request().sslSocketFactory(), this.connection.network().alpn());
+						this.connection.request().sslSocketFactory(), this.connection.network().alpn(), ignored);
 				inHandshake = false;
 			}
 			Transport transport = this.address.webSocket() ? Transport.webSocket(socket, this.address,
@@ -107,10 +111,10 @@ final class SocketOpener {
 	}
 
 	/**
-	 * Interrupts the reader of an ended attempt repeatedly, until {@link #open()}
-	 * returns. The interrupt is needed because closing the socket does not wake a reader
-	 * that is blocked in a socket factory or a trust manager. The interrupt itself may
-	 * block, so it runs on a separate thread.
+	 * Interrupts the reader of an ended attempt repeatedly, until {@link #open} returns.
+	 * The interrupt is needed because closing the socket does not wake a reader that is
+	 * blocked in a socket factory or a trust manager. The interrupt itself may block, so
+	 * it runs on a separate thread.
 	 */
 	private void interruptUntilReturned() {
 		ProcessTimer.after(INTERRUPT_INTERVAL, () -> {

@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ReleasedConnectTests {
 
 	/** Each name begins with the setter that the case covers. */
-	private static final Map<String, Consumer<MqttConnectionOptions>> CASES = new TreeMap<>();
+	static final Map<String, Consumer<MqttConnectionOptions>> CASES = new TreeMap<>();
 
 	static {
 		CASES.put("nothing", MqttConnectionOptions::getUserName);

@@ -52,8 +52,7 @@ class TlsConnectionTests {
 		return store;
 	}
 
-	private static SSLSocketFactory trusting(TestCertificates certificates)
-			throws GeneralSecurityException, IOException {
+	static SSLSocketFactory trusting(TestCertificates certificates) throws GeneralSecurityException, IOException {
 		TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
 		trust.init(store(certificates.trustStore()));
 		SSLContext context = SSLContext.getInstance("TLS");

@@ -2,8 +2,10 @@ package io.gobridge.mqtt.transport.socket;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.Consumer;
 
 import javax.net.SocketFactory;
 import javax.net.ssl.HostnameVerifier;
@@ -20,12 +22,16 @@ import org.eclipse.paho.mqttv5.client.security.SSLSocketFactoryFactory;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.StringUtils;
+
 /**
  * Puts TLS on an open socket: with the server name if the host has one, and with the name
  * checked against the certificate in the handshake itself. Otherwise the parameters of
- * the socket factory stay as they are.
+ * the socket factory stay as they are, unless Paho's TLS properties list cipher suites.
  */
 public final class TlsHandshake {
+
+	private static final String CIPHER_SUITES = SSLSocketFactoryFactory.CIPHERSUITES;
 
 	private TlsHandshake() {
 	}
@@ -38,16 +44,19 @@ public final class TlsHandshake {
 	 * @param configured the session's own factory, or {@code null}. Used if a customizer
 	 * has replaced it in the options by a factory of plain sockets
 	 * @param alpn the protocol names to offer
+	 * @param ignored is told which of Paho's TLS properties have no effect
 	 * @return the socket to use instead
 	 * @throws IOException if the handshake fails
 	 * @throws MqttException if Paho's TLS properties cannot be used
 	 */
 	public static SSLSocket run(Socket plain, BrokerAddress address, MqttConnectionOptions options,
-			@Nullable SSLSocketFactory configured, List<String> alpn) throws IOException, MqttException {
+			@Nullable SSLSocketFactory configured, List<String> alpn, Consumer<String> ignored)
+			throws IOException, MqttException {
+		SSLSocketFactory factory = factory(options, configured, ignored);
 		// From a plain factory, a TLS socket would end at a proxy and not at the broker.
 		SSLSocket socket = (plain instanceof SSLSocket tls && options.getSocketFactory() instanceof SSLSocketFactory)
-				? tls
-				: (SSLSocket) factory(options, configured).createSocket(plain, address.host(), address.port(), true);
+				? tls : (SSLSocket) factory.createSocket(plain, address.host(), address.port(), true);
+		limitCipherSuites(socket, options.getSSLProperties(), ignored);
 		SSLParameters parameters = socket.getSSLParameters();
 		if (options.isHttpsHostnameVerificationEnabled()) {
 			parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -68,16 +77,46 @@ public final class TlsHandshake {
 		return socket;
 	}
 
-	private static SSLSocketFactory factory(MqttConnectionOptions options, @Nullable SSLSocketFactory configured)
-			throws MqttException {
-		SocketFactory factory = options.getSocketFactory();
-		if (factory instanceof SSLSocketFactory tls) {
-			return tls;
+	/** Leaves the socket's cipher suites as they are if it supports none of the list. */
+	private static void limitCipherSuites(SSLSocket socket, @Nullable Properties properties, Consumer<String> ignored) {
+		String list = (properties != null) ? properties.getProperty(CIPHER_SUITES) : null;
+		if (list == null) {
+			return;
 		}
-		if (factory != null && configured != null) {
-			return configured;
+		List<String> supported = List.of(socket.getSupportedCipherSuites());
+		List<String> suites = new ArrayList<>(List.of(StringUtils.tokenizeToStringArray(list, ",")));
+		List<String> unknown = suites.stream().filter((suite) -> !supported.contains(suite)).toList();
+		suites.removeAll(unknown);
+		if (!suites.isEmpty()) {
+			socket.setEnabledCipherSuites(suites.toArray(String[]::new));
 		}
+		if (!unknown.isEmpty()) {
+			ignored.accept(unknown + " in " + CIPHER_SUITES + ", which the JDK does not support"
+					+ (suites.isEmpty() ? ". It offers its default cipher suites instead" : ""));
+		}
+	}
+
+	private static SSLSocketFactory factory(MqttConnectionOptions options, @Nullable SSLSocketFactory configured,
+			Consumer<String> ignored) throws MqttException {
+		SocketFactory custom = options.getSocketFactory();
+		SSLSocketFactory given = (custom instanceof SSLSocketFactory tls) ? tls : (custom != null) ? configured : null;
 		Properties properties = options.getSSLProperties();
+		if (properties != null) {
+			// Paho's factory does not read clientAuthentication, which is for servers.
+			List<String> unused = properties.stringPropertyNames()
+				.stream()
+				.filter((name) -> !name.equals(CIPHER_SUITES)
+						&& (given != null || name.equals(SSLSocketFactoryFactory.CLIENTAUTH)))
+				.sorted()
+				.toList();
+			if (!unused.isEmpty()) {
+				ignored.accept(unused + " in setSSLProperties"
+						+ ((given != null) ? ", since it has an SSL bundle or a socket factory" : ""));
+			}
+		}
+		if (given != null) {
+			return given;
+		}
 		if (properties != null) {
 			SSLSocketFactoryFactory factories = new SSLSocketFactoryFactory();
 			factories.initialize(properties, null);
