@@ -51,6 +51,8 @@ final class FilterUpkeep {
 
 	private final SuspectFilters suspects;
 
+	private final PacketPace pace;
+
 	/** Run when something may be due. */
 	private final Runnable afterwards;
 
@@ -93,7 +95,12 @@ final class FilterUpkeep {
 		this.book = book;
 		this.repair = new UnsubscribeRepair(ports.session(), book);
 		this.suspects = new SuspectFilters(ports, book);
+		this.pace = new PacketPace(ports.session());
 		this.afterwards = afterwards;
+	}
+
+	PacketPace pace() {
+		return this.pace;
 	}
 
 	SuspectFilters suspects() {
@@ -143,6 +150,7 @@ final class FilterUpkeep {
 		for (ManagedFilter filter : this.book.all()) {
 			this.book.put(filter.connected(resumed ? window : null));
 		}
+		this.pace.connected(this.suspects.isAnyUnanswered());
 		this.suspects.connected();
 		List<String> removed = this.book.all()
 			.stream()

@@ -82,6 +82,17 @@ final class ReconcileRun {
 
 	private final SessionTimer timeout;
 
+	/** When the {@link #timeout} is due. */
+	private long deadline;
+
+	/** Continues when the {@link PacketPace} allows the next packet. */
+	private final SessionTimer pause;
+
+	/**
+	 * The longest pause that lets the packets leave in half of the time that was left.
+	 */
+	private long longestGap;
+
 	ReconcileRun(ReconcilePorts ports, ConnectionEpoch epoch, SubscriptionPlan plan, FilterBook book,
 			FilterUpkeep upkeep, CompletableFuture<Outcome> outcome) {
 		this.ports = ports;
@@ -91,6 +102,7 @@ final class ReconcileRun {
 		this.upkeep = upkeep;
 		this.outcome = outcome;
 		this.timeout = new SessionTimer(ports.loop());
+		this.pause = new SessionTimer(ports.loop());
 	}
 
 	/**
@@ -103,6 +115,7 @@ final class ReconcileRun {
 			return;
 		}
 		this.timeout.set(this::timedOut, this.ports.settings().timeout());
+		this.deadline = this.ports.clock().nanoTime() + this.ports.settings().timeout().toNanos();
 		// Wanted filters first, so that no topic is left without its subscription in
 		// between. An ephemeral session keeps nothing between connections: there,
 		// removing first makes room if the broker limits the number of filters.
@@ -152,14 +165,23 @@ final class ReconcileRun {
 		this.singly = due.stream().anyMatch(this.upkeep.suspects()::includes);
 		this.unsent
 			.addAll(Packet.of(subscribe, due, broker, this.singly ? 1 : this.ports.settings().maxFiltersPerPacket()));
+		this.longestGap = (this.deadline - steps.now()) / 2 / Math.max(1, this.unsent.size());
 		this.then = then;
 		proceed();
 	}
 
 	private void proceed() {
 		while (this.unanswered.size() < (this.singly ? 1 : WINDOW) && !this.unsent.isEmpty() && goesOn()) {
+			long now = this.ports.clock().nanoTime();
+			long delay = this.upkeep.pace().delay(now, this.longestGap);
+			if (delay > 0) {
+				this.pause.set(this::proceed, this.ports.clock().realTime(Duration.ofNanos(delay)));
+				return;
+			}
+			this.pause.cancel();
 			Packet packet = stillMeant(this.unsent.remove());
 			if (!packet.filters().isEmpty()) {
+				this.upkeep.pace().sent(now);
 				this.unanswered.add(packet);
 				this.upkeep.suspects().sent(packet);
 				InboundActivity before = this.ports.displaced().activity();
@@ -333,6 +355,7 @@ final class ReconcileRun {
 	 */
 	private void end(Outcome result) {
 		this.timeout.cancel();
+		this.pause.cancel();
 		this.outcome.complete(this.incomplete ? Outcome.FAILED : result);
 	}
 

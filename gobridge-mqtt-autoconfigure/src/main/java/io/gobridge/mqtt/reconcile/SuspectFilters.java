@@ -99,6 +99,13 @@ final class SuspectFilters {
 		}
 	}
 
+	/**
+	 * Whether a connection has left a filter unanswered that is still to be asked for.
+	 */
+	boolean isAnyUnanswered() {
+		return !this.unanswered.isEmpty() || this.evidence.values().stream().anyMatch((each) -> each != Evidence.FATAL);
+	}
+
 	boolean includes(ManagedFilter filter) {
 		return filter.wanted() == null && this.evidence.getOrDefault(filter.filter(), Evidence.CUT) != Evidence.CUT;
 	}
