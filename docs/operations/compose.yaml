@@ -5,6 +5,10 @@ x-telemetry: &telemetry
     GOBRIDGE_MQTT_STORE_PATH: /data
   volumes:
     - store:/data
+  group_add: ["1000"]
+  depends_on:
+    permissions:
+      condition: service_completed_successfully
   healthcheck:
     test: [CMD, curl, -fs, "http://localhost:8080/actuator/health/readiness"]
     interval: 2s
@@ -13,6 +17,12 @@ x-telemetry: &telemetry
   restart: unless-stopped
 
 services:
+  # A new volume belongs to root. This lets the group 1000 write to it, whichever user the image runs as.
+  permissions:
+    image: busybox:1.37
+    command: [sh, -c, "chgrp 1000 /data && chmod g+rwxs /data"]
+    volumes:
+      - store:/data
   blue:
     <<: *telemetry
     profiles: [blue]
