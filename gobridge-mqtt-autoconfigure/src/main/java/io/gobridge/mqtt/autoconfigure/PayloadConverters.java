@@ -141,6 +141,12 @@ record PayloadConverters(List<MessageConverter> ofApplication, @Nullable Payload
 					hints.reflection().registerType(adapter, MemberCategory.ACCESS_DECLARED_FIELDS);
 				}
 			}
+			// Jackson 2 is optional, so its trees are walked by reflection.
+			for (String node : List.of("POJONode", "ArrayNode", "ObjectNode")) {
+				hints.reflection()
+					.registerTypeIfPresent(classLoader, "com.fasterxml.jackson.databind.node." + node,
+							MemberCategory.INVOKE_PUBLIC_METHODS);
+			}
 		}
 
 	}

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.ResourceBundle;
 import java.util.stream.Stream;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
 import io.gobridge.mqtt.actuate.MqttConsoleEndpoint;
 import io.gobridge.mqtt.actuate.MqttEndpoint;
 import io.gobridge.mqtt.harness.TestApplication;
@@ -83,6 +86,17 @@ class RuntimeHintsTests {
 						.isNotNull());
 				assertThat(beans.getDependentBeans(SessionBeans.ENGINES)).contains("mqttSession", "mqttTemplate");
 			});
+	}
+
+	@Test
+	void aJackson2TreeThatHoldsObjectsCanBeWritten() {
+		new PayloadConverters.Hints().registerHints(this.hints, getClass().getClassLoader());
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(POJONode.class, "getPojo"))
+			.accepts(this.hints);
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(ArrayNode.class, "isArray"))
+			.accepts(this.hints);
+		assertThat(RuntimeHintsPredicates.reflection().onMethodInvocation(ObjectNode.class, "fieldNames"))
+			.accepts(this.hints);
 	}
 
 	@Test
