@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates, starts and stops sessions to match the answer of the topology providers. An
  * answer lists all sessions that the providers want. A changed session is removed, and
- * added again once its old engine has stopped. Each start and stop has its own thread, so
- * that no session waits for another. Thread-safe.
+ * added again once its old engine has stopped. Starts and stops run side by side, so that
+ * no session waits for another. Thread-safe.
  */
 public final class ProvidedSessions implements SessionTarget {
 

@@ -29,7 +29,7 @@ final class ConnectOptions {
 	/**
 	 * Creates the options of one attempt, and gives the customizers the last word.
 	 * @param identification adds who we are
-	 * @param ignored is told which options the customizers have set in vain
+	 * @param ignored is told which options the customizers have set to no effect
 	 * @throws CustomizerFailedException if a customizer throws
 	 */
 	static MqttConnectionOptions customized(String session, ConnectRequest request, BrokerAddress address,

@@ -31,7 +31,7 @@ final class IgnoredOptions {
 		this.before = values();
 	}
 
-	/** Returns the setters of the options that have changed in vain. */
+	/** Returns the setters of the options that have changed to no effect. */
 	List<String> changed() {
 		Map<String, @Nullable Object> after = values();
 		return after.keySet()
