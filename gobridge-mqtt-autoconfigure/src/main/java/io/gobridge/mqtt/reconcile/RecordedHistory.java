@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.gobridge.mqtt.Runbook;
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.ledger.FilterOrigin;
 import io.gobridge.mqtt.ledger.LastSeen;
@@ -264,6 +265,19 @@ public final class RecordedHistory implements SessionHistory {
 								+ " by POST to ledger/baseline of the endpoint 'mqtt'",
 						"let the broker discard the session and the messages in it, once, by " + keys.own()
 								+ "ledger.unknown-history=clean"));
+	}
+
+	/**
+	 * Begins with the likely cause. A provided session shares its store with others, so
+	 * there that is its client identifier.
+	 */
+	private String reasonForUnknownHistory(KeyPrefix keys) {
+		String finding = "broker has kept a session of whose subscriptions nothing is recorded";
+		return keys.hasAllKeys() ? LogText.sentences("probably its working directory, volume or database has changed",
+				"Compare the " + this.ledger.place() + " with that of its last run", "The " + finding,
+				"Set another " + keys.own() + "client-id if somebody else uses this one", Runbook.MIGRATION_REQUIRED)
+				: "somebody else may use the same " + keys.own() + "client-id, or its address has changed: the "
+						+ finding + " in the " + this.ledger.place();
 	}
 
 	@Override

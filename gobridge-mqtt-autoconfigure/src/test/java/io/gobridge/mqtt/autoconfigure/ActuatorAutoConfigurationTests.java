@@ -278,9 +278,9 @@ class ActuatorAutoConfigurationTests {
 					assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
 					assertThat(health(context).getDetails()).extractingByKey("migration")
 						.asString()
-						.contains("the broker has kept a session", "filters=[]");
+						.contains("The broker has kept a session", "filters=[]");
 					JsonNode migration = json(mapper, endpoint).path("reconcile").path("migration");
-					assertThat(migration.path("reason").asString()).contains("Session Present = 1");
+					assertThat(migration.path("reason").asString()).contains("nothing is recorded");
 					assertThat(migration.path("waysOut")).hasSizeGreaterThan(1);
 					assertThat(endpoint.actOnLedger("default", "ledger", "baseline", "[\"a/#/b\"]").getStatus())
 						.isEqualTo(400);

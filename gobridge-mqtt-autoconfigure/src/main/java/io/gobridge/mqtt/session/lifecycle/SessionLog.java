@@ -29,8 +29,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-import org.springframework.util.StringUtils;
-
 /**
  * Writes the log lines for a session's state changes, each with its remedy.
  */
@@ -188,12 +186,15 @@ final class SessionLog {
 	}
 
 	void migrationRequired(MigrationRequired migration) {
+		if (migration.reason().contains(Runbook.MIGRATION_REQUIRED.toString())) {
+			// Such a reason is complete, and leaves the ways out to the runbook.
+			logger.error("Session '{}' is suspended: {}", this.name, migration.reason());
+			return;
+		}
 		List<String> filters = migration.filters();
-		// Only the safest way out. The runbook and the endpoint have the others.
-		logger.error("Session '{}' is suspended: {}", this.name,
+		logger.error("Session '{}' is suspended until somebody decides, and acknowledges nothing: {}", this.name,
 				LogText.sentences(migration.reason(), filters.isEmpty() ? null : "Filters: " + filters,
-						migration.waysOut().stream().findFirst().map(StringUtils::capitalize).orElse(null),
-						Runbook.MIGRATION_REQUIRED));
+						"What you can do: " + String.join("; or ", migration.waysOut()), Runbook.MIGRATION_REQUIRED));
 	}
 
 	void decided() {
