@@ -194,11 +194,24 @@ public final class EmbeddedStore implements AutoCloseable {
 	 * @return completes like {@link #submit}
 	 */
 	public <T> CompletableFuture<T> inspect(Function<StoreTransaction, T> operation, T absent) {
+		return ifPresent(() -> this.worker.enqueue(operation), absent);
+	}
+
+	/**
+	 * Rewrites the file without the bytes of deleted records. That needs room for a copy
+	 * of the live records, and other operations wait meanwhile.
+	 * @return completes like {@link #submit}, with whether there was a file
+	 */
+	public CompletableFuture<Boolean> compact() {
+		return ifPresent(this.worker::enqueueCompaction, false);
+	}
+
+	private <T> CompletableFuture<T> ifPresent(Supplier<CompletableFuture<T>> request, T absent) {
 		StoreException refusal = refusal();
 		if (refusal != null) {
 			return CompletableFuture.failedFuture(refusal);
 		}
-		return Files.exists(this.directory.resolve(StoreFile.NAME)) ? this.worker.enqueue(operation)
+		return Files.exists(this.directory.resolve(StoreFile.NAME)) ? request.get()
 				: CompletableFuture.completedFuture(absent);
 	}
 

@@ -111,6 +111,13 @@ final class StoreWorker {
 		return enqueue(new Request<>(operation, false));
 	}
 
+	/** Queues a compaction. Those that are served in one group share the work. */
+	CompletableFuture<Boolean> enqueueCompaction() {
+		Request<Boolean> request = new Request<>((transaction) -> true, false);
+		request.compacts = true;
+		return enqueue(request);
+	}
+
 	private <T extends @Nullable Object> CompletableFuture<T> enqueue(Request<T> request) {
 		this.lock.lock();
 		try {
@@ -235,6 +242,12 @@ final class StoreWorker {
 				// file again, and it may have been repaired by then.
 				abandonFile();
 			}
+			if (group.stream().anyMatch((request) -> request.compacts)) {
+				// The other operations are committed, whether or not the compaction
+				// succeeds.
+				group.stream().filter((request) -> !request.compacts).forEach(Request::complete);
+				compactDurably();
+			}
 			group.forEach(Request::complete);
 		}
 		catch (IOException ex) {
@@ -300,6 +313,23 @@ final class StoreWorker {
 			this.file = open;
 		}
 		return open;
+	}
+
+	/** Compacts the file, so that not even a power loss brings the old file back. */
+	private void compactDurably() {
+		try {
+			StoreFile open = open();
+			if (isGone()) {
+				// The file at this path, if any, belongs to somebody else now.
+				throw StoreDirectory.explainGone(this.directory);
+			}
+			this.file = open.compact(this.directory);
+			this.compactAt = COMPACT_FROM;
+			StoreIo.forceDirectory(this.directory);
+		}
+		catch (IOException ex) {
+			throw this.failures.io("compacted", ex);
+		}
 	}
 
 	/**
@@ -368,6 +398,9 @@ final class StoreWorker {
 		private @Nullable Runnable completion;
 
 		private boolean sawDamage;
+
+		/** Whether the file is compacted before this request completes. */
+		private boolean compacts;
 
 		/** Whether the worker thread ends after this request. */
 		private final boolean last;

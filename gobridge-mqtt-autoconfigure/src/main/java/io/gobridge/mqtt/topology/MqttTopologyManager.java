@@ -97,7 +97,8 @@ public interface MqttTopologyManager {
 	/**
 	 * Deletes what a removed provided session has stored, without blocking: its inbox,
 	 * dead letters, stored retries, outbox, pauses, ledger and lease. <b>That cannot be
-	 * undone.</b> The broker's session and the de-duplication keys stay until they
+	 * undone.</b> The embedded store is then compacted, which needs room for a copy of
+	 * its other records. The broker's session and the de-duplication keys stay until they
 	 * expire.
 	 * <p>
 	 * It begins with a {@link #refresh()}, and so follows that method's rules for

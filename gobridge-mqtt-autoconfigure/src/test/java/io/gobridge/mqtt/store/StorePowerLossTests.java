@@ -2,6 +2,7 @@ package io.gobridge.mqtt.store;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Pulls the plug at every moment at which the store writes, renames or forces something.
@@ -77,6 +80,41 @@ class StorePowerLossTests {
 			remember();
 		}
 		verify();
+	}
+
+	@Test
+	void aRequestedCompactionLosesNothingAndIsDurableWhenItCompletes() throws IOException {
+		try (EmbeddedStore store = new EmbeddedStore(this.disk.directory())) {
+			put(store, "kept", 100);
+			store.call(StoreFixture.putting("replaced", "private"));
+			put(store, "replaced", 10);
+			store.compact().join();
+			assertThat(this.disk.remains().values()).isNotEmpty()
+				.noneMatch((file) -> new String(file, StandardCharsets.ISO_8859_1).contains("private"));
+			put(store, "later", 100);
+			remember();
+		}
+		verify();
+	}
+
+	@Test
+	void aCompactionWithoutRoomFailsAloneAndCanBeRepeated() {
+		try (EmbeddedStore store = new EmbeddedStore(this.disk.directory())) {
+			put(store, "kept", 100_000);
+			this.disk.faults().limitTo(150_000);
+			// The store is kept busy, so that it serves the next two requests as one
+			// group.
+			CompletableFuture<Void> queued = new CompletableFuture<>();
+			store.update((transaction) -> queued.join());
+			CompletableFuture<Boolean> compaction = store.compact();
+			CompletableFuture<Void> write = store.submit(StoreFixture.putting("beside", "value"));
+			queued.complete(null);
+			assertThatThrownBy(compaction::join).hasMessageContaining("could not be compacted: the disk");
+			write.join();
+			this.disk.faults().limitTo(MEBIBYTE);
+			store.compact().join();
+			assertThat(StoreFixture.content(store)).containsOnlyKeys("kept", "beside");
+		}
 	}
 
 	@Test

@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.engine.inventory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,12 @@ final class SessionEraser implements AutoCloseable {
 
 	private final Map<String, Request> requests = new ConcurrentHashMap<>();
 
+	/**
+	 * The erasures that have deleted their records, and wait for the compaction. Only for
+	 * the erasures' thread.
+	 */
+	private final List<Request> deleted = new ArrayList<>();
+
 	private volatile boolean closed;
 
 	SessionEraser(StoreInventory inventory, ProvidedSessions sessions, Consumer<Erasure> deletion,
@@ -87,6 +94,35 @@ final class SessionEraser implements AutoCloseable {
 
 	boolean isErasing(String session) {
 		return this.requests.containsKey(session);
+	}
+
+	/**
+	 * Queues a compaction behind the erasures that are ready to run, so that they all
+	 * share it.
+	 */
+	private void compactSoon(Request request) {
+		// A later call of erase() may have new records to delete, so it must not join
+		// this request.
+		this.requests.remove(request.session);
+		this.deleted.add(request);
+		this.thread.execute(this::compact);
+	}
+
+	private void compact() {
+		List<Request> waiting = List.copyOf(this.deleted);
+		this.deleted.clear();
+		try {
+			if (!waiting.isEmpty() && this.inventory.hasProvidedInboxes(this.inventory.providedDirectory())) {
+				Futures.join(this.inventory.provided().directory().store().compact());
+			}
+			for (Request request : waiting) {
+				logger.info("Session '{}' is erased", request.session);
+				request.end(null);
+			}
+		}
+		catch (RuntimeException | Error ex) {
+			waiting.forEach((request) -> request.end(Futures.unwrap(ex)));
+		}
 	}
 
 	@Override
@@ -119,8 +155,7 @@ final class SessionEraser implements AutoCloseable {
 					throw refusal("the application has stopped. Call erase() again");
 				}
 				if (SessionEraser.this.sessions.whileRemoved(this.session, this::attempt)) {
-					logger.info("Session '{}' is erased", this.session);
-					end(null);
+					compactSoon(this);
 				}
 				else {
 					pause();
@@ -179,7 +214,7 @@ final class SessionEraser implements AutoCloseable {
 		}
 
 		private void end(@Nullable Throwable failure) {
-			SessionEraser.this.requests.remove(this.session);
+			SessionEraser.this.requests.remove(this.session, this);
 			CallerThreads.SINGLE_USE.execute(() -> Futures.complete(this.result, null, failure));
 		}
 

@@ -2,6 +2,8 @@ package io.gobridge.mqtt.engine.inventory;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +22,9 @@ import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.store.DatabaseKind;
+import io.gobridge.mqtt.store.EmbeddedStore;
 import io.gobridge.mqtt.store.StoreDirectory;
+import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.topology.MqttTopologyManager;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -233,15 +237,17 @@ class ErasureTests {
 
 	/** The store is a log, so each beginning of its file is what some kill leaves. */
 	@Test
-	void anErasureThatIsKilledAtAnyWriteToTheDirectoryIsCompletedByTheNextProcess(@TempDir Path copy)
-			throws IOException {
+	void anErasureThatIsKilledAtAnyWriteToTheDirectoryIsCompletedByTheNextProcess(@TempDir Path copy,
+			@TempDir Path links) throws IOException {
 		start("resilient", DatabaseKind.H2);
 		this.sites.leaveAllKinds(List.of("a"));
 		this.sites.remove("a");
 		assertThat(this.sites.stranded()).hasSize(1);
 		FileSystemUtils.copyRecursively(this.store, copy);
+		// The link keeps the file that the erasure's compaction replaces.
+		Path uncompacted = Files.createLink(links.resolve("log"), this.store.resolve("gobridge.store"));
 		this.sites.erase("a").join();
-		byte[] log = Files.readAllBytes(this.store.resolve("gobridge.store"));
+		byte[] log = Files.readAllBytes(uncompacted);
 		int deletedFiles = 0;
 		for (int length = (int) Files.size(copy.resolve("gobridge.store")); length < log.length; length += 50) {
 			this.sites.stop();
@@ -253,6 +259,7 @@ class ErasureTests {
 			this.sites.start();
 			this.sites.erase("a").join();
 			assertThat(this.sites.stored()).isEmpty();
+			assertThat(filesWith("meters/")).isEmpty();
 		}
 		assertThat(deletedFiles).isGreaterThan(10);
 	}
@@ -270,6 +277,73 @@ class ErasureTests {
 		held.release();
 		erased.join();
 		assertThat(this.sites.stored()).isEmpty();
+	}
+
+	@Test
+	void noFileHasTheNameOrTheMessagesOfAnErasedSession() throws IOException {
+		start("resilient", DatabaseKind.H2);
+		this.sites.leaveAllKinds(List.of("acme"));
+		assertThat(filesWith("acme")).contains(this.store.resolve("gobridge.store"));
+		this.sites.erase("acme").join();
+		assertThat(filesWith("acme", "meters/", "unreadable")).isEmpty();
+		this.sites.start();
+		assertThat(filesWith("acme", "meters/", "unreadable")).isEmpty();
+	}
+
+	@Test
+	void anErasureFailsIfTheStoreCannotBeCompactedAndARepetitionCompactsIt() throws IOException {
+		start("resilient", DatabaseKind.H2);
+		this.sites.leaveAllKinds(List.of("acme"));
+		// A directory with the name of the compacted copy keeps that from being written.
+		Path obstacle = Files.createDirectories(this.store.resolve("gobridge.store.new/obstacle"));
+		assertThatThrownBy(this.sites.erase("acme")::join).hasCauseInstanceOf(StoreException.class)
+			.hasMessageContaining("could not be compacted");
+		Files.delete(obstacle);
+		this.sites.erase("acme").join();
+		assertThat(filesWith("acme")).isEmpty();
+	}
+
+	@Test
+	void concurrentErasuresShareOneCompaction() throws IOException {
+		start("resilient", DatabaseKind.H2);
+		List<String> names = names(5);
+		this.sites.leaveAllKinds(names);
+		names.forEach(this.sites::remove);
+		eventually().until(() -> this.sites.sessions().isEmpty() && this.sites.stranded().size() == names.size());
+		EmbeddedStore embedded = this.sites.bean(StoreInventory.class).provided().directory().store();
+		Path file = this.store.resolve("gobridge.store");
+		// The store is kept busy until all erasures have been requested.
+		CompletableFuture<Void> requested = new CompletableFuture<>();
+		embedded.update((transaction) -> requested.join());
+		List<CompletableFuture<Void>> erasures = names.stream()
+			.map(this.sites.bean(ProvidedData.class)::erase)
+			.toList();
+		CompletableFuture<byte[]> afterFirst = CompletableFuture.anyOf(erasures.toArray(CompletableFuture[]::new))
+			.thenApply((none) -> read(file));
+		requested.complete(null);
+		erasures.forEach(CompletableFuture::join);
+		// Each compaction gives the file a new random salt.
+		assertThat(read(file)).isEqualTo(afterFirst.join());
+		assertThat(filesWith("site-")).isEmpty();
+	}
+
+	private List<Path> filesWith(String... texts) throws IOException {
+		try (Stream<Path> files = Files.walk(this.store)) {
+			// Reading the lock file would release this process's lock.
+			return files.filter((file) -> Files.isRegularFile(file) && !file.endsWith("gobridge.lock"))
+				.filter((file) -> Stream.of(texts)
+					.anyMatch((file.getFileName() + new String(read(file), StandardCharsets.ISO_8859_1))::contains))
+				.toList();
+		}
+	}
+
+	private static byte[] read(Path file) {
+		try {
+			return Files.readAllBytes(file);
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
+		}
 	}
 
 }
