@@ -17,7 +17,7 @@ import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.BrokerConnector;
-import io.gobridge.mqtt.session.CustomerView;
+import io.gobridge.mqtt.session.ConnectionFailure;
 import io.gobridge.mqtt.session.SessionConnectException;
 import io.gobridge.mqtt.topology.TopologyStatus.Cause;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
@@ -25,6 +25,7 @@ import io.gobridge.mqtt.transport.PahoBrokerConnector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import org.springframework.util.Assert;
 
@@ -137,18 +138,24 @@ public final class ConnectionTrials implements AutoCloseable {
 				.run();
 		}
 		catch (SessionConnectException ex) {
-			// Log a reason that the customer may not see. The customer is told to ask the
-			// operator, who can find the reason only in the log.
-			if (!CustomerView.mayShow(ex.reason())) {
-				logger.warn("A connection test has failed: {}", LogText.escaped(ex.reason().message()));
-			}
-			throw ex;
+			throw logAndReword(ex);
 		}
 		finally {
 			synchronized (this) {
 				this.pending.remove(keys);
 			}
 		}
+	}
+
+	/** Logs the whole text for operators, and returns the failure for the customer. */
+	private static SessionConnectException logAndReword(SessionConnectException whole) {
+		ConnectionFailure failure = ConnectionFailure.of(whole.reason());
+		logger.atLevel((failure == ConnectionFailure.INTERNAL) ? Level.WARN : Level.INFO)
+			.log("A connection test has failed: {}", LogText.escaped(String.valueOf(whole.getMessage())));
+		String sentence = (failure == ConnectionFailure.IDENTIFIER_REFUSED)
+				? "The broker refused the client identifier, to which this test adds a random suffix."
+				: ConnectionFailure.describe(whole.reason());
+		return new SessionConnectException(sentence, whole.reason(), whole.remedy());
 	}
 
 	private void assertOpen() {

@@ -144,7 +144,8 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	public void serve(ManagedSession session) {
 		this.coordinator.followFailures(session);
 		if (this.provided) {
-			this.requests.shareLastError(() -> session.snapshot().lastError());
+			this.requests
+				.shareLastError(() -> this.degradations.customerView().forStandby(session.fullSnapshot().lastError()));
 		}
 	}
 
@@ -548,12 +549,7 @@ public final class LeaseLeadership implements Leadership, GrantSource, ReplicaSt
 	public @Nullable String askLeaderForError() {
 		try (InputStream answer = askLeader(false, RequestRelay.errorRequest())) {
 			String error = RequestRelay.readError(answer);
-			if (error != null) {
-				// The customer may see this error, since the leader has already left out
-				// any text that is only for operators.
-				this.degradations.customerView().allow(error);
-			}
-			return error;
+			return (error != null) ? this.degradations.customerView().fromLeader(error) : null;
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

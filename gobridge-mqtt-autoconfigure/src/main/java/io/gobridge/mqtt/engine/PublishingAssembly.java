@@ -54,11 +54,11 @@ final class PublishingAssembly {
 				+ settings.origin().keys().own() + "publish.own-connection=false");
 		CustomerView customer = owner.handle.degradations().customerView();
 		assembly.session.onOutage((reason) -> {
-			customer.allow(reason.message(), reason);
+			customer.explain(reason);
 			owner.coordinator.report((facts) -> facts.secondLost(reason.message()));
 		});
 		assembly.session.onFailedRound((reason, hopeless) -> {
-			customer.allow(reason.message(), reason);
+			customer.explain(reason);
 			owner.coordinator.report((facts) -> facts.secondRoundFailed(reason, hopeless));
 		});
 		assembly.base.handle.shareSilentAddresses(owner.handle);

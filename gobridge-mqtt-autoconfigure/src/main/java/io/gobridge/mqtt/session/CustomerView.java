@@ -1,44 +1,47 @@
 package io.gobridge.mqtt.session;
 
-import java.io.FileNotFoundException;
-import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.StringUtils;
+
 /**
  * Filters the texts in the snapshot of a session that a topology provider has declared.
- * The application may show that snapshot to the customer for whom it runs the session. A
- * text is kept only if it is known to concern nothing but that session and its broker.
- * Any other text is replaced as a whole, since it may name another session, a path or a
+ * The application may show that snapshot to the customer for whom it runs the session. An
+ * error is replaced by a plain sentence, usually that of its {@link ConnectionFailure}. A
+ * problem's text is kept only if it is known to concern nothing but that session and its
+ * broker. Any other text is withheld, since it may name another session, a path or a
  * database. Internal, thread-safe.
  */
 public final class CustomerView {
 
 	private static final String ASK = "The application's operator can see the details.";
 
-	private static final String WITHHELD = "Ask the application's operator for the cause";
+	static final String WITHHELD = "Ask the application's operator for the cause";
 
-	private static final String MIGRATION = "the broker's session is not the one that the application expects. Another "
-			+ "client may use the same client-id, or the session was lost, or it has another session.protocol or "
-			+ "other filters";
+	private static final String MIGRATION = "The broker's session is not the one that the application expects, as "
+			+ "when another client has the same client identifier, or the broker has lost the session.";
 
-	private static final List<String> WAYS_OUT = List.of("set another client-id if somebody else uses this one",
+	private static final List<String> WAYS_OUT = List.of(
+			"choose another client identifier if somebody else uses this one",
 			"ask the application's operator to decide");
 
+	/** Separates the two texts of {@link #forStandby}. */
+	private static final String SEPARATOR = "\n\n";
+
 	/**
-	 * How many allowed errors are remembered. The number exceeds the number of errors
+	 * How many explained errors are remembered. The number exceeds the number of errors
 	 * that a snapshot lists, because the text of a forgotten error would be withheld.
 	 */
 	private static final int MAX_ERRORS = 32;
 
 	/**
-	 * The customer's text for each allowed error, the oldest first. The map is copied for
-	 * each change.
+	 * The customer's text for each error, the oldest first. The map is copied for each
+	 * change.
 	 */
 	private volatile Map<String, String> errors = Map.of();
 
@@ -59,17 +62,9 @@ public final class CustomerView {
 		return this.enabled;
 	}
 
-	/** Declares that an error concerns only the session and its broker. */
-	public void allow(String error) {
-		put(error, error);
-	}
-
-	/**
-	 * Declares an error whose text quotes a disconnection. The customer sees it only if
-	 * {@link #mayShow} accepts that disconnection.
-	 */
-	public void allow(String error, Disconnection quoted) {
-		put(error, mayShow(quoted) ? error : WITHHELD);
+	/** Declares what the customer reads in place of a disconnection's message. */
+	public void explain(Disconnection reason) {
+		explain(reason.message(), ConnectionFailure.describe(reason));
 	}
 
 	/**
@@ -77,10 +72,14 @@ public final class CustomerView {
 	 * the store.
 	 */
 	public void summarize(MigrationRequired migration) {
-		put(migration.reason(), MIGRATION);
+		explain(migration.reason(), MIGRATION);
 	}
 
-	private synchronized void put(String error, String shown) {
+	/**
+	 * Declares what the customer reads in place of an error that concerns only the
+	 * session and its broker.
+	 */
+	public synchronized void explain(String error, String shown) {
 		if (this.enabled) {
 			Map<String, String> next = new LinkedHashMap<>(this.errors);
 			if (next.remove(error) == null && next.size() == MAX_ERRORS) {
@@ -91,31 +90,28 @@ public final class CustomerView {
 		}
 	}
 
-	/** Returns what a customer may read about the end of a connection. */
-	public static String describe(Disconnection reason) {
-		return mayShow(reason) ? reason.message() : WITHHELD;
+	/**
+	 * Returns what a leader tells a standby about an error: the customer's sentence, and
+	 * then the error itself for operators. A standby of an earlier release shows all of
+	 * this to the customer, so an error that may name a store or a bean is left out.
+	 */
+	public @Nullable String forStandby(@Nullable String error) {
+		if (error == null) {
+			return null;
+		}
+		String shown = shown(error);
+		return (shown.equals(WITHHELD) || shown.equals(MIGRATION)) ? shown : shown + SEPARATOR + error;
 	}
 
 	/**
-	 * Whether the customer may read why a connection has ended. That is so if the cause
-	 * is the broker, the network or a setting, but not if it is a store or a bean of the
-	 * application.
+	 * Takes over a leader's text from {@link #forStandby}, and returns the error for
+	 * operators.
 	 */
-	public static boolean mayShow(Disconnection reason) {
-		return switch (reason.kind()) {
-			case STORE_FAILED, NO_CREDENTIALS -> false;
-			case REFUSED, SERVER_DISCONNECT, LOST, KEEP_ALIVE_TIMEOUT, PROTOCOL_ERROR, CLOSED -> true;
-			case UNREACHABLE, TLS_FAILED -> isOfConnection(reason.cause());
-		};
-	}
-
-	private static boolean isOfConnection(@Nullable Throwable cause) {
-		if (cause instanceof IOException) {
-			return !(cause instanceof FileNotFoundException || cause instanceof FileSystemException);
-		}
-		// Compare the exact class: a subclass of InvalidSettingException reports a failed
-		// bean of the application, which the customer must not see.
-		return cause == null || cause instanceof TimeoutException || cause.getClass() == InvalidSettingException.class;
+	public String fromLeader(String answer) {
+		String[] texts = answer.split(SEPARATOR, 2);
+		String error = texts[texts.length - 1];
+		explain(error, texts[0]);
+		return error;
 	}
 
 	/** Returns the customer's version of a snapshot, with the given problems. */
@@ -130,21 +126,23 @@ public final class CustomerView {
 				full.epoch(), full.connectedAt(), full.connAck(), full.reconnects(), full.sessionsLost(),
 				full.takeovers(), (last != null) ? shown(last) : null, earlier,
 				(migration != null) ? new MigrationRequired(MIGRATION, migration.filters(), WAYS_OUT) : null,
-				problems.stream().map(this::of).toList());
+				problems.stream().flatMap((problem) -> Stream.ofNullable(of(problem))).toList());
 	}
 
 	private String shown(String error) {
 		return this.errors.getOrDefault(error, WITHHELD);
 	}
 
-	private Degradation of(Problem problem) {
+	private @Nullable Degradation of(Problem problem) {
 		if (problem.customerDetail != null) {
 			return problem.showWithDetail(problem.customerDetail);
 		}
 		Disclosure disclosure = problem.kind().disclosure;
 		return switch (disclosure.scope()) {
 			case ALL -> problem.show();
-			case ALLOWED_DETAIL -> problem.showWithDetail((problem.detail != null) ? shown(problem.detail) : null);
+			case CAUSE -> (problem.detail != null) ? new Degradation(problem.kind().reason(), problem.subject(),
+					StringUtils.trimTrailingCharacter(shown(problem.detail), '.'), disclosure.replacement(),
+					problem.since) : null;
 			case SUBJECT -> replaced(problem, problem.subject(), disclosure);
 			case NONE -> replaced(problem, "", disclosure);
 		};

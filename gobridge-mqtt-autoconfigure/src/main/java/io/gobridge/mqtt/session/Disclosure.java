@@ -3,8 +3,8 @@ package io.gobridge.mqtt.session;
 /**
  * What the customer of a provided session may read about a kind of problem.
  *
- * @param replacement the text that the customer reads instead, if the scope withholds the
- * summary
+ * @param replacement the text that the customer reads instead of the summary or, with
+ * {@link Scope#CAUSE}, instead of the remedy
  */
 record Disclosure(Scope scope, String replacement) {
 
@@ -15,10 +15,11 @@ record Disclosure(Scope scope, String replacement) {
 	static final Disclosure ALL = new Disclosure(Scope.ALL, "");
 
 	/**
-	 * Like {@link #ALL}, but the problem's detail is shown only if {@link CustomerView}
-	 * has allowed that error text.
+	 * Shows only the sentence with which {@link CustomerView} explains the problem's
+	 * detail, which is the error of a connection. A problem without a detail is left out.
 	 */
-	static final Disclosure ALLOWED_DETAIL = new Disclosure(Scope.ALLOWED_DETAIL, "");
+	static final Disclosure CONNECTION_FAILURE = new Disclosure(Scope.CAUSE,
+			"The application keeps trying to connect.");
 
 	static final Disclosure NOTHING = only("the application has a problem of its own");
 
@@ -35,7 +36,7 @@ record Disclosure(Scope scope, String replacement) {
 	/** The parts of the problem itself that the customer may read. */
 	enum Scope {
 
-		ALL, ALLOWED_DETAIL, SUBJECT, NONE
+		ALL, CAUSE, SUBJECT, NONE
 
 	}
 

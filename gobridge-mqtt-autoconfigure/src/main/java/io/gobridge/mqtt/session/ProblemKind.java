@@ -119,7 +119,8 @@ public enum ProblemKind {
 	TOPICS_REFUSED(Reason.PUBLISH_STALLED, Runbook.OUTBOX_BACKLOG, Effect.STATE, Disclosure.ALL),
 
 	/** The second connection is down, or the broker refuses this instance. */
-	PUBLISH_CONNECTION(Reason.PUBLISH_CONNECTION, Runbook.PUBLISH_CONNECTION, Effect.STATE, Disclosure.ALLOWED_DETAIL),
+	PUBLISH_CONNECTION(Reason.PUBLISH_CONNECTION, Runbook.PUBLISH_CONNECTION, Effect.STATE,
+			Disclosure.CONNECTION_FAILURE),
 
 	// Leaders and standbys
 

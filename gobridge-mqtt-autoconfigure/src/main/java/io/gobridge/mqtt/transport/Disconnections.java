@@ -8,6 +8,7 @@ import javax.net.ssl.SSLException;
 
 import io.gobridge.mqtt.runtime.ClassNames;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.session.ConnectionFailure;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.Disconnection.Kind;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -58,7 +59,7 @@ final class Disconnections {
 			return new Disconnection(Kind.UNREACHABLE, -1,
 					"The proxy " + awaited + " opened no tunnel within " + bound.toMillis()
 							+ " ms. Check its scheme and port, and that it can reach the broker",
-					new TimeoutException());
+					ConnectionFailure.NO_TUNNEL.mark(new TimeoutException()));
 		}
 		return new Disconnection(Kind.UNREACHABLE, -1, "No CONNACK came within " + bound.toMillis() + " ms", null);
 	}
@@ -72,10 +73,11 @@ final class Disconnections {
 	static Disconnection atProxy(ProxyException cause, String session) {
 		String remedy = cause.remedy(SessionSettings.prefix(session));
 		if (cause.isPermanent()) {
-			return new Disconnection(Kind.UNREACHABLE, -1, describe(cause),
-					new InvalidSettingException("proxy.url", "is a proxy that opens no tunnel", remedy));
+			return new Disconnection(Kind.UNREACHABLE, -1, describe(cause), cause.failure()
+				.mark(new InvalidSettingException("proxy.url", "is a proxy that opens no tunnel", remedy)));
 		}
-		return new Disconnection(Kind.UNREACHABLE, -1, LogText.sentences(describe(cause), remedy), cause);
+		return new Disconnection(Kind.UNREACHABLE, -1, LogText.sentences(describe(cause), remedy),
+				cause.failure().mark(cause));
 	}
 
 	static Disconnection silent() {

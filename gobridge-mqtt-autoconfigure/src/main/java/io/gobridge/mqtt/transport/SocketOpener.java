@@ -18,6 +18,7 @@ import javax.net.ssl.SSLSocketFactory;
 
 import io.gobridge.mqtt.runtime.ProcessTimer;
 import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.ConnectionFailure;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.transport.socket.HostAddresses.SocketSource;
@@ -197,10 +198,10 @@ final class SocketOpener {
 		boolean credentials = this.options.getUserName() != null || this.options.getPassword() != null;
 		if (credentials && !this.address.tls() && !this.connection.request().allowPlaintextCredentials()
 				&& !new BrokerAddress(false, false, proxy.host(), proxy.port(), "").isLoopback()) {
-			throw new InvalidSettingException("url",
+			throw ConnectionFailure.PLAINTEXT_LOGIN.mark(new InvalidSettingException("url",
 					"is not encrypted and would send the credentials in plain text to the proxy " + proxy,
 					"Use an address with TLS (mqtts or wss). If the network is trusted, set "
-							+ SessionSettings.prefix(this.session) + "allow-plaintext-credentials=true.");
+							+ SessionSettings.prefix(this.session) + "allow-plaintext-credentials=true."));
 		}
 	}
 

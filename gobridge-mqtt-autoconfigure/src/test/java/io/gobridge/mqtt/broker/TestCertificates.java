@@ -50,7 +50,7 @@ public final class TestCertificates {
 	private TestCertificates(Path folder) {
 		this.folder = folder;
 		this.authorityKeys = keys();
-		this.authority = sign("CN=GoBridge Test CA", this.authorityKeys, null);
+		this.authority = sign(Instant.now(), "CN=GoBridge Test CA", this.authorityKeys, null);
 		write("ca.crt", pem(this.authority));
 	}
 
@@ -90,8 +90,17 @@ public final class TestCertificates {
 	 * @return the certificate with its key
 	 */
 	public Issued issue(String name, String... hosts) {
+		return issue(Instant.now(), name, hosts);
+	}
+
+	/** Like {@link #issue}, but the certificate has expired. */
+	public Issued issueExpired(String name, String... hosts) {
+		return issue(Instant.now().minus(2, ChronoUnit.DAYS), name, hosts);
+	}
+
+	private Issued issue(Instant now, String name, String... hosts) {
 		KeyPair keys = keys();
-		X509Certificate certificate = sign("CN=" + name, keys, hosts);
+		X509Certificate certificate = sign(now, "CN=" + name, keys, hosts);
 		try {
 			KeyStore store = KeyStore.getInstance("PKCS12");
 			store.load(null, null);
@@ -106,9 +115,8 @@ public final class TestCertificates {
 		}
 	}
 
-	private X509Certificate sign(String subject, KeyPair keys, String @Nullable [] hosts) {
+	private X509Certificate sign(Instant now, String subject, KeyPair keys, String @Nullable [] hosts) {
 		try {
-			Instant now = Instant.now();
 			JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(new X500Name("CN=GoBridge Test CA"),
 					BigInteger.valueOf(this.serial++), Date.from(now.minus(1, ChronoUnit.HOURS)),
 					Date.from(now.plus(1, ChronoUnit.DAYS)), new X500Name(subject), keys.getPublic());

@@ -49,6 +49,8 @@ class PastedCertificateRecipeTests {
 
 	private static final String PAGE = "provided-sessions.md";
 
+	private static final String UNTRUSTED = "The broker's certificate is not signed by a trusted authority.";
+
 	/** The pasted text of each site, by the name of its session. */
 	private final Map<String, String> rows = new ConcurrentHashMap<>();
 
@@ -91,8 +93,7 @@ class PastedCertificateRecipeTests {
 			assertThat(test(right)).isEqualTo("Connected");
 			assertThat(test(" " + right.replace("\n", "\r\n"))).isEqualTo("Connected");
 			assertThat(List.of(test(wrong), test(""), test(null)))
-				.allSatisfy((text) -> assertThat(text).startsWith("Could not connect")
-					.contains("certificate of the broker is not trusted"));
+				.allSatisfy((text) -> assertThat(text).isEqualTo(UNTRUSTED));
 			assertThat(List.of(test("garbage"), test(certificates.authority().toUri().toString())))
 				.allMatch((text) -> text.startsWith("Missing certificates"));
 			assertThat(test(right.replaceFirst("\n.{64}", ""))).startsWith("Error reading certificate");
@@ -101,7 +102,7 @@ class PastedCertificateRecipeTests {
 			awaitConnected("north");
 			await().atMost(Duration.ofSeconds(60))
 				.untilAsserted(() -> assertThat(snapshots("south"))
-					.allSatisfy((snapshot) -> assertThat(snapshot.lastError()).contains("TLS handshake failed")));
+					.allSatisfy((snapshot) -> assertThat(snapshot.lastError()).isEqualTo(UNTRUSTED)));
 			this.rows.put("south", right);
 			awaitConnected("south");
 

@@ -83,12 +83,11 @@ class ProblemViewsTests {
 	@Test
 	void aCustomerReadsTheDetailsThatAreDeclaredSafe() {
 		this.session.customerView().enable();
-		this.session.customerView().allow("refused");
-		this.session.begin(problem(ProblemKind.PUBLISH_CONNECTION, "").withDetail("refused"));
+		this.session.customerView().explain("0x87", "Refused.");
+		this.session.begin(problem(ProblemKind.PUBLISH_CONNECTION, "").withDetail("0x87"));
 		this.session.begin(problem(ProblemKind.ENTRY_REFUSED, "a").withCustomerDetail("invalid"));
 
-		assertThat(customerReads())
-			.isEqualTo("[] summary: refused, with the remedy; [a] summary: invalid, with the remedy");
+		assertThat(customerReads()).isEqualTo("[] Refused; [a] summary: invalid, with the remedy");
 	}
 
 	@Test

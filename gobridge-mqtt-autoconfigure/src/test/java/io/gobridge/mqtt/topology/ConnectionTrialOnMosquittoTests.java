@@ -54,7 +54,7 @@ class ConnectionTrialOnMosquittoTests extends SiteFixture {
 					keys.put(key, value);
 				});
 			assertThat(ConnectionTrialTests.failure(trial.apply("password", "hunter2")))
-				.hasMessageContainingAll("refused", "username and password", "client identifier")
+				.hasMessageContainingAll("refused the login", "user name or password")
 				.hasMessageNotContaining("hunter2");
 			trial.apply("password", "secret").join();
 			assertThat(sessions(instance)).isEmpty();

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -106,20 +108,21 @@ class ConnectionTrialTests extends SiteFixture {
 	}
 
 	@Test
-	void onlyARefusalThatMayConcernTheTrialIdentifierNamesIt() {
+	void onlyARefusalThatMayConcernTheTrialIdentifierNamesItInTheLog(CapturedOutput log) {
 		RunningTopology instance = start();
-		for (int code : List.of(ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID, ReasonCodes.NOT_AUTHORIZED)) {
-			this.broker.respondWith(Responder.connack(Packets.connack().reasonCode(code).build()));
-			assertThat(failure(test(instance, Map.of()))).isInstanceOf(SessionConnectException.class)
-				.hasMessageContainingAll(ReasonCodes.describe(code), "client identifier '" + lastConnect().clientId())
-				.hasMessageNotContaining("gobridge.mqtt");
-		}
 		this.broker.respondWith(Responder.connack(Packets.connack().reasonCode(ReasonCodes.SERVER_MOVED).build()));
-		assertThat(failure(test(instance, Map.of()))).hasMessageContaining("refused")
-			.hasMessageNotContaining("identifier");
+		assertThat(failure(test(instance, Map.of()))).hasMessageContaining("refused");
 		assertThat(failure(test(instance, Map.of("url", "ws://127.0.0.1:" + Ports.free() + "/mqtt?token=hunter2"))))
-			.hasMessageContaining("cannot be reached")
-			.hasMessageNotContainingAny("identifier", "hunter2");
+			.hasMessageContaining("Nothing accepts connections");
+		assertThat(log).contains("Server moved", "cannot be reached").doesNotContain("client identifier '", "hunter2");
+		for (int code : List.of(ReasonCodes.NOT_AUTHORIZED, ReasonCodes.CLIENT_IDENTIFIER_NOT_VALID)) {
+			this.broker.respondWith(Responder.connack(Packets.connack().reasonCode(code).build()));
+			assertThat(failure(test(instance, Map.of()))).isInstanceOf(SessionConnectException.class);
+			assertThat(log).contains(ReasonCodes.describe(code), "client identifier '" + lastConnect().clientId())
+				.doesNotContain("sessions.connection-test");
+		}
+		assertThat(failure(test(instance, Map.of())))
+			.hasMessage("The broker refused the client identifier, to which this test adds a random suffix.");
 	}
 
 	@Test
@@ -132,7 +135,7 @@ class ConnectionTrialTests extends SiteFixture {
 		test(instance, Map.of("url", addresses, "cluster-id", "c", "session.protocol", "auto")).join();
 		assertThat(lastConnect().version()).isEqualTo(4);
 		assertThat(failure(test(instance, Map.of("url", addresses, "cluster-id", "c", "session.protocol", "5"))))
-			.hasMessageContaining("does not speak MQTT 5");
+			.hasMessageContaining("does not speak the version of MQTT");
 	}
 
 	@Test

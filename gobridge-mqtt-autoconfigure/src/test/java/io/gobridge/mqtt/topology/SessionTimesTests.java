@@ -59,7 +59,7 @@ class SessionTimesTests extends SiteFixture {
 			await().until(() -> engine.session().snapshot().lastError() != null);
 			assertThat(new MqttSessionHealthIndicator(engine.parts(), SessionClock.SYSTEM).health().getStatus())
 				.hasToString("DEGRADED");
-			assertThat(engine.session().snapshot().lastError()).contains("cannot be reached");
+			assertThat(engine.session().snapshot().lastError()).contains("Nothing accepts connections");
 		});
 	}
 

@@ -119,7 +119,7 @@ class SnapshotPrivacyTests extends SiteFixture {
 
 			Predicate<SessionSnapshot> suspended = (snapshot) -> snapshot.migration() != null;
 			assertThat(snapshot(instance, "default", suspended).lastError()).contains(this.volume);
-			assertThat(snapshot(instance, "a", suspended).lastError()).contains("client-id");
+			assertThat(snapshot(instance, "a", suspended).lastError()).contains("client identifier");
 			assertOnlyOperatorsRead(instance, "a", this.volume);
 		}
 	}

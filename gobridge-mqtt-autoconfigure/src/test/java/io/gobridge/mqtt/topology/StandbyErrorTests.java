@@ -8,11 +8,13 @@ import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
+import io.gobridge.mqtt.actuate.MqttSessionParts;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
 import io.gobridge.mqtt.broker.PlainClient;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.broker.TestCertificates;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
@@ -73,10 +75,10 @@ class StandbyErrorTests extends SiteFixture {
 			site("address", "mqtt://127.0.0.1:" + Ports.free());
 			site("single", "mqtts://localhost:" + mosquitto.tlsPort(), "publish.own-connection", false);
 			startReplicas(3, protocol);
-			awaitError("certificate", "certification path");
-			awaitError("login", "refused the connection");
-			awaitError("address", "cannot be reached");
-			awaitError("single", "certification path");
+			awaitError("certificate", "trusted authority");
+			awaitError("login", "refused the login");
+			awaitError("address", "Nothing accepts connections");
+			awaitError("single", "trusted authority");
 			mosquitto.changePassword("north", "new");
 			mosquitto.restart();
 			awaitNoError("login");
@@ -97,7 +99,12 @@ class StandbyErrorTests extends SiteFixture {
 			awaitNoError("north");
 			mosquitto.changePassword("north", "other");
 			mosquitto.restart();
-			awaitError("north", "refused the connection");
+			awaitError("north", "refused the login");
+			for (RunningTopology replica : this.replicas) {
+				MqttSessionParts parts = replica.bean(SessionEngines.class).get("north").parts();
+				assertThat(parts.session().fullSnapshot().lastError())
+					.isEqualTo("The broker refused the connection: 0x87 Not authorized");
+			}
 			mosquitto.changePassword("north", "secret");
 			mosquitto.restart();
 			awaitNoError("north");

@@ -9,7 +9,6 @@ import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectRequest;
-import io.gobridge.mqtt.session.CustomerView;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.KeyPrefix;
@@ -68,7 +67,8 @@ public final class ConnectionTrial {
 	/**
 	 * Runs the test. Returns when an address has accepted the connection, and that
 	 * connection is closed again.
-	 * @throws SessionConnectException if no address accepts the connection
+	 * @throws SessionConnectException if no address accepts the connection. Its message
+	 * is for operators
 	 */
 	public void run() {
 		ProtocolVersion first = Objects.requireNonNullElse(this.session.protocol().version(), ProtocolVersion.MQTT_5);
@@ -120,9 +120,10 @@ public final class ConnectionTrial {
 			boolean mayConcernIdentifier) {
 		String doubt = "The test used the client identifier '" + LogText.escaped(this.identifier)
 				+ "'. A broker that allows only certain identifiers may refuse it, and still accept the session";
-		String message = LogText.sentences("Could not connect to " + BrokerAddress.shown(address),
-				CustomerView.describe(end), remedy, mayConcernIdentifier ? doubt : null);
-		return new SessionConnectException(this.keys.spell(message), end, remedy);
+		return new SessionConnectException(
+				this.keys.spell(LogText.sentences("Could not connect to " + BrokerAddress.shown(address), end.message(),
+						remedy, mayConcernIdentifier ? doubt : null)),
+				end, remedy);
 	}
 
 }

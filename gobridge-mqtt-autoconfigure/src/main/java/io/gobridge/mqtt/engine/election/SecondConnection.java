@@ -10,6 +10,7 @@ import io.gobridge.mqtt.replica.lease.BrokerRow.Verdict;
 import io.gobridge.mqtt.runtime.Backoff;
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.BrokerConnector;
+import io.gobridge.mqtt.session.ConnectionFailure;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,7 +85,7 @@ public final class SecondConnection {
 		engine.run();
 		Duration bound = this.session.connectTimeout();
 		String why = "no answer within " + LogText.duration(bound);
-		this.port.degradations().customerView().allow(why);
+		this.port.degradations().customerView().explain(why, ConnectionFailure.NO_ANSWER.sentence());
 		this.port.schedule(() -> this.coordinator.report((facts) -> facts.startTimedOut(why)), bound);
 	}
 

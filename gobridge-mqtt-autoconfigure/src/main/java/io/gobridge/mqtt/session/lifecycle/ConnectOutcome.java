@@ -4,6 +4,7 @@ import java.net.SocketTimeoutException;
 import java.util.concurrent.TimeoutException;
 
 import io.gobridge.mqtt.runtime.TagValue;
+import io.gobridge.mqtt.session.ConnectionFailure;
 import io.gobridge.mqtt.session.Disconnection;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +53,8 @@ public enum ConnectOutcome implements TagValue {
 	}
 
 	private static boolean isTimeout(@Nullable Throwable cause) {
-		return Remedies.isCausedBy(cause, SocketTimeoutException.class)
-				|| Remedies.isCausedBy(cause, TimeoutException.class);
+		return ConnectionFailure.isCausedBy(cause, SocketTimeoutException.class)
+				|| ConnectionFailure.isCausedBy(cause, TimeoutException.class);
 	}
 
 }

@@ -5,12 +5,9 @@ import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertificateException;
-import java.util.function.Predicate;
 
 import io.gobridge.mqtt.Runbook;
+import io.gobridge.mqtt.session.ConnectionFailure;
 import io.gobridge.mqtt.session.Disconnection;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.KeyPrefix;
@@ -19,6 +16,9 @@ import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.SessionProtocol;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
+
+import static io.gobridge.mqtt.session.ConnectionFailure.isCausedBy;
+import static io.gobridge.mqtt.session.ConnectionFailure.mentions;
 
 /**
  * What the reader of a log can do when a connection has ended, with the keys of the
@@ -138,26 +138,24 @@ public final class Remedies {
 	}
 
 	private static String ofTls(@Nullable Throwable cause, String prefix) {
-		if (isCausedBy(cause, CertPathBuilderException.class) || isCausedBy(cause, CertPathValidatorException.class)) {
-			return "the certificate of the broker is not trusted: set " + prefix
-					+ "ssl.bundle to an SSL bundle with its certificate authority";
-		}
-		if (isCausedBy(cause, CertificateException.class)) {
-			return "the certificate of the broker is not for this host: use a name that it has in " + prefix
-					+ "url, or set " + prefix + "ssl.verify-hostname=false";
-		}
-		if (isCausedBy(cause, (each) -> String.valueOf(each.getMessage()).contains("no_application_protocol"))) {
-			return "the broker accepts none of the offered protocol names: check " + prefix + "ssl.alpn";
-		}
-		return "this may not be a TLS port (check " + prefix + "url), or the broker wants a client certificate (set "
-				+ prefix + "ssl.bundle to an SSL bundle with one)";
+		return switch (ConnectionFailure.ofTls(cause)) {
+			case CERTIFICATE_UNTRUSTED, CERTIFICATE_EXPIRED -> "the certificate of the broker is not trusted: set "
+					+ prefix + "ssl.bundle to an SSL bundle with its certificate authority";
+			case CERTIFICATE_MISNAMED ->
+				"the certificate of the broker is not for this host: use a name that it has in " + prefix
+						+ "url, or set " + prefix + "ssl.verify-hostname=false";
+			case ALPN_REFUSED -> "the broker accepts none of the offered protocol names: check " + prefix + "ssl.alpn";
+			default ->
+				"this may not be a TLS port (check " + prefix + "url), or the broker wants a client certificate (set "
+						+ prefix + "ssl.bundle to an SSL bundle with one)";
+		};
 	}
 
 	private static @Nullable String ofSocket(@Nullable Throwable cause, String prefix, SessionSettings settings) {
 		if (isCausedBy(cause, UnknownHostException.class)) {
 			return "check the host name in " + prefix + "url";
 		}
-		if (isCausedBy(cause, (each) -> String.valueOf(each.getMessage()).contains("Too many open files"))) {
+		if (mentions(cause, "Too many open files")) {
 			return "this process has no file descriptors left: raise its limit (ulimit -n), or find out what keeps "
 					+ "them open";
 		}
@@ -175,22 +173,6 @@ public final class Remedies {
 					+ "session.connect-timeout" + ((settings.addresses().size() > 1) ? ". " + QUEUE_DOWN : "");
 		}
 		return null;
-	}
-
-	static boolean isCausedBy(@Nullable Throwable cause, Class<? extends Throwable> type) {
-		return isCausedBy(cause, type::isInstance);
-	}
-
-	private static boolean isCausedBy(@Nullable Throwable cause, Predicate<Throwable> condition) {
-		// Bounded, because a chain of causes may be circular.
-		Throwable current = cause;
-		for (int depth = 0; current != null && depth < 16; depth++) {
-			if (condition.test(current)) {
-				return true;
-			}
-			current = current.getCause();
-		}
-		return false;
 	}
 
 }

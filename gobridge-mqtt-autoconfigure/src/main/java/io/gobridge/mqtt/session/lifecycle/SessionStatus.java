@@ -15,6 +15,7 @@ import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.ConnectionEpoch;
+import io.gobridge.mqtt.session.ConnectionFailure;
 import io.gobridge.mqtt.session.CustomerView;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
@@ -222,7 +223,7 @@ final class SessionStatus {
 			this.statistics.sessionsLost.increment();
 			this.statistics.losses.add(Loss.SESSION_LOST);
 			String error = "the broker had not kept the session (Session Present = 0)";
-			this.customer.allow(error);
+			this.customer.explain(error, "The broker has not kept the session, so messages may be lost.");
 			recordError(error);
 			this.lost = true;
 			this.snapshot = newSnapshot();
@@ -261,7 +262,8 @@ final class SessionStatus {
 					+ "(see its log). " + error;
 		}
 		countRejected(reason);
-		this.customer.allow(error, reason);
+		this.customer.explain(error,
+				suspicious ? ConnectionFailure.SHORT_LIVED.sentence() : ConnectionFailure.describe(reason));
 		recordError(error);
 		disconnectTo(SessionState.RECONNECTING);
 		if (takenOver || suspicious) {
@@ -285,7 +287,7 @@ final class SessionStatus {
 		if (reason.kind() != Disconnection.Kind.CLOSED) {
 			this.statistics.connect(ConnectOutcome.of(reason), reason.reasonCode());
 		}
-		this.customer.allow(reason.message(), reason);
+		this.customer.explain(reason);
 		recordError(reason.message());
 		this.snapshot = newSnapshot();
 		String remedy = Remedies.of(reason, this.settings, this.keys, false);
@@ -305,10 +307,11 @@ final class SessionStatus {
 		}
 	}
 
-	/** Shows why the session does not dial yet, also to its customer. */
+	/** Shows why the session does not dial yet. */
 	void waiting(String reason) {
 		if (!reason.equals(this.lastError)) {
-			this.customer.allow(reason);
+			this.customer.explain(reason,
+					"The session connects once the application has accepted all of its topic filters.");
 			recordError(reason);
 			this.snapshot = newSnapshot();
 		}

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Objects;
 
 import io.gobridge.mqtt.runtime.ClassNames;
+import io.gobridge.mqtt.session.ConnectionFailure;
 
 /**
  * A connection attempt has failed at the proxy. The message names the proxy but does not
@@ -32,6 +33,17 @@ public final class ProxyException extends IOException {
 						+ Objects.requireNonNullElse(failure.getMessage(), ClassNames.ofInstance(failure)));
 		named.addSuppressed(failure);
 		return named;
+	}
+
+	/** Returns the reason that the customer of a provided session is given. */
+	public ConnectionFailure failure() {
+		return switch (this.kind) {
+			case UNREACHABLE -> ConnectionFailure.PROXY_UNREACHABLE;
+			case PROTOCOL -> ConnectionFailure.PROXY_PROTOCOL;
+			case CREDENTIALS -> ConnectionFailure.PROXY_LOGIN;
+			case FORBIDDEN -> ConnectionFailure.PROXY_FORBIDS;
+			case BROKER_UNREACHABLE -> ConnectionFailure.NO_TUNNEL;
+		};
 	}
 
 	/** Whether retrying cannot help until a configuration is changed. */

@@ -15,6 +15,7 @@ import java.util.Map;
 
 import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.BrokerAddress;
+import io.gobridge.mqtt.session.ConnectionFailure;
 
 /**
  * The client's half of the opening handshake (RFC 6455, section 4).
@@ -44,7 +45,12 @@ final class WebSocketHandshake {
 		String key = Base64.getEncoder().encodeToString(nonce);
 		output.write(request(key).getBytes(StandardCharsets.ISO_8859_1));
 		output.flush();
-		check(HttpHeader.read(input, "WebSocket handshake").split("\r\n"), key);
+		try {
+			check(HttpHeader.read(input, "WebSocket handshake").split("\r\n"), key);
+		}
+		catch (IOException ex) {
+			throw ConnectionFailure.NO_WEBSOCKET.mark(ex);
+		}
 	}
 
 	private String request(String key) {
@@ -66,8 +72,14 @@ final class WebSocketHandshake {
 		if (status.length < 2 || !status[0].startsWith("HTTP/1.") || !"101".equals(status[1])) {
 			// A server may repeat the request, whose query can hold a token.
 			String answer = BrokerAddress.shown(lines[0]);
-			throw new IOException("WebSocket handshake: the server answered '"
+			IOException refusal = new IOException("WebSocket handshake: the server answered '"
 					+ LogText.escaped(answer.substring(0, Math.min(answer.length(), 80))) + "'");
+			throw switch ((status.length > 1) ? status[1] : "") {
+				case "401", "403" -> ConnectionFailure.WEBSOCKET_FORBIDDEN.mark(refusal);
+				// A gateway answers so if the broker behind it is away.
+				case "502", "503", "504" -> ConnectionFailure.UNREACHABLE.mark(refusal);
+				default -> refusal;
+			};
 		}
 		Map<String, String> fields = new HashMap<>();
 		for (String line : Arrays.asList(lines).subList(1, lines.length)) {

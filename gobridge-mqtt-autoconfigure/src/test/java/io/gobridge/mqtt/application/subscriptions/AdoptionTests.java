@@ -185,10 +185,10 @@ class AdoptionTests {
 		leaveSession();
 		this.answer = site(this.tap.url(), "meters/#/typo");
 		start();
-		awaitError("site", WAITS);
+		awaitError("site", "once the application has accepted all of its topic filters");
 		stop();
 		start();
-		awaitError("site", WAITS);
+		awaitError("site", "once the application has accepted all of its topic filters");
 
 		provide(site(this.tap.url(), FILTER));
 

@@ -53,7 +53,7 @@ class ProvidedAdviceTests {
 		eventually().untilAsserted(() -> assertThat(output).contains("the broker is running, and url",
 				"the proxy is running, and proxy.url", "Session 'a': password ",
 				"the broker is running, and gobridge.mqtt.sessions.north.url"));
-		assertThat(this.sites.engine("b").session().snapshot().lastError()).contains("and proxy.url");
+		assertThat(this.sites.engine("b").parts().session().fullSnapshot().lastError()).contains("and proxy.url");
 		assertThat(output).doesNotContain("sessions.a.", "sessions.b.");
 	}
 
