@@ -66,8 +66,7 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 					.map((problem) -> describe(problem, parts, failures.get(problem.subject()), shown))
 					.toList(),
 				snapshot.mode().name().toLowerCase(Locale.ROOT), snapshot.clientId(), snapshot.broker(),
-				connection(snapshot, parts.session().settings()), reconcile(parts, snapshot), routing(parts),
-				settlement(parts),
+				connection(parts, snapshot), reconcile(parts, snapshot), routing(parts), settlement(parts),
 				parts.routes().stream().map((route) -> describe(route, parts, failures.get(route.id()))).toList(),
 				outbox(parts), new InboxDescriber(parts, this.clock.now()).describe(), deadLetterStore(parts),
 				parts.losses().all().stream().map((loss) -> describe(loss, parts.losses())).toList(),
@@ -205,12 +204,14 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 						outage.cause().toString(), failures.dropsFailures()) : null);
 	}
 
-	private static SessionDescription.Connection connection(SessionSnapshot snapshot, SessionSettings settings) {
+	private static SessionDescription.Connection connection(MqttSessionParts parts, SessionSnapshot snapshot) {
+		SessionSettings settings = parts.session().settings();
 		ConnAck broker = snapshot.connAck();
 		return new SessionDescription.Connection(snapshot.epoch(), snapshot.connectedAt(),
 				(broker != null) ? broker.protocol().number() : null, (broker != null) ? broker.sessionPresent() : null,
 				snapshot.reconnects(), snapshot.sessionsLost(), snapshot.takeovers(), snapshot.lastError(),
-				snapshot.errors(), (broker != null) ? keepAlive(broker, settings).toString() : null,
+				parts.provided() ? parts.session().snapshot().lastError() : null, snapshot.errors(),
+				(broker != null) ? keepAlive(broker, settings).toString() : null,
 				(broker != null) ? expiry(broker, settings).toString() : null,
 				(broker != null) ? broker.receiveMaximum() : null, (broker != null) ? broker.maximumQos() : null,
 				(broker != null) ? broker.maximumPacketSize() : null,

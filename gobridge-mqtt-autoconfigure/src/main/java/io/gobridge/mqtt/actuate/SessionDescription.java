@@ -76,9 +76,10 @@ record SessionDescription(String state, @Nullable Boolean leader, @Nullable Stri
 	@JsonInclude(JsonInclude.Include.ALWAYS)
 	record Connection(long epoch, @Nullable Instant connectedAt, @Nullable String protocol,
 			@Nullable Boolean sessionPresent, long reconnects, long sessionsLost, long takeovers,
-			@Nullable String lastError, List<SessionError> lastErrors, @Nullable String keepAlive,
-			@Nullable String sessionExpiry, @Nullable Integer serverReceiveMaximum, @Nullable Integer serverMaximumQos,
-			@Nullable Long serverMaximumPacketSize, @Nullable Boolean subscriptionIdentifiersAvailable) {
+			@Nullable String lastError, @Nullable String customerError, List<SessionError> lastErrors,
+			@Nullable String keepAlive, @Nullable String sessionExpiry, @Nullable Integer serverReceiveMaximum,
+			@Nullable Integer serverMaximumQos, @Nullable Long serverMaximumPacketSize,
+			@Nullable Boolean subscriptionIdentifiersAvailable) {
 	}
 
 	@JsonInclude(JsonInclude.Include.ALWAYS)

@@ -74,7 +74,7 @@ export function stateOf({ state, connection, degraded, isStale, lacksDatabase, i
 	if (isStale) {
 		return lacksDatabase ? "DATABASE_UNAVAILABLE" : "LEADER_UNREACHABLE";
 	}
-	if (state === "CONNECTING" && connection.lastError) {
+	if ((state === "CONNECTING" || isVacant) && connection.lastError) {
 		return "NOT_CONNECTED";
 	}
 	if (isVacant) {
@@ -96,11 +96,17 @@ function stateProblem({ state, isVacant, connection, reconcile: { migration } })
 	if (migration) {
 		return { reason: state, problem: migration.reason, tone: "bad", remedy: migration.waysOut.map(sentence).join("\n") };
 	}
-	if (state === "STANDBY") {
+	if (state === "STANDBY" && !(isVacant && connection.lastError)) {
 		return isVacant ? VACANT : STANDBY;
 	}
-	return CONNECTION_REMEDIES[state] && connection.lastError && { reason: "NOT_CONNECTED", problem: connection.lastError,
-		remedy: CONNECTION_REMEDIES[state], since: connection.lastErrors[0]?.since, tone: "bad" };
+	const remedy = isVacant ? VACANT.remedy : CONNECTION_REMEDIES[state];
+	return remedy && connection.lastError && { reason: "NOT_CONNECTED", problem: errorOf(connection), remedy,
+		since: connection.lastErrors[0]?.since, tone: "bad" };
+}
+
+/** The plain sentence that a provided session's customer reads comes first, unless it only refers to the operator. */
+function errorOf({ lastError, customerError }) {
+	return (customerError?.endsWith(".") && customerError !== lastError) ? `${customerError} Details: ${lastError}` : lastError;
 }
 
 /** Messages that no running route takes, before the session counts as degraded for it. */
@@ -181,7 +187,11 @@ function answerFact({ answeredAt }) {
 }
 
 function problemsOf(session) {
-	const own = [stateProblem(session), ...withRefusedEntries(session), !session.isStale && waitingProblem(session),
+	const ofState = stateProblem(session);
+	// If a customer's broker accepts no connection, the connection for publishing is no problem of its own.
+	const isExplained = ({ reason }) => reason === "PUBLISH_CONNECTION" && session.provided && ofState?.reason === "NOT_CONNECTED"
+		&& session.connection.lastError;
+	const own = [ofState, ...withRefusedEntries(session).filter((entry) => !isExplained(entry)), !session.isStale && waitingProblem(session),
 		...[...session.losses].sort(byNewest).map(lossProblem), changeProblem(session)].filter(Boolean);
 	const reported = reportedProblems(session);
 	if (!session.isStale) {
@@ -193,7 +203,7 @@ function problemsOf(session) {
 		.map((entry) => ({ ...entry, tone: "calm", since: null, skip: null, giveUp: null, when: entry.when ?? asOf }))];
 }
 
-function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, connection, inbox, outbox, settlement, topology, provided }) {
+function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, connection, inbox, outbox, router, settlement, topology, provided }) {
 	if (state === "UNKNOWN") {
 		return [["Broker", broker], ["Client", clientId]];
 	}
@@ -206,6 +216,7 @@ function factsOf({ state, leaderName, isStale, lacksDatabase, broker, clientId, 
 		!lacksDatabase && ["Unsettled", count(settlement.unsettled)],
 		(inbox || state !== "STANDBY") && ["Inbox", inbox ? `${bytes(inbox.bytes)} of ${bytes(inbox.maxBytes)}` : "none"],
 		inbox?.unrouted > 0 && ["Unrouted", count(inbox.unrouted)],
+		router.retryLater > 0 && ["Stored retries", count(router.retryLater)],
 		outbox?.records > 0 && ["Outbox", count(outbox.records)],
 		topology && !provided && answerFact(topology)
 	].filter(Boolean);

@@ -55,6 +55,17 @@ function describeHandled(routes, sessions) {
 	return `${count(sum(routes, "handled") ?? 0)} ${sessions.some(({ leaderName }) => leaderName) ? "by this leader" : "since the start"}`;
 }
 
+/** Stored retries wait too, but are in no route's backlog. */
+function describeBacklog(routes, sessions) {
+	const waiting = routes.filter(({ backlog }) => backlog > 0).length;
+	const retries = sum(sessions.map(({ router }) => router), "retryLater");
+	return [
+		routes.length > 0 && sum(routes, "backlog") == null && "no inbox",
+		waiting > 0 && `in ${plural(waiting, "route")}`,
+		retries > 0 && `plus ${count(retries)} stored ${(retries === 1) ? "retry" : "retries"}`
+	].filter(Boolean).join(", ") || "nothing waits";
+}
+
 /** The seconds for which a message has waited unacknowledged. No backlog in the inbox counts it. */
 function longestUnacknowledged(sources) {
 	return Math.max(0, ...sources.map(({ settlement }) => secondsOf(settlement.oldestUnsettled)));
@@ -81,11 +92,9 @@ function showFigures(routes, sessions) {
 		return;
 	}
 	const backlog = sum(routes, "backlog");
-	const waiting = routes.filter((route) => route.backlog > 0).length;
 	const slowest = routes.reduce((found, route) => (route.lag > (found?.lag ?? 0)) ? route : found, null);
 	const isBehind = slowest?.lag >= NOTABLE_LAG;
 	const tone = isBehind ? "warn" : null;
-	const whereabouts = (waiting > 0) ? `in ${plural(waiting, "route")}` : "nothing waits";
 	const stale = sessions.find(({ isStale }) => isStale);
 	if (stale) {
 		const asOf = `as of ${time(stale.updatedAt)}`;
@@ -104,7 +113,7 @@ function showFigures(routes, sessions) {
 		return;
 	}
 	const partly = (note) => standsBy ? "only this instance" : note;
-	setTotal("backlog", count(backlog), partly((backlog == null && routes.length > 0) ? "no inbox" : whereabouts), backlog && tone);
+	setTotal("backlog", count(backlog), partly(describeBacklog(routes, sessions)), backlog && tone);
 	const unacknowledged = longestUnacknowledged(sessions.filter(({ inbox }) => inbox));
 	if (unacknowledged >= NOTABLE_LAG && unacknowledged > (slowest?.lag ?? 0)) {
 		setTotal("lag", duration(unacknowledged), "not acknowledged", "warn");

@@ -1,16 +1,20 @@
 package io.gobridge.mqtt.sample.telemetry;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-import io.gobridge.mqtt.message.MqttDelivery;
+import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.test.EmbeddedHiveMq;
 import io.gobridge.mqtt.topology.MqttTopology;
+import io.gobridge.mqtt.topology.MqttTopologyManager;
 import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,10 +26,12 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.Assert;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 /**
  * Tests the web console of an application whose topology provider adds and removes
@@ -96,11 +102,70 @@ class ConsoleSessionsTests {
 		}
 	}
 
+	@Test
+	void withReplicasARefusedLoginIsOneProblemThatSaysSoFirst() throws Exception {
+		try (ServerSocket broker = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+			new Thread(() -> refuseEveryLogin(broker)).start();
+			this.sites.put("north", "mqtt://127.0.0.1:" + broker.getLocalPort());
+			try (ConfigurableApplicationContext application = start(WithDatabase.class, "replicated")) {
+				open(application);
+				// The problem is the same before and after the replica has given up the
+				// lead.
+				for (String text : List.of("0x87", "A replica takes the lead")) {
+					this.page.awaitText("#sessions", text);
+					assertThat(this.page.texts(".problem")).singleElement(STRING)
+						.containsPattern("^Not connected[^.:]*The broker refused the login")
+						.doesNotContain("own-connection");
+					assertThat(this.page.text("#verdict")).isEqualTo("Not connected");
+				}
+				assertThat(this.page.errors()).isEmpty();
+			}
+		}
+	}
+
+	private static void refuseEveryLogin(ServerSocket broker) {
+		while (!broker.isClosed()) {
+			try (Socket client = broker.accept()) {
+				client.getInputStream().read();
+				// A CONNACK of MQTT 5 with the reason "Not authorized".
+				client.getOutputStream().write(new byte[] { 0x20, 3, 0, (byte) 0x87, 0 });
+				client.getInputStream().readAllBytes();
+			}
+			catch (IOException ex) {
+				// The client has left, or the test is over.
+			}
+		}
+	}
+
+	@Test
+	void theOverviewCountsStoredRetries() throws Exception {
+		try (EmbeddedHiveMq broker = new EmbeddedHiveMq()) {
+			broker.start();
+			this.sites.put("north", broker.url());
+			try (ConfigurableApplicationContext application = start()) {
+				open(application);
+				this.page.awaitText("#verdict", "Active");
+				this.page.awaitText("#total-backlog", "nothing waits");
+				assertThat(this.page.text("#sessions")).doesNotContain("Stored retries");
+				application.getBean(MqttTopologyManager.class).template("north").publish("north/later", "1").join();
+				this.page.awaitText(".facts", "Stored retries 1");
+				this.page.awaitText("#total-backlog", "plus 1 stored retry");
+				assertThat(this.page.text("#total-backlog")).doesNotContain("nothing waits");
+			}
+		}
+	}
+
 	private ConfigurableApplicationContext start() {
-		return new SpringApplicationBuilder(Application.class)
+		return start(Application.class, "resilient");
+	}
+
+	private ConfigurableApplicationContext start(Class<?> source, String preset) {
+		return new SpringApplicationBuilder(source)
 			.initializers((GenericApplicationContext beans) -> beans.registerBean(MqttTopologyProvider.class,
 					() -> this::provide))
-			.run("--spring.config.name=drill", "--gobridge.mqtt.preset=resilient",
+			.run("--spring.config.name=drill", "--gobridge.mqtt.preset=" + preset,
+					"--gobridge.mqtt.jdbc.initialize-schema=always",
+					"--gobridge.mqtt.route.retry-later.initial-interval=1h",
 					"--gobridge.mqtt.store.path=" + this.directory, "--gobridge.mqtt.topology.refresh-interval=1s");
 	}
 
@@ -114,12 +179,21 @@ class ConsoleSessionsTests {
 		this.sites.forEach((site, url) -> {
 			topology.session(site, (keys) -> keys.put("url", url));
 			topology.route("readings-" + site,
-					(route) -> route.session(site).topic(site + "/#").handler(MqttDelivery::topic));
+					(route) -> route.session(site)
+						.topic(site + "/#")
+						.onFailure(OnFailure.RETRY_LATER)
+						.handler((delivery) -> Assert.state(!delivery.topic().endsWith("/later"), "Not yet")));
 		});
 	}
 
 	@EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
 	static class Application {
+
+	}
+
+	@EnableAutoConfiguration
+	@Import(EmbeddedDatabaseConfiguration.class)
+	static class WithDatabase {
 
 	}
 
