@@ -8,3 +8,15 @@ create table if not exists reading (
 
 -- Apart from the table, so that the table of an earlier run gets it too.
 alter table reading add constraint if not exists above_absolute_zero check (celsius >= -273.15) nocheck;
+
+-- A real application would encrypt the password.
+create table if not exists customer (
+	id bigint generated always as identity primary key,
+	name varchar not null,
+	url varchar not null,
+	username varchar,
+	password varchar,
+	deleted boolean default false not null,
+	messages bigint default 0 not null,
+	last_topic varchar
+);

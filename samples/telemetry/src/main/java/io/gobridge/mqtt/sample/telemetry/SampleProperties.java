@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.sample.telemetry;
 
 import java.time.Duration;
+import java.util.List;
 
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -15,9 +16,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param simulator whether readings are made up and published
  * @param handlingTime how long the handler takes for each reading, to see what a slow or
  * a stuck one does
+ * @param customers whether the page for the brokers of customers is in use
+ * @param customerHosts the hosts that a customer may enter
  */
 @ConfigurationProperties("sample")
 record SampleProperties(@DefaultValue("true") boolean embeddedBroker, @DefaultValue("0") int embeddedBrokerPort,
-		@DefaultValue("true") boolean simulator, @DefaultValue("0s") Duration handlingTime) {
+		@DefaultValue("true") boolean simulator, @DefaultValue("0s") Duration handlingTime,
+		@DefaultValue("false") boolean customers, @DefaultValue( {
+				"127.0.0.1", "localhost" }) List<String> customerHosts){
 
 }
