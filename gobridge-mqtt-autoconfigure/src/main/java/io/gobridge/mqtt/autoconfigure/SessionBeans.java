@@ -84,8 +84,7 @@ final class SessionBeans implements BeanDefinitionRegistryPostProcessor, Environ
 		boolean others = beanFactory.getBeanNamesForType(ClientManager.class, true, false).length > 0;
 		for (String name : names.names()) {
 			RootBeanDefinition definition = definition(MqttSessionClientManager.class,
-					() -> beanFactory.getBean(CLIENT_MANAGERS, ClientManagers.class).clientManager(name),
-					!others && name.equals(names.primary()));
+					ClientManagers.supplier(beanFactory, name), !others && name.equals(names.primary()));
 			definition.setFallback(others);
 			register(registry, MqttSessionNames.beanName(name, "ClientManager"), definition);
 		}

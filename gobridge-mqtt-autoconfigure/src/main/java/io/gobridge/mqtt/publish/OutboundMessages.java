@@ -200,16 +200,12 @@ public final class OutboundMessages implements OutboundFlow {
 			// The stop has its own warnings.
 			this.losses.add(Loss.PUBLISH_FAILED);
 		}
-		else if (String.valueOf(failed.getMessage()).endsWith(NOT_STARTED)) {
-			// The usual remedies for this loss would mislead.
-			this.losses.add(Loss.PUBLISH_FAILED);
-			if (this.refused.compareAndSet(false, true)) {
-				logger.warn("Session '{}': {}", this.session, failed.getMessage());
-			}
-		}
 		else {
+			// Neither an outbox nor an access rule cures a mistake in the code.
+			boolean mistake = failed.getKind() == Kind.INVALID
+					|| String.valueOf(failed.getMessage()).endsWith(NOT_STARTED);
 			this.losses.addAndLog(Loss.PUBLISH_FAILED, ValueFreeText.isMarked(failed) ? failed.getMessage()
-					: failed.getKind() + " on '" + PublishSyntax.quoted(failed.getTopic()) + "'");
+					: failed.getKind() + " on '" + PublishSyntax.quoted(failed.getTopic()) + "'", !mistake);
 		}
 	}
 

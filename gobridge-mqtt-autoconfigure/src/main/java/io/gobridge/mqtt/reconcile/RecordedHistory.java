@@ -252,19 +252,15 @@ public final class RecordedHistory implements SessionHistory {
 			return null;
 		}
 		KeyPrefix keys = this.settings.keys();
-		return new MigrationRequired(
-				"probably its working directory, volume or database has changed. Compare the " + this.ledger.place()
-						+ " with that of its last run. The broker has a session of whose subscriptions "
-						+ "nothing is recorded",
-				List.of(),
-				List.of("set another " + keys.own() + "client-id if somebody else uses this one",
-						"restore the ledger of the older installation (" + keys.common()
-								+ "store.path or its database)",
-						"name the exact filters that the older installation has left behind"
-								+ (keys.hasAllKeys() ? " in " + keys.common() + "ledger.baseline, or" : "")
-								+ " by POST to ledger/baseline of the endpoint 'mqtt'",
-						"let the broker discard the session and the messages in it, once, by " + keys.own()
-								+ "ledger.unknown-history=clean"));
+		return new MigrationRequired(reasonForUnknownHistory(keys), List.of(), List.of(
+				"set a " + keys.own() + "client-id of your own if somebody else uses this one, since the other ways "
+						+ "would take messages from them",
+				"restore the ledger of the older installation (" + keys.common() + "store.path or its database)",
+				"name the exact filters that the older installation has left behind"
+						+ (keys.hasAllKeys() ? " in " + keys.common() + "ledger.baseline, or" : "")
+						+ " by POST to ledger/baseline of the endpoint 'mqtt'",
+				"let the broker discard the session and the messages in it, once, by " + keys.own()
+						+ "ledger.unknown-history=clean"));
 	}
 
 	/**

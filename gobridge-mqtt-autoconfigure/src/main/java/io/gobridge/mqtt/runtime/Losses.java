@@ -103,10 +103,19 @@ public final class Losses {
 	 * @param example describes the lost message without its payload, or {@code null}
 	 */
 	public void addAndLog(Loss kind, @Nullable String example) {
+		addAndLog(kind, example, true);
+	}
+
+	/**
+	 * Like {@link #addAndLog(Loss, String)}.
+	 * @param withRemedy whether the usual remedy for this kind of loss applies
+	 */
+	public void addAndLog(Loss kind, @Nullable String example, boolean withRemedy) {
 		add(kind);
 		Duration delay = this.lock.<@Nullable Duration>get(() -> {
 			Unlogged earlier = this.unlogged.get(kind);
-			this.unlogged.put(kind, new Unlogged((earlier != null) ? earlier.count + 1 : 1, example));
+			this.unlogged.put(kind, new Unlogged((earlier != null) ? earlier.count + 1 : 1, example,
+					withRemedy || (earlier != null && earlier.withRemedy)));
 			return (earlier != null) ? null : untilNextWarning(kind);
 		});
 		if (delay != null) {
@@ -140,8 +149,9 @@ public final class Losses {
 			return this.unlogged.remove(kind);
 		});
 		if (losses != null) {
-			logger.warn("Session '{}': {}.{} {}", this.session, kind.problem(losses.count),
-					(losses.last != null) ? " The last: " + losses.last + "." : "", remedy(kind));
+			logger.warn("Session '{}': {}{}.{}", this.session, kind.problem(losses.count),
+					(losses.last != null) ? "; the last: " + losses.last : "",
+					losses.withRemedy ? " " + remedy(kind) : "");
 		}
 	}
 
@@ -198,7 +208,7 @@ public final class Losses {
 
 	}
 
-	private record Unlogged(long count, @Nullable String last) {
+	private record Unlogged(long count, @Nullable String last, boolean withRemedy) {
 	}
 
 }

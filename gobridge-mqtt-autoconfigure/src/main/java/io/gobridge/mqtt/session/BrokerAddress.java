@@ -41,6 +41,9 @@ public record BrokerAddress(boolean tls, boolean webSocket, String host, int por
 	 * what could be a secret
 	 */
 	public static BrokerAddress parse(String address) {
+		if (!address.contains("://")) {
+			throw new InvalidSettingException(KEY, "does not begin with a scheme such as mqtt://", FORM);
+		}
 		URI uri = uri(address);
 		String authority = (uri.getRawAuthority() != null) ? uri.getRawAuthority() : "";
 		if (authority.indexOf('@') >= 0) {

@@ -81,10 +81,12 @@ public final class JdbcFailures {
 		SQLException sql = sqlException(ex);
 		String state = (sql != null) ? " (SQLState " + sql.getSQLState() + ", " + sql.getErrorCode() + ")" : "";
 		if (isBadStatement(ex)) {
-			return failure(Kind.UNAVAILABLE, "refused a statement" + state, this.schemaAdvice
-					+ "If tables or columns are missing, set gobridge.mqtt.jdbc.initialize-schema=always, or run "
-					+ "the scripts in io/gobridge/mqtt/store/jdbc/migration in order (they supersede upgrade-gobridge-*.sql). "
-					+ "Otherwise check the user's privileges, and that the database is " + Database.names("or") + ".",
+			return failure(Kind.UNAVAILABLE, "refused a statement" + state + ((sql != null) ? JdbcRefusal
+				.explain(sql) : ""), this.schemaAdvice
+						+ "If tables or columns are missing, set gobridge.mqtt.jdbc.initialize-schema=always, or run "
+						+ "the scripts in io/gobridge/mqtt/store/jdbc/migration in order (they supersede upgrade-gobridge-*.sql). "
+						+ "Otherwise check the user's privileges, and that the database is " + Database.names("or")
+						+ ".",
 					ex);
 		}
 		if (isTooLarge(ex, sql)) {
@@ -112,7 +114,7 @@ public final class JdbcFailures {
 		}
 		JdbcRefusal refusal = (sql != null) ? JdbcRefusal.of(sql) : null;
 		return failure(Kind.UNAVAILABLE,
-				"failed: " + ClassNames.ofInstance(ex) + state + ((sql != null) ? JdbcRefusal.quote(sql) : ""),
+				"failed: " + ClassNames.ofInstance(ex) + state + ((sql != null) ? JdbcRefusal.explain(sql) : ""),
 				(refusal != null) ? refusal.remedy() : "Check that the database can be reached; no restart is needed.",
 				ex);
 	}

@@ -76,14 +76,19 @@ public enum JdbcRefusal {
 	}
 
 	/**
-	 * Quotes the database's error message, to be appended to the name of a failure.
-	 * Returns an empty string unless the message is known to contain neither values nor
-	 * credentials.
+	 * Explains a failure, to be appended to its name. Returns an empty string if there is
+	 * no explanation that is known to contain neither values nor credentials.
 	 */
-	public static String quote(SQLException failure) {
+	public static String explain(SQLException failure) {
+		if (SqlError.NO_SUCH_TABLE.is(failure)) {
+			return ": a table is missing";
+		}
+		JdbcRefusal refusal = of(failure);
+		if (refusal == LOGIN) {
+			return ": the database refuses the login";
+		}
 		// A driver may add the statement on further lines.
-		return (of(failure) == BINARY_LOG) ? ": \"" + String.valueOf(failure.getMessage()).split("\\R", 2)[0] + "\""
-				: "";
+		return (refusal == BINARY_LOG) ? ": \"" + String.valueOf(failure.getMessage()).split("\\R", 2)[0] + "\"" : "";
 	}
 
 	/** The advice for the operator, as a sentence. */

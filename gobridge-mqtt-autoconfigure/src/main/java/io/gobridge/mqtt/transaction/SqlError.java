@@ -85,6 +85,9 @@ public enum SqlError {
 	 */
 	BINARY_LOG_NEEDS_ROWS(state("HY000").and(code(1665))),
 
+	/** A missing table. PostgreSQL uses the first state, and H2 also the last two. */
+	NO_SUCH_TABLE(state("42P01|42S0[234]")),
+
 	/**
 	 * A missing table or privilege: the standard state class 42, and H2's state for a
 	 * missing privilege. 42P05 is excluded, since it is a duplicate prepared statement,

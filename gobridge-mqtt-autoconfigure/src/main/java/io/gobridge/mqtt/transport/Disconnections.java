@@ -119,8 +119,10 @@ final class Disconnections {
 	}
 
 	static Disconnection refused(ConnectAnswer answer) {
-		return new Disconnection(Kind.REFUSED, answer.reasonCode(),
-				"The broker refused the connection: " + code(answer.reasonCode(), answer.ack().reasonString()), null);
+		boolean login = answer.reasonCode() == ReasonCodes.BAD_USER_NAME_OR_PASSWORD
+				|| answer.reasonCode() == ReasonCodes.NOT_AUTHORIZED;
+		return new Disconnection(Kind.REFUSED, answer.reasonCode(), "The broker refused the "
+				+ (login ? "login: " : "connection: ") + code(answer.reasonCode(), answer.ack().reasonString()), null);
 	}
 
 	static Disconnection ofServer(ServerDisconnect disconnect) {

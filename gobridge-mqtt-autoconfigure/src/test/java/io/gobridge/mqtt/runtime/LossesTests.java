@@ -32,7 +32,7 @@ class LossesTests {
 			this.losses.addAndLog(Loss.PUBLISH_FAILED, "number " + i);
 		}
 		this.loop.advance(Duration.ofSeconds(1));
-		assertThat(log).containsOnlyOnce("Failed publishes").contains("Failed publishes: 20. The last: number 19.");
+		assertThat(log).containsOnlyOnce("Failed publishes").contains("Failed publishes: 20; the last: number 19.");
 
 		for (int second = 0; second < 59; second++) {
 			this.losses.addAndLog(Loss.PUBLISH_FAILED, null);

@@ -103,7 +103,7 @@ class StandbyErrorTests extends SiteFixture {
 			for (RunningTopology replica : this.replicas) {
 				MqttSessionParts parts = replica.bean(SessionEngines.class).get("north").parts();
 				assertThat(parts.session().fullSnapshot().lastError())
-					.isEqualTo("The broker refused the connection: 0x87 Not authorized");
+					.isEqualTo("The broker refused the login: 0x87 Not authorized");
 			}
 			mosquitto.changePassword("north", "secret");
 			mosquitto.restart();

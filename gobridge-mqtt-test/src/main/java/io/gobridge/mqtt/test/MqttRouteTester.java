@@ -20,10 +20,13 @@ import io.gobridge.mqtt.route.DefaultMqttRouteRegistry;
 import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.route.RouteState;
 import io.gobridge.mqtt.router.support.ReplyIntake;
+import io.gobridge.mqtt.runtime.LogText;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import org.springframework.context.Lifecycle;
 
@@ -42,6 +45,8 @@ import org.springframework.context.Lifecycle;
  * one that has asked.
  */
 public final class MqttRouteTester {
+
+	private static final Logger logger = LoggerFactory.getLogger(MqttRouteTester.class);
 
 	private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -157,8 +162,13 @@ public final class MqttRouteTester {
 			}
 			this.broker.forgetPublished();
 			this.deadLetters.clear();
-			return (session != null) ? send(session, message, timeout)
-					: new MqttRouteResult(Outcome.NOT_SUBSCRIBED, Map.of(), List.of(), List.of());
+			if (session != null) {
+				return send(session, message, timeout);
+			}
+			logger.warn("No route has a filter that matches the test's topic '{}'. The filters are {}", message.topic(),
+					LogText
+						.some(this.registry.routes().stream().flatMap((route) -> route.filters().stream()).toList()));
+			return new MqttRouteResult(Outcome.NOT_SUBSCRIBED, Map.of(), List.of(), List.of());
 		}
 		finally {
 			this.lock.unlock();

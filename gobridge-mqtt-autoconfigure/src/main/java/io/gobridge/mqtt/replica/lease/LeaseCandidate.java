@@ -410,7 +410,7 @@ public final class LeaseCandidate implements AutoCloseable {
 
 	/** Names a failure, without any text that may quote values or credentials. */
 	public static String describe(SQLException failure) {
-		return StatementRunner.describe(failure) + JdbcRefusal.quote(failure);
+		return StatementRunner.describe(failure) + JdbcRefusal.explain(failure);
 	}
 
 	/**

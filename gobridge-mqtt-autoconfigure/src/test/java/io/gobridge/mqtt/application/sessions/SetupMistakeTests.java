@@ -2,6 +2,7 @@ package io.gobridge.mqtt.application.sessions;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Starts applications whose setup has an ordinary mistake, and reads what they are told.
@@ -109,6 +111,41 @@ class SetupMistakeTests {
 			.run((context) -> assertThat(context).hasNotFailed());
 
 		assertThat(log).doesNotContain("The starter ignores");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "127.0.0.1:1883", "localhost:1883", "localhost", "mqtt:/localhost" })
+	void anAddressWithoutASchemeIsNamedAsSuch(String url) {
+		UNCONNECTED.withPropertyValues("gobridge.mqtt.url=" + url)
+			.run((context) -> assertThat(Analyses.of(context.getStartupFailure()).getDescription())
+				.contains("does not begin with a scheme"));
+	}
+
+	@Test
+	void theWarningAboutAWildcardInAPublishBeginsWithItsCause(CapturedOutput log) {
+		try (MosquittoBroker broker = MosquittoBroker.run();
+				RunningApplication application = TestApplication.of(TestApplication.Starter.class)
+					.mqtt("url=" + broker.url(), "client-id=wildcard")
+					.start()) {
+			application.template().publish("plugs/+/set", "ON");
+
+			await().untilAsserted(
+					() -> assertThat(log).contains("Failed publishes: 1; the last: The topic 'plugs/+/set'"));
+			assertThat(log).doesNotContain("access rules");
+		}
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "preset=replicated", "ledger.store=jdbc" })
+	void anEmptyDatabaseIsNamedAsLackingATable(String property, CapturedOutput log) {
+		try (MosquittoBroker broker = MosquittoBroker.run();
+				RunningApplication application = TestApplication.of(TestApplication.StarterWithDatabase.class)
+					.properties("spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
+					.mqtt("url=" + broker.url(), "client-id=empty", "jdbc.initialize-schema=never", property)
+					.start()) {
+			await().untilAsserted(() -> assertThat(log).contains("): a table is missing"));
+			assertThat(application.session().state()).isNotEqualTo(SessionState.ACTIVE);
+		}
 	}
 
 	@Test

@@ -2,13 +2,11 @@ package io.gobridge.mqtt.test.slice;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.gobridge.mqtt.deadletter.DeadLetterCode;
-import io.gobridge.mqtt.test.CapturedPublish;
 import io.gobridge.mqtt.test.MqttRouteResult;
 import io.gobridge.mqtt.test.MqttRouteResult.Outcome;
 import io.gobridge.mqtt.test.MqttRouteTester;
@@ -16,12 +14,15 @@ import io.gobridge.mqtt.test.MqttTest;
 import io.gobridge.mqtt.test.TestMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.Mockito;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
@@ -148,8 +149,10 @@ class MqttTestTests {
 	}
 
 	@Test
-	void aTopicThatNothingListensToIsNoError() {
+	@ExtendWith(OutputCaptureExtension.class)
+	void aTopicThatNothingListensToIsNoErrorButIsLogged(CapturedOutput log) {
 		assertThat(this.mqtt.send("greenhouse/1/humidity", "x").outcome()).isEqualTo(Outcome.NOT_SUBSCRIBED);
+		assertThat(log).contains("No route has a filter that matches the test's topic 'greenhouse/1/humidity'");
 	}
 
 	@Test
