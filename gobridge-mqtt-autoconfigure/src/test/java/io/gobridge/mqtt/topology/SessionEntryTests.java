@@ -18,6 +18,7 @@ import io.gobridge.mqtt.autoconfigure.MqttSessionCustomizer;
 import io.gobridge.mqtt.broker.PacketType;
 import io.gobridge.mqtt.broker.ReceivedPacket;
 import io.gobridge.mqtt.broker.ScriptedBroker;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.route.MqttRouteDefinition;
 import io.gobridge.mqtt.route.MqttRouteDefinitionBuilder;
 import io.gobridge.mqtt.route.MqttRouteRegistry;
@@ -26,8 +27,8 @@ import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MqttAuthenticator;
 import io.gobridge.mqtt.session.MqttCredentials;
 import io.gobridge.mqtt.session.MqttCredentialsProvider;
-import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionSettings;
+import io.gobridge.mqtt.session.lifecycle.ManagedSession;
 import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
 import org.junit.jupiter.api.Test;
@@ -264,8 +265,11 @@ class SessionEntryTests extends SiteFixture {
 	void theProblemsOfAProvidedSessionNameKeysAsItsMapDoes() {
 		this.broker.close();
 		site("a", this.url);
-		MqttSession session = manager(subscribed(start(with("replicated")))).session("a");
-		await().untilAsserted(() -> assertThat(session.snapshot().degradations()).extracting(Degradation::text)
+		ManagedSession session = subscribed(start(with("replicated"))).bean(SessionEngines.class)
+			.get("a")
+			.parts()
+			.session();
+		await().untilAsserted(() -> assertThat(session.fullSnapshot().degradations()).extracting(Degradation::text)
 			.asString()
 			.contains("url")
 			.doesNotContain("gobridge.mqtt.sessions"));
