@@ -40,19 +40,21 @@ class PropertiesPageTests {
 			<!-- Generated from the configuration metadata. Do not edit; run in the root of the project:
 			mvn -B -q -pl gobridge-mqtt-autoconfigure test -Dtest=PropertiesPageTests -Ddocs.write=true -->
 
-			These keys configure the connection directly under `gobridge.mqtt`. A further connection has the same ones under
-			`gobridge.mqtt.sessions.<name>`, except `enabled`, `json-mapper`, `keep-jvm-alive`, `lifecycle`, `max-busy-lanes`, `retired`, `routes` and `topology`. An unknown key or
+			These properties configure the connection directly under `gobridge.mqtt`. A further connection has the same ones under
+			`gobridge.mqtt.sessions.<name>`, except `enabled`, `json-mapper`, `keep-jvm-alive`, `lifecycle`, `max-busy-lanes`, `retired`, `routes` and `topology`. An unknown property or
 			an unusable value fails the start. So does a bare number for a time under `reconnect` and `route.retry`, as `500` could
 			mean milliseconds there; elsewhere it counts seconds.
 
+			A *durable* session has `session.mode=persistent`. Named and provided sessions do not inherit a top-level `ledger.unknown-history`.
+
 			`routes.<id>` has the attributes of `@MqttRoute`: see [routes](../routes.md#overriding-attributes).
 			`subscriptions` is a list with `subscriptions[0].filter` and `subscriptions[0].qos` (1). `on-failure` accepts `default` only
-			on a route. `retired` is a list whose keys are in [end a session](../changes.md#retire-a-session). [Stores](../inbox.md#the-store-directory) and [dead letters](../dead-letters.md) explain `store`, `ledger`,
+			on a route. `retired` is a list whose properties are in [end a session](../changes.md#retire-a-session). [Stores](../inbox.md#the-store-directory) and [dead letters](../dead-letters.md) explain `store`, `ledger`,
 			`dead-letter` and `jdbc`, and [MQTT 3.1.1](../mqtt-3.1.1.md) what `session.protocol` changes.
 
-			If a preset has its own default for a key, the table gives it after the plain default. A key that you set wins.
+			If a preset has its own default for a property, the table gives it after the plain default.
 
-			| key | type | default | meaning |
+			| property | type | default | meaning |
 			|---|---|---|---|
 			""";
 
@@ -60,21 +62,21 @@ class PropertiesPageTests {
 
 			## A setting has no effect
 
-			An unknown key in a file fails the start. An unknown environment variable or system property is logged with the nearest key.
+			An unknown property in a file fails the start. An unknown environment variable or system property is logged with the nearest known name.
 
 			- **Variables.** `session.keep-alive` is `GOBRIDGE_MQTT_SESSION_KEEPALIVE` or `…_KEEP_ALIVE`. A list is replaced whole, from index 0.
 			- **Names.** `plantA`, `PLANTA` and `PLANT_A` all configure the session or route `plant-a`. A session keeps the spelling of its
 			  file, so its client identifier stays. With variables alone, `PLANTA` is `planta`, and `PLANT_A` is `plant-a` unless there is a
 			  session `plant`.
-			- **YAML.** Quote text: unquoted, `0042` becomes `34` and `OFF` becomes `false`. The log names such keys. Quoting a client
+			- **YAML.** Quote text: unquoted, `0042` becomes `34` and `OFF` becomes `false`. The log names such properties. Quoting a client
 			  identifier can change it, so [retire the old session](../changes.md#retire-a-session).
-			- **Placeholders.** An unset `${NAME}` stays literal text, even in a password. The log names the key.
-			- **Empty values.** An empty value, as from `${PRESET:}`, gives the key its default, or what a named session inherits. An empty
+			- **Placeholders.** An unset `${NAME}` stays literal text, even in a password. The log names the property.
+			- **Empty values.** An empty value, as from `${PRESET:}`, gives the property its default, or what a named session inherits. An empty
 			  list has no elements, text such as a `password`, `group` or `payload` stays empty, and an empty `enabled` is `false`. An empty
 			  `url`, `jdbc.url`, `client-id` of a durable session, `store.path`, `exclusive.lock-key` or `publish.outbox.name` fails the start,
 			  since the default would lead elsewhere.
 			- **Units.** Give each duration its unit, as in `30d`. The log names a number that looks like another unit.
-			- **Refresh.** Keys are read at the start, but [credentials can rotate](../security.md#tokens-and-passwords).
+			- **Refresh.** Properties are read at the start, but [credentials can rotate](../security.md#tokens-and-passwords).
 			""";
 
 	@Test
