@@ -45,7 +45,7 @@ record RouteMeters(MeterBinding meters) {
 		this.meters.gauge("route.active", "handlers", "Handlers of a route that run", tags,
 				(any) -> activity.of(route).active());
 		this.meters.gauge("route.held", "keys",
-				"Keys whose messages wait in the inbox while a route handles other keys", tags,
+				"Order keys whose messages wait in the inbox while a route handles others", tags,
 				(any) -> activity.of(route).heldKeys());
 		this.meters.gauge("route.oldest.age", "seconds",
 				"How long ago the oldest QoS 1 or QoS 2 message came that a route has not settled", tags,

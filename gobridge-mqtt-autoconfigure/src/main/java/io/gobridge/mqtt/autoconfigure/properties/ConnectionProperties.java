@@ -20,7 +20,7 @@ public class ConnectionProperties {
 	private @Nullable List<String> url;
 
 	/**
-	 * A set of defaults; any key that you set wins. 'resilient' stands for
+	 * A set of defaults; any property that you set wins. 'resilient' stands for
 	 * inbox.enabled=true, inbox.min-qos=0, route.isolate-failures=true,
 	 * route.http-outages=true, route.batch-rollback=repeat, store.on-locked=wait and
 	 * shutdown.keep-receiving=true. 'replicated' adds inbox.store=jdbc,

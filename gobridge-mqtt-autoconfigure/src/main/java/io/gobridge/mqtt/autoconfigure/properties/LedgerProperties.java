@@ -26,7 +26,8 @@ public final class LedgerProperties {
 	private final List<String> baseline = new ArrayList<>();
 
 	/**
-	 * What to do if the broker has a session of which nothing is recorded.
+	 * What to do if the broker has a session of which nothing is recorded. Named and
+	 * provided sessions do not inherit it.
 	 */
 	private UnknownHistory unknownHistory = UnknownHistory.FAIL;
 

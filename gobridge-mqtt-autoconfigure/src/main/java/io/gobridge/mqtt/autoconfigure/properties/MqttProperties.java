@@ -47,7 +47,7 @@ public final class MqttProperties extends ConnectionProperties {
 	private @Nullable String jsonMapper;
 
 	/**
-	 * Further connections by name, with the same keys. They inherit everything but
+	 * Further connections by name, with the same properties. They inherit everything but
 	 * identity, addresses, credentials, will and subscriptions. Without a url directly
 	 * under the prefix, they are the only ones.
 	 */

@@ -66,7 +66,7 @@ public final class RouteProperties {
 
 	/**
 	 * Whether a failing message holds back only its own topic or order key, and failures
-	 * of most keys count as an outage. Needs an inbox.
+	 * of most order keys count as an outage. Needs an inbox.
 	 */
 	private @Nullable Boolean isolateFailures;
 
@@ -79,8 +79,9 @@ public final class RouteProperties {
 	private Duration outageTimeout = Duration.ofHours(1);
 
 	/**
-	 * How long most keys of a route fail before it gives up as many as eight messages, to
-	 * find out whether the messages are at fault. Seconds if no unit is given.
+	 * How long most order keys of a route fail before it gives up as many as eight
+	 * messages, to find out whether the messages are at fault. Seconds if no unit is
+	 * given.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration outageTestInterval = Duration.ofMinutes(5);
@@ -93,16 +94,16 @@ public final class RouteProperties {
 	private @Nullable BatchRollback batchRollback;
 
 	/**
-	 * How long a route that de-duplicates keeps the key of a message. A change applies to
-	 * new keys. Seconds if no unit is given.
+	 * How long a route keeps the de-duplication key of a message. A change applies to new
+	 * keys. Seconds if no unit is given.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
 	private Duration deduplicationRetention = Duration.ofDays(7);
 
 	/**
-	 * How a route that de-duplicates stores new keys. With 'sorted', inserts stay cheap
-	 * in a large table if devices count upwards, but versions without this setting do not
-	 * see the keys. Keys of the other kind are looked up until they have expired.
+	 * How a route stores new de-duplication keys. With 'sorted', inserts stay cheap in a
+	 * large table if devices count upwards, but versions without this setting do not see
+	 * the keys. Keys of the other kind are looked up until they have expired.
 	 */
 	private DeduplicationKeys deduplicationKeys = DeduplicationKeys.DIGEST;
 

@@ -22,7 +22,7 @@ public final class ShutdownProperties {
 
 	/**
 	 * Whether a closing application receives into its inbox until its handlers and web
-	 * server have drained. Needs an inbox.
+	 * server have finished. Needs an inbox.
 	 */
 	private @Nullable Boolean keepReceiving;
 
