@@ -45,7 +45,7 @@ class PropertiesPageTests {
 			an unusable value fails the start. So does a bare number for a time under `reconnect` and `route.retry`, as `500` could
 			mean milliseconds there; elsewhere it counts seconds.
 
-			A *durable* session has `session.mode=persistent`. Named and provided sessions do not inherit a top-level `ledger.unknown-history`.
+			A *durable* session has `session.mode=persistent`.
 
 			`routes.<id>` has the attributes of `@MqttRoute`: see [routes](../routes.md#overriding-attributes).
 			`subscriptions` is a list with `subscriptions[0].filter` and `subscriptions[0].qos` (1). `on-failure` accepts `default` only
