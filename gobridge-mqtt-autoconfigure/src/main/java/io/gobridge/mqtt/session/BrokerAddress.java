@@ -42,7 +42,7 @@ public record BrokerAddress(boolean tls, boolean webSocket, String host, int por
 	 */
 	public static BrokerAddress parse(String address) {
 		if (!address.contains("://")) {
-			throw new InvalidSettingException(KEY, "does not begin with a scheme such as mqtt://", FORM);
+			throw new InvalidSettingException(KEY, "has no scheme such as mqtt:// at its start", FORM);
 		}
 		URI uri = uri(address);
 		String authority = (uri.getRawAuthority() != null) ? uri.getRawAuthority() : "";

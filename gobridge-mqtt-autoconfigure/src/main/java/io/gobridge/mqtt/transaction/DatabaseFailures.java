@@ -48,13 +48,21 @@ public final class DatabaseFailures {
 			"org.hibernate.StaleStateException", "org.jooq.exception.DataChangedException");
 
 	/**
+	 * MongoDB's "NoSuchTransaction". It is labelled as transient, but also follows an
+	 * error that the handler has caught, such as a duplicate key, on every retry.
+	 */
+	private static final Predicate<Throwable> MONGODB_ABORTED = (failure) -> Integer.valueOf(251)
+		.equals(DriverMethod.MONGODB_CODE.ask(failure));
+
+	/**
 	 * Exceptions that another transaction may have caused, such as a failed optimistic
 	 * lock, or a rollback after an error that the handler has caught.
 	 */
 	private static final Predicate<Throwable> POSSIBLE_CONFLICT_TYPES = OutageTable
 		.type("", "org.springframework.dao.ConcurrencyFailureException", "java.sql.SQLTransactionRollbackException",
 				"org.springframework.transaction.UnexpectedRollbackException")
-		.or(STALE_VERSION);
+		.or(STALE_VERSION)
+		.or(MONGODB_ABORTED);
 
 	private static final Set<String> NEO4J_CONFLICTS = Set.of("Neo.TransientError.Transaction.DeadlockDetected",
 			"Neo.TransientError.Transaction.LockAcquisitionTimeout", "Neo.TransientError.Transaction.Outdated");
@@ -182,7 +190,8 @@ public final class DatabaseFailures {
 	private static boolean isConflictWithoutSql(Throwable failure) {
 		if (DriverMethod.MONGODB_LABELS.ask(failure) instanceof Set<?> labels) {
 			// After a commit with an unknown result, a retry could double the writes.
-			return labels.contains("TransientTransactionError") && !labels.contains("UnknownTransactionCommitResult");
+			return labels.contains("TransientTransactionError") && !labels.contains("UnknownTransactionCommitResult")
+					&& !MONGODB_ABORTED.test(failure);
 		}
 		return DriverMethod.NEO4J_CODE.ask(failure) instanceof String code && NEO4J_CONFLICTS.contains(code);
 	}

@@ -40,6 +40,8 @@ enum DriverMethod {
 
 	MONGODB_LABELS("com.mongodb.MongoException", "getErrorLabels"),
 
+	MONGODB_CODE("com.mongodb.MongoException", "getCode"),
+
 	NEO4J_CODE("org.neo4j.driver.exceptions.Neo4jException", "code");
 
 	private final String typeName;

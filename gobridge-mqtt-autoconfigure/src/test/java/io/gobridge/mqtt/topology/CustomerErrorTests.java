@@ -20,7 +20,6 @@ import io.gobridge.mqtt.broker.TestCertificates;
 import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.session.Degradation;
-import io.gobridge.mqtt.session.MqttCredentialsProvider;
 import io.gobridge.mqtt.session.SessionConnectException;
 import io.gobridge.mqtt.session.SessionError;
 import io.gobridge.mqtt.session.SessionSnapshot;

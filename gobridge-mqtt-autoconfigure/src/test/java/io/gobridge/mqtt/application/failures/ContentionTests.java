@@ -18,6 +18,7 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.store.MongoDb;
 import io.gobridge.mqtt.store.PostgreSql;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.data.mongodb.MongoDatabaseFactory;
 import org.springframework.data.mongodb.MongoTransactionManager;
 import org.springframework.data.mongodb.core.MongoTemplate;
@@ -45,8 +47,11 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -72,6 +77,25 @@ class ContentionTests {
 					() -> mongo.findById(1, Document.class, "sites").getInteger("readings"));
 
 			assertThat(mongo.count(new Query(), "readings")).isEqualTo(2000);
+		}
+	}
+
+	/** MongoDB aborts the transaction, and then labels every commit as transient. */
+	@Test
+	@EnabledIfSystemProperty(named = "mongodb", matches = "true", disabledReason = "Needs -Dmongodb=true")
+	void aCaughtDuplicateKeyOfMongoDbIsNoConflict(@TempDir Path directory) throws IOException {
+		try (MongoDb server = new MongoDb(directory); MongoClient client = server.connect()) {
+			MongoDatabaseFactory database = new SimpleMongoClientDatabaseFactory(client, "plant");
+			MongoTemplate mongo = new MongoTemplate(database);
+			mongo.insert(new Document("_id", 1), "readings");
+
+			Throwable failure = catchThrowable(() -> new TransactionTemplate(new MongoTransactionManager(database))
+				.executeWithoutResult((status) -> assertThatExceptionOfType(DuplicateKeyException.class)
+					.isThrownBy(() -> mongo.insert(new Document("_id", 1), "readings"))));
+
+			assertThat(failure).rootCause().hasMessageContaining("TransientTransactionError");
+			assertThat(DatabaseFailures.isLockConflict(failure)).isFalse();
+			assertThat(DatabaseFailures.mayBeConflict(failure)).isTrue();
 		}
 	}
 

@@ -118,7 +118,7 @@ class SetupMistakeTests {
 	void anAddressWithoutASchemeIsNamedAsSuch(String url) {
 		UNCONNECTED.withPropertyValues("gobridge.mqtt.url=" + url)
 			.run((context) -> assertThat(Analyses.of(context.getStartupFailure()).getDescription())
-				.contains("does not begin with a scheme"));
+				.contains("has no scheme such as mqtt://"));
 	}
 
 	@Test
