@@ -42,7 +42,6 @@
 		<bench.deployments>20</bench.deployments>
 		<bench.patience>5</bench.patience>
 		<bench.at-once.windows>60000</bench.at-once.windows>
-		<bench.rows.receive-maximum>10000</bench.rows.receive-maximum>
 		<bench.delay>1</bench.delay>
 		<bench.intake.delay>20</bench.intake.delay>
 		<bench.stored-keys>10000000</bench.stored-keys>
@@ -229,7 +228,7 @@
 									<goal>exec</goal>
 								</goals>
 								<configuration>
-									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.at-once.windows=${bench.at-once.windows} -Dbench.rows.receive-maximum=${bench.rows.receive-maximum} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} -Dbench.routes=${bench.routes} -Dbench.sessions=${bench.sessions} -Dbench.devices=${bench.devices} -Dbench.busy-session.routes=${bench.busy-session.routes} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dbench.parts=${bench.parts} -Dbench.contenders=${bench.contenders} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} -Dbench.receive-maximum=${bench.receive-maximum} -Dbench.scale=${bench.scale} -Dbench.kills=${bench.kills} -Dbench.deployments=${bench.deployments} -Dbench.patience=${bench.patience} -Dbench.at-once.windows=${bench.at-once.windows} -Dbench.payload=${bench.payload} -Dbench.delay=${bench.delay} -Dbench.intake.delay=${bench.intake.delay} -Dbench.stored-keys=${bench.stored-keys} -Dbench.messages=${bench.messages} -Dbench.backlog.seconds=${bench.backlog.seconds} -Dbench.backlog.route=${bench.backlog.route} -Dbench.takeover.messages=${bench.takeover.messages} -Dbench.growth.seconds=${bench.growth.seconds} -Dbench.requests=${bench.requests} -Dbench.routes=${bench.routes} -Dbench.sessions=${bench.sessions} -Dbench.devices=${bench.devices} -Dbench.busy-session.routes=${bench.busy-session.routes} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.baseline=${bench.baseline}&quot; -cp %classpath io.gobridge.mqtt.benchmarks.EndToEnd</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

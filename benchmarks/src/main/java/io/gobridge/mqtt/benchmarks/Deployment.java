@@ -84,6 +84,7 @@ final class Deployment implements AutoCloseable {
 				ProcessBuilder.Redirect.PIPE);
 		this.brokerLog = BrokerLog.follow(this.broker, this.directory.resolve("mosquitto.log"));
 		this.publisher = new ReadingPublisher(this.broker.port());
+		this.publisher.padTo(testbed.options().common().payloadSize());
 		this.application = launch();
 	}
 

@@ -17,7 +17,7 @@ abstract class DeploymentTrack extends RateTrack {
 
 	final Fleet fleet;
 
-	private final int ahead;
+	final int ahead;
 
 	DeploymentTrack(Deployment deployment, Fleet fleet, int ahead) {
 		super(deployment.setup().name());

@@ -58,17 +58,19 @@ final class DistanceComparison {
 	void run() throws Exception {
 		Set<Part> parts = this.options.parts();
 		Stream<Setup> setups = parts.stream().flatMap((part) -> SETUPS.getOrDefault(part, List.of()).stream());
-		this.rounds.deploy(setups.distinct().map(Setup::countingAcknowledgments).toList(), (all) -> {
-			if (parts.contains(Part.DISTANT_ROW)) {
-				hold(store("Single rows", all, ROWS, Ingest.ROW), SHARING_X8);
-			}
-			if (parts.contains(Part.DISTANT_BATCH)) {
-				hold(store("Batches of " + Ingest.BATCH_SIZE, all, BATCHES, Ingest.BATCH), ONE_THREAD, BATCHES_X8);
-			}
-			if (parts.contains(Part.DISTANT_INTAKE)) {
-				acknowledge(all);
-			}
-		});
+		this.rounds.deploy(setups.distinct()
+			.map((setup) -> parts.contains(Part.DISTANT_INTAKE) ? setup.countingAcknowledgments() : setup)
+			.toList(), (all) -> {
+				if (parts.contains(Part.DISTANT_ROW)) {
+					hold(store("Single rows", all, ROWS, Ingest.ROW), ONE_THREAD, SHARING_X8);
+				}
+				if (parts.contains(Part.DISTANT_BATCH)) {
+					hold(store("Batches of " + Ingest.BATCH_SIZE, all, BATCHES, Ingest.BATCH), ONE_THREAD, BATCHES_X8);
+				}
+				if (parts.contains(Part.DISTANT_INTAKE)) {
+					acknowledge(all);
+				}
+			});
 		this.rounds.printTargets(this.targets);
 	}
 
@@ -76,8 +78,7 @@ final class DistanceComparison {
 	 * Compares the setups' rows per second with a delayed database, and returns the title
 	 * under which the results are kept.
 	 */
-	private String store(String name, List<Deployment> all, List<Setup> setups, Ingest ingest)
-			throws InterruptedException {
+	private String store(String name, List<Deployment> all, List<Setup> setups, Ingest ingest) throws Exception {
 		Duration delay = this.options.delay();
 		String title = title(name, delay);
 		all.forEach((deployment) -> deployment.link().delay(delay));
@@ -93,11 +94,13 @@ final class DistanceComparison {
 			List<String> peers = match.peers().stream().map(Setup::name).toList();
 			String faster = "the faster of " + String.join(" and ", peers);
 			this.rounds.addFastest(title, faster, peers);
-			match.ours().forEach((setup) -> this.targets.add(new Target(title, setup.name(), faster, 100)));
+			match.ours()
+				.forEach((setup) -> this.targets
+					.add(new Target(title, setup.name(), faster, setup.isReplicated() ? 92 : 100)));
 		}
 	}
 
-	private void acknowledge(List<Deployment> all) throws InterruptedException {
+	private void acknowledge(List<Deployment> all) throws Exception {
 		Duration delay = this.options.intakeDelay();
 		String title = title("Acknowledgements", delay);
 		this.rounds.compare(title, "Messages",

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
@@ -31,8 +30,6 @@ import org.springframework.util.StringUtils;
  * @param patience how long to wait for rows after the last reading was published
  * @param peerWindows the Receive Maximum values that the clients other than GoBridge try
  * when all devices publish at once
- * @param routeWindow GoBridge's Receive Maximum while rows a second are measured, or
- * empty for its default
  * @param delay the round trip to a distant database, while rows are measured
  * @param intakeDelay the round trip to a distant database, while acknowledgements are
  * measured
@@ -51,10 +48,10 @@ import org.springframework.util.StringUtils;
  * @param baseline the jar of another build to compare rows with, or empty
  */
 record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders, double scale, int kills,
-		int deployments, Duration patience, List<Integer> peerWindows, OptionalInt routeWindow, Duration delay,
-		Duration intakeDelay, int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog,
-		Duration growth, int requests, List<Integer> routes, List<Integer> sessions, int devices, int busyRoutes,
-		List<String> applicationArguments, boolean keep, String baseline) {
+		int deployments, Duration patience, List<Integer> peerWindows, Duration delay, Duration intakeDelay,
+		int storedKeys, Duration backlog, Ingest backlogIngest, int takeoverBacklog, Duration growth, int requests,
+		List<Integer> routes, List<Integer> sessions, int devices, int busyRoutes, List<String> applicationArguments,
+		boolean keep, String baseline) {
 
 	static EndToEndOptions from(Properties properties) {
 		Options common = Options.from(properties);
@@ -69,8 +66,8 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				Double.parseDouble(reader.text("scale", "1")), reader.number("kills", 3),
 				reader.number("deployments", 20), reader.seconds("patience", 5),
 				Options.Reader.numbers(reader.text("at-once.windows", Integer.toString(Setup.WIDE_WINDOW))),
-				routeWindow(reader), reader.millis("delay", 1), reader.millis("intake.delay", 20),
-				reader.number("stored-keys", 10_000_000), reader.seconds("backlog.seconds", 600),
+				reader.millis("delay", 1), reader.millis("intake.delay", 20), reader.number("stored-keys", 10_000_000),
+				reader.seconds("backlog.seconds", 600),
 				Ingest.valueOf(reader.text("backlog.route", "batch").toUpperCase(Locale.ROOT)),
 				reader.number("takeover.messages", 500_000), reader.seconds("growth.seconds", 1800),
 				reader.number("requests", 20), Options.Reader.numbers(reader.text("routes", "1000,3000,10000")),
@@ -78,20 +75,6 @@ record EndToEndOptions(Options common, Set<Part> parts, List<String> contenders,
 				reader.number("busy-session.routes", 1000),
 				List.of(StringUtils.tokenizeToStringArray(reader.text("app.args", ""), " ")),
 				Boolean.parseBoolean(reader.text("keep", "false")), reader.text("baseline", ""));
-	}
-
-	private static OptionalInt routeWindow(Options.Reader reader) {
-		String window = reader.text("rows.receive-maximum", Integer.toString(RateComparison.RECEIVE_MAXIMUM));
-		return window.equals("default") ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(window));
-	}
-
-	/**
-	 * Returns the setup with the Receive Maximum and the raised broker queue that
-	 * throughput measurements use.
-	 */
-	Setup forRates(Setup setup) {
-		OptionalInt window = setup.isGoBridge() ? this.routeWindow : OptionalInt.of(RateComparison.RECEIVE_MAXIMUM);
-		return (window.isPresent() ? setup.withRouteWindow(window.getAsInt()) : setup).withRaisedQueue();
 	}
 
 	String classPath(Setup setup) throws IOException {

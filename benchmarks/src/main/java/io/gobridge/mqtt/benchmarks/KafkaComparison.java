@@ -112,7 +112,7 @@ final class KafkaComparison {
 			tracks.add(new ForwardingTrack(name, bridge, this.kafka, window));
 			tracks.add(new ForwardingTrack("hivemq-" + window, byHand, this.kafka, window));
 		}
-		compare(BRIDGES, "Records", tracks);
+		this.rounds.compare(BRIDGES, "Records", tracks);
 		for (String client : List.of("gobridge", "hivemq")) {
 			this.rounds.addFastest(BRIDGES, client + ", best window",
 					windows.stream().map((window) -> client + "-" + window).toList());
@@ -131,7 +131,7 @@ final class KafkaComparison {
 	private void compareWorkers() throws Exception {
 		Producer<String, byte[]> producer = keep(
 				new KafkaProducer<>(this.kafka.clientSettings(), new StringSerializer(), new ByteArraySerializer()));
-		compare(WORKERS, "Rows", List.of(startWorkers("one-at-5ms", 1, 5, producer),
+		this.rounds.compare(WORKERS, "Rows", List.of(startWorkers("one-at-5ms", 1, 5, producer),
 				startWorkers("three-at-5ms", 3, 5, producer), startWorkers("one-at-0ms", 1, 0, producer)));
 	}
 
@@ -151,14 +151,6 @@ final class KafkaComparison {
 		Await.until("the partitions of " + name, () -> this.kafka.workers(name) == count);
 		return new WorkersTrack(name, producer, new JdbcTemplate(connection), workers, this.kafka,
 				this.testbed.database());
-	}
-
-	private void compare(String title, String unit, List<Track> tracks) throws InterruptedException {
-		this.testbed.note("Warming up the applications");
-		for (Track track : tracks) {
-			RateRounds.warmUp(track, this.testbed.options().common().warmup().multipliedBy(2));
-		}
-		this.rounds.compare(title, unit, tracks);
 	}
 
 	private List<String> sample(String profile, String topic, String... properties) {

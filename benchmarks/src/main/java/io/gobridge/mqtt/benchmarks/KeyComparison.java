@@ -32,21 +32,17 @@ final class KeyComparison {
 	}
 
 	void run() throws Exception {
-		List<Setup> setups = Stream.of(Setup.DIGESTS, Setup.SORTED).map(this.testbed.options()::forRates).toList();
+		List<Setup> setups = Stream.of(Setup.DIGESTS, Setup.SORTED).map(Setup::forRates).toList();
 		this.testbed.deploy(setups, List.of("-Xms512m", "-Xmx512m"), this::compare);
 	}
 
-	private void compare(List<Deployment> deployments) throws InterruptedException {
+	private void compare(List<Deployment> deployments) throws Exception {
 		List<KeyTrack> tracks = deployments.stream().flatMap((deployment) -> tracks(deployment).stream()).toList();
 		this.testbed.note("Loading %,d keys into each large table", this.storedKeys);
 		Await.all(tracks.stream().map(KeyTrack::keys).distinct().toList(), StoredKeys::load);
 		int messages = (this.options.messages() > 0) ? this.options.messages() : MESSAGES;
 		RateRounds rounds = new RateRounds(this.testbed);
-		for (KeyTrack track : tracks) {
-			if (track.keys().size() == 0) {
-				RateRounds.warmUp(track, this.options.warmup());
-			}
-		}
+
 		rounds.compare(TITLE, "Rows", List.copyOf(tracks), (track) -> messages);
 		this.testbed.print("%n| Client | WAL bytes a row, in the last %,d | Bytes per stored key |%n|---|---|---|",
 				messages);

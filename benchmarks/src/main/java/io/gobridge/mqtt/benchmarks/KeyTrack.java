@@ -1,9 +1,13 @@
 package io.gobridge.mqtt.benchmarks;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+
+import io.gobridge.mqtt.benchmarks.ProcessorMeter.Role;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -38,6 +42,11 @@ final class KeyTrack extends RateTrack {
 
 	static String id(Setup setup, KeyedTraffic traffic, int storedKeys) {
 		return String.format(Locale.ROOT, "%s, %s, %,d keys", setup.name(), traffic.id(), storedKeys);
+	}
+
+	@Override
+	Map<Role, List<ProcessHandle>> processes() throws IOException {
+		return this.deployment.processes();
 	}
 
 	@Override

@@ -64,7 +64,7 @@ final class OperatorComparison {
 	}
 
 	void run() throws Exception {
-		Setup setup = this.testbed.options().forRates(Setup.REPLICATED.withEndpoints());
+		Setup setup = Setup.REPLICATED.withEndpoints().forRates();
 		this.testbed.deploy(List.of(setup), List.of("-Xms512m", "-Xmx512m"), (all) -> {
 			Deployment deployment = all.get(0);
 			ApplicationProcess leader = deployment.startSuccessor();
@@ -87,7 +87,8 @@ final class OperatorComparison {
 				+ "|---|---|---|---|---|---|", this.testbed.options().requests());
 		timeRequests("idle", leader, standby);
 		StoringTrack rows = new StoringTrack(deployment, Ingest.ROW);
-		RateRounds.warmUp(rows, this.options.warmup().dividedBy(4));
+		rows.start();
+		rows.warmUp(this.options.warmup().dividedBy(4));
 		AtomicBoolean timed = new AtomicBoolean();
 		FutureTask<Boolean> load = new FutureTask<>(() -> {
 			while (!timed.get()) {
@@ -137,7 +138,9 @@ final class OperatorComparison {
 		}
 		standby.send(RESUME);
 		for (Ingest ingest : Ingest.values()) {
-			RateRounds.warmUp(new StoringTrack(deployment, ingest), this.options.warmup().multipliedBy(2));
+			StoringTrack rows = new StoringTrack(deployment, ingest);
+			rows.start();
+			rows.warmUp(this.options.warmup().multipliedBy(2));
 		}
 	}
 
@@ -145,7 +148,7 @@ final class OperatorComparison {
 	 * Compares the rows per second with and without consoles. The case without consoles
 	 * is measured twice, to show the benchmark's noise.
 	 */
-	private void compareRates(Deployment deployment, Endpoints standby) throws InterruptedException {
+	private void compareRates(Deployment deployment, Endpoints standby) throws Exception {
 		RateRounds rounds = new RateRounds(this.testbed);
 		List<Target> targets = new ArrayList<>();
 		for (Ingest ingest : Ingest.values()) {

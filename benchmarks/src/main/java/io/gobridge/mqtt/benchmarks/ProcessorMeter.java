@@ -16,9 +16,12 @@ final class ProcessorMeter {
 
 	private final Map<ProcessHandle, Duration> before = new HashMap<>();
 
+	private final CompilerMeter compilers;
+
 	/** Begins to measure. */
 	ProcessorMeter(Map<Role, List<ProcessHandle>> processes) {
 		this.processes = processes;
+		this.compilers = new CompilerMeter(processes.getOrDefault(Role.APPLICATION, List.of()));
 		processes.values().stream().flatMap(List::stream).forEach((each) -> this.before.put(each, used(each)));
 	}
 
@@ -37,6 +40,16 @@ final class ProcessorMeter {
 					.mapToLong((each) -> Math.max(0, used(each).minus(this.before.get(each)).toNanos()))
 					.sum() / 1e3 / messages));
 		return result;
+	}
+
+	/**
+	 * Returns the JIT compiler's share of the application's processor time so far, in
+	 * percent, or NaN if it is unknown.
+	 */
+	double compilerPercent() {
+		Duration compiling = this.compilers.used();
+		double all = microseconds(1).getOrDefault(Role.APPLICATION, 0.0);
+		return (compiling != null && all > 0) ? 100 * (compiling.toNanos() / 1e3) / all : Double.NaN;
 	}
 
 	/** The role of a process in a run. A {@link JdbcLoop} counts as the application. */

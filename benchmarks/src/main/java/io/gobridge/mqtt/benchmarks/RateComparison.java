@@ -20,19 +20,20 @@ import org.springframework.util.function.ThrowingFunction;
 final class RateComparison {
 
 	private static final List<Setup> SETUPS = List.of(Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE,
-			Setup.INBOX, Setup.PRESET, Setup.RECORDING, Setup.PROVIDED, Setup.INBOX_DEDUP);
+			Setup.INBOX, Setup.PRESET, Setup.RECORDING, Setup.PROVIDED, Setup.INBOX_DEDUP, Setup.ACTUATOR,
+			Setup.REPLICATED);
 
 	/**
 	 * The setups that are measured with single rows only, since their batch results would
 	 * repeat those of other setups.
 	 */
 	private static final List<Setup> ROW_SETUPS = List.of(Setup.PRESET_DEDUP, Setup.PRESET_TX, Setup.RECORDING_TX,
-			Setup.PRESET_TX_DEDUP, Setup.PROVIDED_TX, Setup.REPLICATED, Setup.REPLICATED_TX);
+			Setup.PRESET_TX_DEDUP, Setup.PROVIDED_TX, Setup.ACTUATOR_TX, Setup.REPLICATED_TX);
 
 	private static final String FASTEST_PEER = "fastest peer";
 
 	/**
-	 * The Receive Maximum that clients announce by default when rows are measured. The
+	 * The Receive Maximum that the other clients announce when rows are measured. The
 	 * publisher never runs that far ahead: Mosquitto 2.0 exceeds a Receive Maximum once
 	 * it is reached, and the HiveMQ client then disconnects.
 	 */
@@ -50,7 +51,8 @@ final class RateComparison {
 			new Target(BROKER, Setup.INBOX.name(), "bare-synced", 70),
 			new Target(ROW, Setup.INBOX.name(), Setup.GOBRIDGE.name(), 90),
 			new Target(BATCH, Setup.INBOX_DEDUP.name(), JdbcLoop.WITH_KEYS, 75),
-			new Target(BATCH, Setup.PRESET.name(), Setup.HIVEMQ.name(), 110),
+			new Target(BATCH, Setup.PRESET.name(), FASTEST_PEER, Target.NONE),
+			new Target(BATCH, Setup.REPLICATED.name(), FASTEST_PEER, Target.NONE),
 			new Target(BATCH, Setup.GOBRIDGE.name(), Setup.SPRING_INTEGRATION.name(), 100),
 			new Target(BATCH, Setup.GOBRIDGE.name(), Setup.HIVEMQ.name(), 100),
 			new Target(STUB, Setup.PRESET.name(), Setup.INBOX.name(), 90),
@@ -58,7 +60,13 @@ final class RateComparison {
 			new Target(ROW, Setup.PRESET.name(), Setup.INBOX.name(), 90),
 			new Target(BATCH, Setup.PRESET.name(), Setup.INBOX.name(), 90),
 			new Target(ROW, Setup.PRESET.name(), FASTEST_PEER, 100),
+			new Target(ROW, Setup.REPLICATED.name(), FASTEST_PEER, Target.NONE),
 			new Target(ROW, Setup.PRESET_TX.name(), FASTEST_PEER, 300),
+			new Target(ROW, Setup.REPLICATED_TX.name(), FASTEST_PEER, Target.NONE),
+			new Target(ROW, Setup.ACTUATOR.name(), Setup.PRESET.name(), Target.NONE),
+			new Target(ROW, Setup.ACTUATOR_TX.name(), Setup.PRESET_TX.name(), 92),
+			new Target(ROW, Setup.ACTUATOR_TX.name(), FASTEST_PEER, Target.NONE),
+			new Target(BATCH, Setup.ACTUATOR.name(), Setup.PRESET.name(), Target.NONE),
 			new Target(ROW, Setup.PRESET_TX.name(), JdbcLoop.SHARED, 85),
 			new Target(ROW, Setup.PRESET_TX.baseline().name(), JdbcLoop.SHARED, Target.NONE),
 			new Target(ROW, Setup.PRESET_DEDUP.name(), FASTEST_PEER, Target.NONE),
@@ -111,7 +119,9 @@ final class RateComparison {
 			this.rounds.compare(STUB, "Messages",
 					intake((contender) -> new ReceivingTrack(contender, workload, window)));
 		}
-		this.rounds.addFastest(ROW, FASTEST_PEER, List.of(Setup.SPRING_INTEGRATION.name(), Setup.HIVEMQ.name()));
+		for (String title : List.of(ROW, BATCH)) {
+			this.rounds.addFastest(title, FASTEST_PEER, List.of(Setup.SPRING_INTEGRATION.name(), Setup.HIVEMQ.name()));
+		}
 		this.rounds.printTargets(targets);
 	}
 

@@ -1,12 +1,14 @@
 package io.gobridge.mqtt.benchmarks;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -37,43 +39,40 @@ final class RateRounds {
 	}
 
 	/**
-	 * Deploys the setups that the options select, warms up their JIT compilers, and runs
-	 * the action. With {@code bench.baseline}, each GoBridge setup is followed by two
-	 * copies of its baseline, so that a disturbance of the machine hits all three.
+	 * Deploys the setups that the options select, and runs the action. With
+	 * {@code bench.baseline}, each GoBridge setup is followed by two copies of its
+	 * baseline, so that a disturbance of the machine hits all three.
 	 */
 	void deploy(List<Setup> setups, ThrowingConsumer<List<Deployment>> action) throws Exception {
 		EndToEndOptions chosen = this.testbed.options();
 		List<Setup> deployed = new ArrayList<>();
 		for (Setup setup : setups) {
-			Setup ready = chosen.forRates(setup);
+			Setup ready = setup.forRates();
 			deployed.add(ready);
 			if (setup.isGoBridge() && !chosen.baseline().isEmpty()) {
 				deployed.add(ready.baseline());
 				deployed.add(ready.baselineAgain());
 			}
 		}
-		this.testbed.deploy(deployed, List.of("-Xms512m", "-Xmx512m"), (all) -> {
-			this.testbed.note("Warming up the applications");
-			for (Deployment deployment : all) {
-				// Warms up with batches or shared transactions, since one commit per row
-				// handles too few messages to trigger the JIT compiler.
-				Ingest ingest = deployment.setup().sharesTransactions() ? Ingest.ROW : Ingest.BATCH;
-				warmUp(new StoringTrack(deployment, ingest), this.options.warmup().multipliedBy(2));
-			}
-			action.acceptWithException(all);
-		});
+		this.testbed.deploy(deployed, List.of("-Xms512m", "-Xmx512m"), action);
 	}
 
-	void compare(String title, String unit, List<Track> tracks) throws InterruptedException {
+	void compare(String title, String unit, List<Track> tracks) throws Exception {
 		compare(title, unit, tracks, (track) -> track.messagesIn(this.options.runTime()));
 	}
 
-	void compare(String title, String unit, List<Track> tracks, ToIntFunction<Track> messages)
-			throws InterruptedException {
+	void compare(String title, String unit, List<Track> tracks, ToIntFunction<Track> messages) throws Exception {
+		Map<Track, WarmUp> warmUps = new LinkedHashMap<>();
 		try {
-			this.testbed.note("%s: warm-up", title);
 			for (Track track : tracks) {
-				warmUp(track, this.options.warmup().dividedBy(2));
+				this.testbed.note("%s: warming %s up", title, track.id());
+				track.start();
+				if (track instanceof RateTrack timed) {
+					warmUps.put(track, new WarmUp(timed, this.options.warmup()));
+				}
+				else {
+					track.warmUp(this.options.warmup().multipliedBy(2));
+				}
 			}
 			List<Track> order = new ArrayList<>(tracks);
 			for (int round = 1; round <= this.options.runs(); round++) {
@@ -104,17 +103,28 @@ final class RateRounds {
 					spread.max());
 		}
 		printCosts(tracks);
+		this.testbed.printTable("Warm-up", "Client | Seconds | Rate at first | Seconds under 90 % of the rate",
+				warmUps.entrySet()
+					.stream()
+					.map((each) -> "| " + each.getKey().id() + " | "
+							+ each.getValue().cells(median(title, each.getKey().id())) + " |")
+					.toList());
+	}
+
+	private double median(String title, String client) {
+		return Spread.of(Objects.requireNonNull(this.rates.get(List.of(title, client)))).median();
 	}
 
 	private void printCosts(List<Track> tracks) {
-		String header = "%n| For each row, median | Application, us | PostgreSQL, us | Kafka, us | Mosquitto, us | Publisher, us | Requests |%n|---|---|---|---|---|---|---|%n";
+		String header = "%n| For each row, median | Application, us | PostgreSQL, us | Kafka, us | Mosquitto, us | Publisher, us | Requests | Compiler's share of the application, %% |%n|---|---|---|---|---|---|---|---|%n";
 		for (Track track : tracks) {
 			if (track instanceof RateTrack timed && !timed.costs().get(0).microseconds().isEmpty()) {
 				String times = Stream.of(Role.values())
 					.map((role) -> median(timed, "%.1f", (cost) -> cost.microseconds().getOrDefault(role, 0.0)))
 					.collect(Collectors.joining(" | "));
-				this.testbed.print(header + "| %s | %s | %s |", track.id(), times,
-						median(timed, "%.3f", RateTrack.Cost::requests));
+				this.testbed.print(header + "| %s | %s | %s | %s |", track.id(), times,
+						median(timed, "%.3f", RateTrack.Cost::requests),
+						median(timed, "%.1f", RateTrack.Cost::compilerPercent));
 				header = "";
 			}
 		}
@@ -126,24 +136,16 @@ final class RateRounds {
 	}
 
 	/**
-	 * Adds a result that has, in each round, the best rate of the given clients, for
-	 * targets to compare with.
+	 * Gives a further name to the client with the highest median rate, for targets to
+	 * compare with. Taking the best rate of each round instead would turn the noise of
+	 * the rounds into speed.
 	 */
 	void addFastest(String title, String name, List<String> contenders) {
-		for (String contender : contenders) {
-			double[] rates = this.rates.get(List.of(title, contender));
-			if (rates != null) {
-				this.rates.merge(List.of(title, name), rates,
-						(one, other) -> IntStream.range(0, one.length)
-							.mapToDouble((i) -> Math.max(one[i], other[i]))
-							.toArray());
-			}
-		}
-	}
-
-	static void warmUp(Track track, Duration time) throws InterruptedException {
-		track.start();
-		track.warmUp(time);
+		contenders.stream()
+			.filter((contender) -> this.rates.containsKey(List.of(title, contender)))
+			.max(Comparator.comparingDouble((contender) -> median(title, contender)))
+			.ifPresent((fastest) -> this.rates.put(List.of(title, name),
+					Objects.requireNonNull(this.rates.get(List.of(title, fastest)))));
 	}
 
 	void printTargets(List<Target> targets) {

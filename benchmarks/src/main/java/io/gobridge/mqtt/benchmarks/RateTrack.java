@@ -24,6 +24,10 @@ abstract class RateTrack extends Track {
 	/** The cost of each run, including the warm-up runs. */
 	private final List<Cost> costs = new ArrayList<>();
 
+	private long timedMessages;
+
+	private long timedNanos;
+
 	RateTrack(String id) {
 		super(id);
 	}
@@ -42,6 +46,14 @@ abstract class RateTrack extends Track {
 	final List<Cost> costs() {
 		int runs = this.costs.size();
 		return this.costs.subList(runs - result().samples().size(), runs);
+	}
+
+	/** Returns the messages a second of all runs since the previous call. */
+	final double takeAverageRate() {
+		double rate = this.timedMessages * 1e9 / this.timedNanos;
+		this.timedMessages = 0;
+		this.timedNanos = 0;
+		return rate;
 	}
 
 	/** Prepares a run; not timed. */
@@ -67,8 +79,12 @@ abstract class RateTrack extends Track {
 			double requests = requests();
 			long start = System.nanoTime();
 			transfer(messages);
-			double rate = messages * 1e9 / (System.nanoTime() - start);
-			this.costs.add(new Cost(meter.microseconds(messages), (requests() - requests) / messages));
+			long nanos = System.nanoTime() - start;
+			double rate = messages * 1e9 / nanos;
+			this.timedMessages += messages;
+			this.timedNanos += nanos;
+			this.costs.add(new Cost(meter.microseconds(messages), meter.compilerPercent(),
+					(requests() - requests) / messages));
 			finish(messages);
 			sentPerSecond(rate);
 			return new Sample(rate, Double.NaN, Double.NaN, Double.NaN, messages, messages, 0);
@@ -85,9 +101,10 @@ abstract class RateTrack extends Track {
 	 * The average cost of a message in one run.
 	 *
 	 * @param microseconds the processor time, by the role of the process
+	 * @param compilerPercent the JIT compiler's share of the application's time
 	 * @param requests the requests to the database, or NaN if they are not counted
 	 */
-	record Cost(Map<Role, Double> microseconds, double requests) {
+	record Cost(Map<Role, Double> microseconds, double compilerPercent, double requests) {
 	}
 
 }

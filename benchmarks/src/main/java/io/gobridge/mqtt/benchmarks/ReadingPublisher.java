@@ -28,6 +28,8 @@ final class ReadingPublisher implements AutoCloseable {
 
 	private final AtomicLong confirmed = new AtomicLong();
 
+	private int payloadSize = PAYLOAD_SIZE;
+
 	private long sent;
 
 	ReadingPublisher(int port) throws IOException {
@@ -66,13 +68,18 @@ final class ReadingPublisher implements AutoCloseable {
 		}
 	}
 
-	static byte[] payload(long id) {
+	/** Sets the bytes to which later readings are padded. */
+	void padTo(int payloadSize) {
+		this.payloadSize = payloadSize;
+	}
+
+	private byte[] payload(long id) {
 		return payload(id, "");
 	}
 
-	private static byte[] payload(long id, String further) {
+	private byte[] payload(long id, String further) {
 		String json = "{\"id\": " + id + ", \"celsius\": " + Workload.CELSIUS + further + "}";
-		return (json + " ".repeat(PAYLOAD_SIZE - json.length())).getBytes(StandardCharsets.US_ASCII);
+		return (json + " ".repeat(Math.max(0, this.payloadSize - json.length()))).getBytes(StandardCharsets.US_ASCII);
 	}
 
 	void reading(Ingest ingest, long id) throws IOException {
@@ -120,18 +127,33 @@ final class ReadingPublisher implements AutoCloseable {
 	}
 
 	void flood(Source source, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
+		flood(source, messages, messages, ahead, handled);
+	}
+
+	/**
+	 * Like {@link #flood}, but stays ahead to the end, and returns how many readings it
+	 * has published. The last of the {@code messages} thus find further readings that
+	 * fill their batches.
+	 */
+	int floodBeyond(Fleet fleet, int messages, int ahead, LongSupplier handled) throws IOException, TimeoutException {
+		return flood((id) -> reading(fleet, id), messages, Integer.MAX_VALUE, ahead, handled);
+	}
+
+	private int flood(Source source, int messages, int most, int ahead, LongSupplier handled)
+			throws IOException, TimeoutException {
 		long end = System.nanoTime() + Track.TIMEOUT.toNanos();
 		int id = 0;
 		for (long done = 0; done < messages; done = handled.getAsLong()) {
 			if (System.nanoTime() > end) {
 				throw new TimeoutException("Only " + done + " of " + messages + " messages were handled");
 			}
-			while (id < Math.min(messages, done + ahead)) {
+			while (id < Math.min(most, done + ahead)) {
 				source.publish(++id);
 			}
 			flush();
 			LockSupport.parkNanos(2_000_000);
 		}
+		return id;
 	}
 
 	void flush() throws IOException {

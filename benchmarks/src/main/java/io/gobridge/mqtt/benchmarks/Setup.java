@@ -86,6 +86,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	private static final String WEB = "spring.main.web-application-type=servlet";
 
+	static final Setup ACTUATOR = GOBRIDGE.variant("actuator", "gobridge.mqtt.preset=resilient").withEndpoints();
+
+	static final Setup ACTUATOR_TX = ACTUATOR.variant("tx", TRANSACTION_SIZE);
+
 	static final Setup DIGESTS = storingKeys("digest");
 
 	static final Setup SORTED = storingKeys("sorted");
@@ -93,7 +97,7 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
 			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, RECORDING, RECORDING_TX, PROVIDED,
 			PROVIDED_TX, REPLICATED, REPLICATED_TX, SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8,
-			PRESET_TX_X8, REPLICATED_TX_X8, DIGESTS, SORTED);
+			PRESET_TX_X8, REPLICATED_TX_X8, ACTUATOR, ACTUATOR_TX, DIGESTS, SORTED);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);
@@ -166,15 +170,11 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	}
 
 	/**
-	 * Limits how many messages a route has in memory, normally through the Receive
-	 * Maximum. A setup with the {@code replicated} preset keeps its large Receive
-	 * Maximum, and gets {@code inbox.route-window} instead.
+	 * Returns the setup as throughput measurements use it. GoBridge keeps its defaults,
+	 * and the other clients get a Receive Maximum that does not limit them.
 	 */
-	Setup withRouteWindow(int window) {
-		if (!this.properties.contains(REPLICAS)) {
-			return withReceiveMaximum(window);
-		}
-		return this.properties.contains(WINDOW_X8) ? this : with("gobridge.mqtt.inbox.route-window=" + window);
+	Setup forRates() {
+		return (isGoBridge() ? this : withReceiveMaximum(RateComparison.RECEIVE_MAXIMUM)).withRaisedQueue();
 	}
 
 	/**
@@ -194,8 +194,8 @@ record Setup(String name, String client, List<String> properties, boolean raised
 		return new Setup(this.name, this.client, this.properties, true);
 	}
 
-	boolean sharesTransactions() {
-		return this.properties.contains(TRANSACTION_SIZE);
+	boolean isReplicated() {
+		return this.properties.contains(REPLICAS);
 	}
 
 	boolean isGoBridge() {

@@ -37,13 +37,10 @@ class EndToEndTests {
 	}
 
 	@Test
-	void theDefaultReceiveMaximumOptionAppliesOnlyToGoBridge() {
-		EndToEndOptions options = options("rows.receive-maximum=default");
-		assertThat(options.forRates(Setup.PRESET)).isEqualTo(Setup.PRESET.withRaisedQueue());
-		assertThat(options.forRates(Setup.REPLICATED)).isEqualTo(Setup.REPLICATED.withRaisedQueue());
-		assertThat(options.forRates(Setup.HIVEMQ).properties()).containsExactly("peer.receive-maximum=10000");
-		assertThat(options("rows.receive-maximum=192").forRates(Setup.PRESET).properties())
-			.contains("gobridge.mqtt.session.receive-maximum=192");
+	void ratesAreMeasuredWithTheDefaultsOfThePresets() {
+		assertThat(Setup.PRESET.forRates()).isEqualTo(Setup.PRESET.withRaisedQueue());
+		assertThat(Setup.REPLICATED.forRates()).isEqualTo(Setup.REPLICATED.withRaisedQueue());
+		assertThat(Setup.HIVEMQ.forRates().properties()).containsExactly("peer.receive-maximum=10000");
 	}
 
 	@Test
