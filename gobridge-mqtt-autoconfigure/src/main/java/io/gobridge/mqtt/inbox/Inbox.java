@@ -771,7 +771,8 @@ public final class Inbox {
 				this.changed.run();
 			}
 		}
-		if (this.health.isTroubled() || !this.appender.isEmpty() || this.queues.hasBacklog()) {
+		if (this.health.isTroubled() || !this.appender.isEmpty() || this.queues.hasBacklog()
+				|| this.log.hasLargeActiveSegment()) {
 			setTimer();
 		}
 	}

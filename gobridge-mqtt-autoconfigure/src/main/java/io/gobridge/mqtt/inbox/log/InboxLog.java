@@ -31,7 +31,9 @@ public final class InboxLog<O extends RecordOwner> {
 
 	/**
 	 * An active segment below this size is not deleted when all its records are finished.
-	 * Continuing to use it saves creating a new file.
+	 * Nor is one that has grown by this much since the previous checkpoint, unless space
+	 * is short. Continuing to use it saves creating a new file, for which the next
+	 * message would wait.
 	 */
 	private static final int WORTH_DELETING = 64 << 10;
 
@@ -66,6 +68,9 @@ public final class InboxLog<O extends RecordOwner> {
 	private @Nullable Segment<O> untrimmed;
 
 	private volatile long bytes;
+
+	/** The bytes appended since the last checkpoint. */
+	private long grown;
 
 	private boolean anyDamaged = true;
 
@@ -174,6 +179,7 @@ public final class InboxLog<O extends RecordOwner> {
 			throw ex;
 		}
 		this.bytes += segment.length - at;
+		this.grown += segment.length - at;
 		this.space.appended(segment.length - at);
 		this.dirty = true;
 		for (InboxRecord<O> record : records) {
@@ -357,6 +363,9 @@ public final class InboxLog<O extends RecordOwner> {
 				markDamaged(last);
 			}
 		}
+		boolean worthKeeping = this.grown >= WORTH_DELETING
+				&& this.space.roomForQos0(this.bytes) > this.space.segmentSize();
+		this.grown = 0;
 		Set<O> seen = new HashSet<>();
 		for (Segment<O> segment : List.copyOf(this.segments.values())) {
 			if (segment.hasBadSectors()) {
@@ -364,7 +373,7 @@ public final class InboxLog<O extends RecordOwner> {
 			}
 			boolean staysOpen = isActive(segment) && !all;
 			boolean finished = segment.shares.isEmpty() && !segment.damaged;
-			if (finished && (!staysOpen || segment.length >= WORTH_DELETING)) {
+			if (finished && (!staysOpen || (!worthKeeping && segment.length >= WORTH_DELETING))) {
 				remove(segment);
 			}
 			else if (!staysOpen) {
@@ -391,6 +400,11 @@ public final class InboxLog<O extends RecordOwner> {
 			Files.deleteIfExists(finishedMarker(this.obsolete.remove(0)));
 		}
 		trimFailedWrite();
+	}
+
+	/** Whether a later checkpoint may find the active segment worth deleting. */
+	public boolean hasLargeActiveSegment() {
+		return this.active != null && this.active.length >= WORTH_DELETING;
 	}
 
 	/**
