@@ -162,8 +162,9 @@ public final class JdbcStore {
 	 */
 	public <T extends @Nullable Object> T join(Function<JdbcTemplate, T> operation) {
 		if (this.transactions.current() == null) {
-			// A publish only inserts, so it holds no lock that others wait for.
-			return callWithRetries(null, operation);
+			// A publish only inserts, so it holds no lock that others wait for, and any
+			// isolation level will do.
+			return withRetries(() -> this.transactions.executeSeparately(false, operation));
 		}
 		try {
 			return operation.apply(this.transactions.template());
@@ -205,19 +206,19 @@ public final class JdbcStore {
 	}
 
 	<T extends @Nullable Object> T callOn(@Nullable Connection borrowed, Function<JdbcTemplate, T> operation) {
-		return callWithRetries(borrowed, (template) -> {
+		Function<JdbcTemplate, T> guarded = (template) -> {
 			learnLocation(template);
 			IdleTransactionTimeout.apply(template);
 			return operation.apply(template);
-		});
+		};
+		return withRetries(() -> (borrowed != null) ? this.transactions.executeOnBorrowed(borrowed, guarded)
+				: this.transactions.executeSeparately(true, guarded));
 	}
 
-	private <T extends @Nullable Object> T callWithRetries(@Nullable Connection borrowed,
-			Function<JdbcTemplate, T> operation) {
+	private <T extends @Nullable Object> T withRetries(Supplier<T> transaction) {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return (borrowed != null) ? this.transactions.executeOnBorrowed(borrowed, operation)
-						: this.transactions.executeSeparately(operation);
+				return transaction.get();
 			}
 			catch (DataAccessException | TransactionException ex) {
 				if (attempt == ATTEMPTS

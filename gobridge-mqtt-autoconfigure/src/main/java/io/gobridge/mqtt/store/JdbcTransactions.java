@@ -107,8 +107,11 @@ public final class JdbcTransactions {
 		return owner != null && owner.hasEndedCleanly();
 	}
 
-	/** Runs an operation in a new transaction, leaving that of the caller untouched. */
-	<T extends @Nullable Object> T executeSeparately(Function<JdbcTemplate, T> operation) {
+	/**
+	 * Runs an operation in a new transaction, leaving that of the caller untouched.
+	 * @param readCommitted whether to set that isolation level, which costs a request
+	 */
+	<T extends @Nullable Object> T executeSeparately(boolean readCommitted, Function<JdbcTemplate, T> operation) {
 		if (holdsIdleConnection()) {
 			// Reuse the connection that the thread still holds after its transaction. If
 			// all threads waited for a second connection, the pool would deadlock.
@@ -127,7 +130,11 @@ public final class JdbcTransactions {
 		Object hidden = (holder != null && !holder.isSynchronizedWithTransaction())
 				? TransactionSynchronizationManager.unbindResource(this.dataSource) : null;
 		try {
-			return execute(this.separate, this.dataSource, (begun) -> isolate(this.template, begun), operation);
+			return execute(this.separate, this.dataSource, (begun) -> {
+				if (readCommitted) {
+					isolate(this.template, begun);
+				}
+			}, operation);
 		}
 		finally {
 			if (hidden != null) {

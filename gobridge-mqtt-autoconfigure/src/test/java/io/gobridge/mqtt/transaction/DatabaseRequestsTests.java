@@ -72,6 +72,8 @@ class DatabaseRequestsTests {
 				(database) -> invokeMethod(new OutboxTransactions(new JdbcTransactions(database), true),
 						"findSurviving", database.getConnection(), "GOBRIDGE_OUTBOX", List.of("a", "b")));
 		list("A transaction of a store", (database) -> new JdbcStore(database, Runnable::run).call((template) -> 0));
+		list("The transaction of a publish",
+				(database) -> new JdbcStore(database, Runnable::run).join((template) -> 0));
 		list("A text beyond ASCII", (database) -> JdbcText.of("T", "C", "\u00e4")
 			.setValue(database.getConnection().prepareStatement("?"), 1));
 		list("The place of new tables", (database) -> invokeMethod(type("autoconfigure.stores.MigrationConnection"),

@@ -17,6 +17,7 @@ import io.gobridge.mqtt.replica.lease.FencedTable;
 import io.gobridge.mqtt.replica.lease.Lease;
 import io.gobridge.mqtt.store.JdbcStatements.Reader;
 import io.gobridge.mqtt.transaction.Database.BulkWrite;
+import io.gobridge.mqtt.transaction.DatabaseFailures;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,9 +86,28 @@ final class FrameTable extends FencedTable {
 	private static final String HAD_LISTING = "SELECT 1 AS ONE FROM GOBRIDGE_SESSION_LEASE WHERE INBOX_ID = ? "
 			+ "AND (HAS_INBOX OR EXISTS (SELECT 1 FROM GOBRIDGE_INBOX WHERE INBOX_ID = ?))";
 
+	/** PostgreSQL compresses a row of about this size or more. */
+	private static final int COMPRESSED_BYTES = 2000;
+
+	/**
+	 * Selects LZ4 until the commit. With PostgreSQL's default method, compression is the
+	 * largest cost of a large insert. A method that is set on the column still wins.
+	 */
+	private static final String SELECT_LZ4 = "SELECT set_config('default_toast_compression', 'lz4', true)";
+
 	private final long inbox;
 
 	private @Nullable BulkWrite bulkWrite;
+
+	private @Nullable Boolean hasLz4;
+
+	private long lastReadFile;
+
+	/**
+	 * Where the last read has ended. A read that continues there need not search for its
+	 * first row.
+	 */
+	private long lastReadEnd;
 
 	FrameTable(Lease lease) {
 		super(lease);
@@ -102,6 +122,34 @@ final class FrameTable extends FencedTable {
 	}
 
 	/**
+	 * Returns the condition that an insert of this size begins with, which may be empty.
+	 */
+	private String compression(long bytes) throws IOException {
+		if (bytes < COMPRESSED_BYTES) {
+			return "";
+		}
+		if (this.hasLz4 == null) {
+			this.hasLz4 = insertsSeveralRows() && repeat(FrameTable::acceptsLz4);
+		}
+		return this.hasLz4 ? "(" + SELECT_LZ4 + ") IS NOT NULL AND " : "";
+	}
+
+	private static boolean acceptsLz4(StatementRunner runner) throws SQLException {
+		try {
+			runner.query(SELECT_LZ4, (row) -> true);
+			return true;
+		}
+		catch (SQLException ex) {
+			if (DatabaseFailures.isOutage(ex)) {
+				throw ex;
+			}
+			// The server is older than PostgreSQL 14, is built without LZ4, or forbids
+			// set_config.
+			return false;
+		}
+	}
+
+	/**
 	 * Stores the bytes that were appended to files, and then the listing if there is one.
 	 * Small pieces share one commit where the database allows that.
 	 */
@@ -110,9 +158,9 @@ final class FrameTable extends FencedTable {
 		if (listing != null) {
 			pieces.add(new StoredFile.Tail(listing.key(), 0, listing.content()));
 		}
-		if (pieces.size() > 1 && pieces.stream().mapToLong((piece) -> piece.bytes().length).sum() <= ROW_BYTES
-				&& insertsSeveralRows()) {
-			insertTogether(pieces);
+		long bytes = pieces.stream().mapToLong((piece) -> piece.bytes().length).sum();
+		if (pieces.size() > 1 && bytes <= ROW_BYTES && insertsSeveralRows()) {
+			insertTogether(pieces, bytes);
 			return;
 		}
 		for (StoredFile.Tail tail : tails) {
@@ -123,13 +171,13 @@ final class FrameTable extends FencedTable {
 		}
 	}
 
-	private void insertTogether(List<StoredFile.Tail> pieces) throws IOException {
+	private void insertTogether(List<StoredFile.Tail> pieces, long bytes) throws IOException {
 		String statement = INSERT_PIECES.formatted(String.join(", ", Collections.nCopies(pieces.size(), PIECE)));
 		Object[] values = pieces.stream()
 			.flatMap((piece) -> Stream.<Object>of(piece.file(), piece.at(), piece.bytes()))
 			.toArray();
 		StoredFile.Tail last = pieces.get(pieces.size() - 1);
-		insertFenced(statement, last.file(), last.at(), values);
+		insertFenced(statement + compression(bytes), last.file(), last.at(), values);
 	}
 
 	void append(long file, long at, byte[] bytes) throws IOException {
@@ -149,7 +197,7 @@ final class FrameTable extends FencedTable {
 
 	private void insert(String statement, long file, long at, byte[] content) throws IOException {
 		Object[] values = { file, at, content };
-		insertFenced(statement, file, at, values);
+		insertFenced(statement + compression(content.length), file, at, values);
 	}
 
 	/** Deletes the files with these numbers, and those between them. */
@@ -206,13 +254,16 @@ final class FrameTable extends FencedTable {
 	 * the inbox's checksums then detect as damage.
 	 */
 	Row read(long file, long from, long to) throws IOException {
-		List<Long> first = (from == 0) ? List.of() : query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from);
+		boolean beginsRow = from == 0 || (file == this.lastReadFile && from == this.lastReadEnd);
+		List<Long> first = beginsRow ? List.of() : query(ROW_AT, (row) -> row.getLong(1), this.inbox, file, from);
 		long start = first.isEmpty() ? from : first.get(0);
 		List<Row> rows = query(READ, Row::of, this.inbox, file, start, to);
 		byte[] bytes = new byte[Math.toIntExact(rows.stream().mapToLong(Row::end).reduce(to, Math::max) - start)];
 		for (Row row : rows) {
 			System.arraycopy(row.content(), 0, bytes, (int) (row.key() - start), row.content().length);
 		}
+		this.lastReadFile = file;
+		this.lastReadEnd = start + bytes.length;
 		return new Row(start, bytes);
 	}
 

@@ -66,7 +66,9 @@ final class VolumeChannel extends FileChannel {
 	public int write(ByteBuffer source, long at) throws IOException {
 		byte[] bytes = new byte[source.remaining()];
 		source.get(bytes);
-		this.cached = NOTHING;
+		if (at < this.cached.end()) {
+			this.cached = NOTHING;
+		}
 		this.volume.write(file(), at, bytes);
 		return bytes.length;
 	}

@@ -1,11 +1,16 @@
 package io.gobridge.mqtt.replica.volume;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
@@ -87,6 +94,7 @@ class FrameTableTests {
 		StoredInbox.Tenure tenure = inbox.takeOver();
 		byte[] frame = new byte[9 * ROW + 5];
 		new Random(1).nextBytes(frame);
+		storeAndDeleteALargeFile(tenure);
 		Files.write(tenure.directory().resolve("file"), frame);
 		inbox.statements.failNext(FaultyStatements.Fault.ANSWER_LOST);
 		tenure.writeBack();
@@ -103,6 +111,7 @@ class FrameTableTests {
 		StoredInbox inbox = new StoredInbox(DatabaseKind.POSTGRESQL.create(), "client");
 		StoredInbox.Tenure tenure = inbox.takeOver();
 		Path directory = tenure.directory();
+		storeAndDeleteALargeFile(tenure);
 		AtomicInteger steps = new AtomicInteger();
 		inbox.statements.atEachStatement(steps::incrementAndGet);
 		Files.write(directory.resolve("small"), new byte[ROW]);
@@ -112,6 +121,89 @@ class FrameTableTests {
 		tenure.writeBack();
 
 		assertThat(steps.get()).isPositive().isEqualTo(small);
+	}
+
+	/**
+	 * Gets the question about LZ4 out of the way, which precedes a tenure's first large
+	 * row.
+	 */
+	private static void storeAndDeleteALargeFile(StoredInbox.Tenure tenure) throws IOException {
+		Path file = Files.write(tenure.directory().resolve("first"), new byte[ROW]);
+		tenure.writeBack();
+		Files.delete(file);
+		tenure.writeBack();
+		tenure.deleteUnneeded();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 5000, 2 * ROW })
+	@EnabledIfPostgreSql
+	void postgreSqlCompressesLargeRowsWithLz4(int size) throws IOException {
+		assertThat(compressionOfAFile(DatabaseKind.POSTGRESQL.create(), size)).containsOnly("lz4");
+	}
+
+	@Test
+	@EnabledIfPostgreSql
+	void aCompressionMethodOnTheColumnWins() throws IOException {
+		DataSource database = DatabaseKind.POSTGRESQL.create();
+		new JdbcTemplate(database).execute("ALTER TABLE GOBRIDGE_INBOX ALTER CONTENT SET COMPRESSION pglz");
+		assertThat(compressionOfAFile(database, 5000)).containsOnly("pglz");
+	}
+
+	@Test
+	@EnabledIfPostgreSql
+	void aServerThatRefusesLz4StillStoresLargeRows() throws IOException {
+		DataSource database = new DelegatingDataSource(DatabaseKind.POSTGRESQL.create()) {
+
+			@Override
+			public Connection getConnection() throws SQLException {
+				Connection connection = super.getConnection();
+				// An unknown method gets the error that LZ4 gets from a build without it.
+				return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(),
+						new Class<?>[] { Connection.class }, (proxy, method, arguments) -> {
+							if (method.getName().equals("prepareStatement")) {
+								arguments[0] = ((String) arguments[0]).replace("'lz4'", "'unknown'");
+							}
+							return AopUtils.invokeJoinpointUsingReflection(connection, method, arguments);
+						});
+			}
+
+		};
+		assertThat(compressionOfAFile(database, 5000)).containsOnly("pglz");
+	}
+
+	private static List<String> compressionOfAFile(DataSource database, int size) throws IOException {
+		StoredInbox inbox = new StoredInbox(database, "client");
+		StoredInbox.Tenure tenure = inbox.takeOver();
+		Files.write(tenure.directory().resolve("file"), new byte[size]);
+		tenure.writeBack();
+		assertThat(Files.readAllBytes(inbox.takeOver().directory().resolve("file"))).isEqualTo(new byte[size]);
+		return inbox.sql.queryForList("SELECT pg_column_compression(CONTENT) FROM GOBRIDGE_INBOX WHERE FILE_ID > 0",
+				String.class);
+	}
+
+	@ParameterizedTest
+	@EnumSource
+	void aReaderThatFollowsAWriterNeedsOneQueryForEachFrame(DatabaseKind kind) throws IOException {
+		StoredInbox inbox = new StoredInbox(kind.create(), "client");
+		Path file = inbox.takeOver().directory().resolve("file");
+		AtomicInteger beginsAndEnds = new AtomicInteger();
+		try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ,
+				StandardOpenOption.WRITE)) {
+			inbox.statements.atEachStatement(beginsAndEnds::incrementAndGet);
+			for (int frame = 0; frame < 10; frame++) {
+				channel.write(ByteBuffer.allocate(16).putLong(frame).putLong(frame + 1).flip(), 16L * frame);
+				channel.force(false);
+				// Each read ends within the newest row, and the next read continues
+				// there.
+				for (long at = Math.max(0, 16 * frame - 8); at <= 16 * frame; at += 8) {
+					ByteBuffer read = ByteBuffer.allocate(8);
+					channel.read(read, at);
+					assertThat(read.getLong(0)).isEqualTo(frame);
+				}
+			}
+		}
+		assertThat(beginsAndEnds.get() / 2).as("an insert and a query for each frame").isEqualTo(20);
 	}
 
 	/**
