@@ -100,9 +100,10 @@ public final class DeliveryContext {
 	 * @param context the context, or {@code null} if the thread turns to other work
 	 */
 	public static void open(@Nullable DeliveryContext context) {
-		OPENED.set(new Opened(context, OPENED.get()));
-		put(SESSION, (context != null) ? context.session : null);
-		put(ROUTE, (context != null) ? context.route : null);
+		Opened opened = new Opened(context, OPENED.get());
+		OPENED.set(opened);
+		change(SESSION, opened.session, (context != null) ? context.session : null);
+		change(ROUTE, opened.route, (context != null) ? context.route : null);
 		put(TOPIC, (context != null) ? context.loggedTopic() : null);
 	}
 
@@ -115,8 +116,8 @@ public final class DeliveryContext {
 		if (opened == null) {
 			return;
 		}
-		put(SESSION, opened.session);
-		put(ROUTE, opened.route);
+		change(SESSION, MDC.get(SESSION), opened.session);
+		change(ROUTE, MDC.get(ROUTE), opened.route);
 		put(TOPIC, opened.topic);
 		if (opened.outer != null) {
 			OPENED.set(opened.outer);
@@ -128,6 +129,13 @@ public final class DeliveryContext {
 
 	private @Nullable String loggedTopic() {
 		return (this.topic != null) ? LogText.escaped(this.topic) : null;
+	}
+
+	/** Saves a write for each message, since a lane's session and route stay the same. */
+	private static void change(String key, @Nullable String current, @Nullable String value) {
+		if (!Objects.equals(current, value)) {
+			put(key, value);
+		}
 	}
 
 	private static void put(String key, @Nullable String value) {

@@ -35,17 +35,24 @@ public interface MqttReceiveObservationConvention extends ObservationConvention<
 
 	@Override
 	default KeyValues getLowCardinalityKeyValues(MqttReceiveContext context) {
-		return KeyValues.of(LowCardinalityKeys.ROUTE.withValue(context.route()),
-				LowCardinalityKeys.SESSION.withValue(context.delivery().session()));
+		if (context.lowDefaults == null) {
+			context.lowDefaults = KeyValues.of(LowCardinalityKeys.ROUTE.withValue(context.route()),
+					LowCardinalityKeys.SESSION.withValue(context.delivery().session()));
+		}
+		return context.lowDefaults;
 	}
 
 	@Override
 	default KeyValues getHighCardinalityKeyValues(MqttReceiveContext context) {
-		return KeyValues.of(HighCardinalityKeys.SYSTEM.withValue("mqtt"),
-				HighCardinalityKeys.TOPIC.withValue(context.delivery().topic()),
-				HighCardinalityKeys.QOS.withValue(Integer.toString(context.delivery().qos())),
-				HighCardinalityKeys.ATTEMPT.withValue(Integer.toString(context.attempt())),
-				HighCardinalityKeys.REDRIVEN.withValue(Boolean.toString(context.isRedriven())));
+		if (context.highDefaults == null) {
+			// In the order of their keys, so that they need no sorting.
+			context.highDefaults = KeyValues.of(HighCardinalityKeys.TOPIC.withValue(context.delivery().topic()),
+					HighCardinalityKeys.SYSTEM.withValue("mqtt"),
+					HighCardinalityKeys.ATTEMPT.withValue(Integer.toString(context.attempt())),
+					HighCardinalityKeys.QOS.withValue(Integer.toString(context.delivery().qos())),
+					HighCardinalityKeys.REDRIVEN.withValue(Boolean.toString(context.isRedriven())));
+		}
+		return context.highDefaults;
 	}
 
 }
