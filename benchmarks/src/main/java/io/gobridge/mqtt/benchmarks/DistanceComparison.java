@@ -34,7 +34,10 @@ final class DistanceComparison {
 
 	private static final Match SHARING_X8 = new Match(List.of(Setup.PRESET_TX_X8, Setup.REPLICATED_TX_X8), PEERS_X8);
 
-	private static final List<Setup> BATCHES = Stream.of(ONE_THREAD, BATCHES_X8).flatMap(Match::setups).toList();
+	private static final List<Setup> BATCHES = Stream
+		.of(ONE_THREAD.setups(), Stream.of(Setup.HIVEMQ_LATE), BATCHES_X8.setups())
+		.flatMap(Function.identity())
+		.toList();
 
 	private static final List<Setup> ROWS = Stream
 		.of(ONE_THREAD.setups(), Stream.of(Setup.PRESET_DEDUP, Setup.PRESET_TX), SHARING_X8.setups())
@@ -65,7 +68,9 @@ final class DistanceComparison {
 					hold(store("Single rows", all, ROWS, Ingest.ROW), ONE_THREAD, SHARING_X8);
 				}
 				if (parts.contains(Part.DISTANT_BATCH)) {
-					hold(store("Batches of " + Ingest.BATCH_SIZE, all, BATCHES, Ingest.BATCH), ONE_THREAD, BATCHES_X8);
+					String title = store("Batches of " + Ingest.BATCH_SIZE, all, BATCHES, Ingest.BATCH);
+					hold(title, ONE_THREAD, BATCHES_X8);
+					this.targets.add(new Target(title, Setup.HIVEMQ_LATE.name(), Setup.HIVEMQ.name(), Target.NONE));
 				}
 				if (parts.contains(Part.DISTANT_INTAKE)) {
 					acknowledge(all);

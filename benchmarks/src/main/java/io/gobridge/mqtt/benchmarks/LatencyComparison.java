@@ -87,8 +87,8 @@ final class LatencyComparison {
 		print("%nLatency at QoS %d through Mosquitto, %d bytes, %d runs%n", this.qos, this.options.payloadSize(),
 				this.options.runs());
 		speeds.forEach((id, speed) -> print("%s takes %,.0f messages/s%n", id, speed));
-		print("%n| messages/s | contender | p50 us | p99 us | p99.9 us | longest us | p99 x HiveMQ | publisher late, p99 us |%n"
-				+ "| --- | --- | --- | --- | --- | --- | --- | --- |%n");
+		print("%n| messages/s | contender | p50 us | p99 us | p99.9 us | longest us | p99 x HiveMQ | p99 x bare-synced | publisher late, p99 us |%n"
+				+ "| --- | --- | --- | --- | --- | --- | --- | --- | --- |%n");
 		for (int rate : this.options.rates()) {
 			compare(tracks, (int) Math.round(100 * rate / slowest), rate);
 		}
@@ -112,11 +112,16 @@ final class LatencyComparison {
 		if (messages == 0) {
 			messages = (int) (perSecond * this.options.runTime().toNanos() / 1e9);
 		}
+		// A flood has not warmed up the code for messages that arrive one by one.
+		for (LatencyTrack track : tracks) {
+			track.time(Math.max(1, (int) (perSecond * this.options.warmup().toNanos() / 1e9)), perSecond,
+					new Histogram(3));
+		}
 		List<Timed> timed = tracks.stream()
-			.map((track) -> new Timed(track, new Histogram(3), new Histogram(3)))
+			.map((track) -> new Timed(track, new ArrayList<>(), new Histogram(3)))
 			.toList();
 		List<Timed> order = new ArrayList<>(timed);
-		Histogram syncs = new Histogram(3);
+		List<Histogram> syncs = new ArrayList<>();
 		for (int run = 1; run <= this.options.runs(); run++) {
 			for (Timed next : order) {
 				this.progress.printf(Locale.ROOT, "%d %%, run %d of %d: %s%n", percent, run, this.options.runs(),
@@ -127,25 +132,36 @@ final class LatencyComparison {
 			syncs.add(DiskSync.time(messages, perSecond, this.options.payloadSize()));
 			Collections.reverse(order);
 		}
-		double yardstick = timed.stream()
-			.filter((candidate) -> candidate.track.id().equals(Contenders.HIVEMQ))
-			.mapToDouble((hivemq) -> micros(hivemq.latencies, 99))
+		double hiveMq = p99(timed, Contenders.HIVEMQ);
+		double bare = p99(timed, "bare-synced");
+		for (Timed row : timed) {
+			print("| %,.0f (%d %%) | %s | %s | %.2f | %.2f | %,.0f |%n", perSecond, percent, row.track.id(),
+					cells(row.latencies), micros(row.latencies, 99) / hiveMq, micros(row.latencies, 99) / bare,
+					micros(List.of(row.lateness), 99));
+		}
+		print("| %,.0f (%d %%) | the disk's own sync | %s | | | |%n", perSecond, percent, cells(syncs));
+	}
+
+	private static double p99(List<Timed> timed, String id) {
+		return timed.stream()
+			.filter((candidate) -> candidate.track.id().equals(id))
+			.mapToDouble((found) -> micros(found.latencies, 99))
 			.findFirst()
 			.orElse(Double.NaN);
-		for (Timed row : timed) {
-			print("| %,.0f (%d %%) | %s | %s | %.2f | %,.0f |%n", perSecond, percent, row.track.id(),
-					cells(row.latencies), micros(row.latencies, 99) / yardstick, micros(row.lateness, 99));
-		}
-		print("| %,.0f (%d %%) | the disk's own sync | %s | | |%n", perSecond, percent, cells(syncs));
 	}
 
-	private static String cells(Histogram times) {
+	private static String cells(List<Histogram> times) {
 		return String.format(Locale.ROOT, "%,.0f | %,.0f | %,.0f | %,.0f", micros(times, 50), micros(times, 99),
-				micros(times, 99.9), micros(times, 100));
+				micros(times, 99.9), times.stream().mapToLong(Histogram::getMaxValue).max().orElseThrow() / 1e3);
 	}
 
-	private static double micros(Histogram times, double percentile) {
-		return times.getValueAtPercentile(percentile) / 1e3;
+	/**
+	 * Returns the median of the rounds' percentiles. Over all rounds together, one stall
+	 * of the disk would decide the result of whichever contender it hits.
+	 */
+	private static double micros(List<Histogram> rounds, double percentile) {
+		return Spread.of(rounds.stream().mapToDouble((round) -> round.getValueAtPercentile(percentile) / 1e3).toArray())
+			.median();
 	}
 
 	private void print(String format, Object... arguments) {
@@ -164,7 +180,7 @@ final class LatencyComparison {
 	/**
 	 * A contender and what it took for the messages of one rate.
 	 */
-	private record Timed(LatencyTrack track, Histogram latencies, Histogram lateness) {
+	private record Timed(LatencyTrack track, List<Histogram> latencies, Histogram lateness) {
 	}
 
 }

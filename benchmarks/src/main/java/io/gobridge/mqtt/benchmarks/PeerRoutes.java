@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,11 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 
 	private final JsonMapper json;
 
+	/**
+	 * Whether payloads are converted on the handler's thread, as GoBridge converts them.
+	 */
+	private final boolean convertsLate;
+
 	/** Handlers share the read lock. A stop takes the write lock, and keeps it. */
 	private final ReadWriteLock running = new ReentrantReadWriteLock(true);
 
@@ -59,7 +65,8 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 	 * Starts the given number of threads for each route. A topic always uses the same
 	 * thread.
 	 */
-	PeerRoutes(Readings readings, JsonMapper json, int threads) {
+	PeerRoutes(Readings readings, JsonMapper json, int threads, boolean convertsLate) {
+		this.convertsLate = convertsLate;
 		this.readings = readings;
 		this.json = json;
 		for (int i = 0; i < threads; i++) {
@@ -82,20 +89,26 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 			acknowledgment.run();
 			return;
 		}
+		BlockingQueue<Received> queue = (Ingest.ROW.matches(topic) ? this.rows : this.batches)
+			.get(Math.floorMod(topic.hashCode(), this.rows.size()));
 		int start = topic.indexOf('/') + 1;
-		(Ingest.ROW.matches(topic) ? this.rows : this.batches).get(Math.floorMod(topic.hashCode(), this.rows.size()))
-			.add(new Received(topic.substring(start, topic.indexOf('/', start)),
-					this.json.readValue(payload, Readings.Reading.class), acknowledgment));
+		String site = topic.substring(start, topic.indexOf('/', start));
+		Readings.Reading early = this.convertsLate ? null : convert(payload);
+		queue.add(new Received(site, () -> (early != null) ? early : convert(payload), acknowledgment));
+	}
+
+	private Readings.Reading convert(byte[] payload) {
+		return this.json.readValue(payload, Readings.Reading.class);
 	}
 
 	private void storeRow(Received row) throws InterruptedException {
 		this.resumed.await();
 		handle(List.of(row), () -> {
 			try {
-				this.readings.store(row.site(), row.reading());
+				this.readings.store(row.site(), row.reading().get());
 			}
 			catch (DataIntegrityViolationException ex) {
-				this.readings.storeDeadLetter(row.site(), row.reading(), ex);
+				this.readings.storeDeadLetter(row.site(), row.reading().get(), ex);
 			}
 		});
 	}
@@ -111,7 +124,7 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 			batch.add(next);
 		}
 		handle(batch, () -> this.readings.store(batch.stream().map(Received::site).toList(),
-				batch.stream().map(Received::reading).toList()));
+				batch.stream().map((received) -> received.reading().get()).toList()));
 	}
 
 	private void handle(List<Received> messages, Step insert) throws InterruptedException {
@@ -194,7 +207,7 @@ final class PeerRoutes implements ReadingsApplication.Routes, ApplicationListene
 		return this.readings.countDeadLetters();
 	}
 
-	private record Received(String site, Readings.Reading reading, Runnable acknowledgment) {
+	private record Received(String site, Supplier<Readings.Reading> reading, Runnable acknowledgment) {
 	}
 
 	private interface Step {

@@ -54,8 +54,9 @@ final class ReadingsApplication {
 
 	@Bean
 	@Profile("!gobridge")
-	PeerRoutes peerRoutes(Readings readings, JsonMapper json, @Value("${peer.threads:1}") int threads) {
-		return new PeerRoutes(readings, json, threads);
+	PeerRoutes peerRoutes(Readings readings, JsonMapper json, @Value("${peer.threads:1}") int threads,
+			@Value("${peer.converts-late:false}") boolean convertsLate) {
+		return new PeerRoutes(readings, json, threads, convertsLate);
 	}
 
 	@Bean

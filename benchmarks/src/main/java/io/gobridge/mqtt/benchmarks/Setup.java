@@ -30,6 +30,9 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	 */
 	static final Setup HIVEMQ_WIDE = HIVEMQ.withReceiveMaximum(WIDE_WINDOW).variant("wide");
 
+	/** The HiveMQ client, with payloads converted on the handler's thread. */
+	static final Setup HIVEMQ_LATE = HIVEMQ.variant("late", "peer.converts-late=true");
+
 	static final Setup GOBRIDGE = of("gobridge");
 
 	static final Setup GOBRIDGE_WIDE = GOBRIDGE.withReceiveMaximum(WIDE_WINDOW).variant("wide");
@@ -94,10 +97,10 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup SORTED = storingKeys("sorted");
 
-	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, GOBRIDGE, GOBRIDGE_WIDE, INBOX,
-			PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, RECORDING, RECORDING_TX, PROVIDED,
-			PROVIDED_TX, REPLICATED, REPLICATED_TX, SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8,
-			PRESET_TX_X8, REPLICATED_TX_X8, ACTUATOR, ACTUATOR_TX, DIGESTS, SORTED);
+	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, HIVEMQ_LATE, GOBRIDGE,
+			GOBRIDGE_WIDE, INBOX, PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP, RECORDING,
+			RECORDING_TX, PROVIDED, PROVIDED_TX, REPLICATED, REPLICATED_TX, SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8,
+			REPLICATED_X8, PRESET_TX_X8, REPLICATED_TX_X8, ACTUATOR, ACTUATOR_TX, DIGESTS, SORTED);
 
 	private static Setup of(String client) {
 		return new Setup(client, client, List.of(), false);

@@ -22,7 +22,7 @@ final class WarmUp {
 	 * One quiet step is not enough. Code that runs once for each batch reaches the
 	 * compiler long after code that runs for each message.
 	 */
-	private static final int QUIET_STEPS = 2;
+	private static final int QUIET_STEPS = 3;
 
 	private static final int MOST_STEPS = 30;
 
