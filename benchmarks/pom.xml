@@ -262,7 +262,7 @@
 								</goals>
 								<configuration>
 									<classpathScope>test</classpathScope>
-									<commandlineArgs>${bench.jvm.args} -Dbench.kafka.parts=${bench.kafka.parts} -Dbench.kafka.windows=${bench.kafka.windows} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.kafka.sample=${project.basedir}/../samples/kafka-bridge/target/gobridge-mqtt-sample-kafka-bridge-${project.version}.jar&quot; -cp %classpath io.gobridge.mqtt.benchmarks.KafkaComparison</commandlineArgs>
+									<commandlineArgs>${bench.jvm.args} -Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener -Dbench.kafka.parts=${bench.kafka.parts} -Dbench.kafka.windows=${bench.kafka.windows} -Dbench.runs=${bench.runs} -Dbench.seconds=${bench.seconds} -Dbench.warmup=${bench.warmup} &quot;-Dbench.app.args=${bench.app.args}&quot; -Dbench.keep=${bench.keep} &quot;-Dbench.kafka.sample=${project.basedir}/../samples/kafka-bridge/target/gobridge-mqtt-sample-kafka-bridge-${project.version}.jar&quot; -cp %classpath io.gobridge.mqtt.benchmarks.KafkaComparison</commandlineArgs>
 								</configuration>
 							</execution>
 						</executions>

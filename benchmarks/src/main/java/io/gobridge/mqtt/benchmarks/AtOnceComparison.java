@@ -65,11 +65,26 @@ final class AtOnceComparison {
 				long complete = deployment.stored() + readings;
 				SimultaneousTraffic.publish(deployment.brokerPort(), FLEET::topic, 1, readings);
 				awaitLastRow(deployment, complete);
-				deployment.awaitRows(FLEET, Await.TIMEOUT);
-				ReadingTable.Count count = deployment.table().count(1, readings);
+				ReadingTable.Count count = countWithLateRows(deployment, readings);
 				this.outcomes.add(new Outcome(setup.name(), window, size, count.missing(), count.doubled(),
 						deployment.application().ask("dead-letters")));
 			});
+		}
+	}
+
+	/**
+	 * Publishes markers until they bring no further row. A marker shows GoBridge that
+	 * Mosquitto has skipped messages, which it then fetches.
+	 */
+	private ReadingTable.Count countWithLateRows(Deployment deployment, long readings) throws Exception {
+		while (true) {
+			deployment.awaitRows(FLEET, Await.TIMEOUT);
+			long missing = deployment.table().count(1, readings).missing();
+			awaitLastRow(deployment, deployment.stored() + missing);
+			ReadingTable.Count count = deployment.table().count(1, readings);
+			if (count.missing() == missing) {
+				return count;
+			}
 		}
 	}
 
