@@ -61,20 +61,25 @@ final class BaselineComparison {
 		for (int qos : this.options.qos()) {
 			for (int threads : inbound ? List.of(1) : this.options.threads()) {
 				Map<String, List<Rates>> forks = new LinkedHashMap<>();
-				for (int i = Integer.parseInt(this.properties.getProperty("bench.forks", "5")); i > 0; i--) {
-					measure(qos, threads).forEach((contender, runs) -> add(forks, contender, Rates.median(runs)));
+				for (int i = Integer.parseInt(this.properties.getProperty("bench.forks", "6")); i > 0; i--) {
+					// The JVM that starts first tends to be faster, so the builds take
+					// turns.
+					measure(qos, threads, i % 2 == 0)
+						.forEach((contender, runs) -> add(forks, contender, Rates.median(runs)));
 				}
 				forks.forEach((contender, rates) -> print(qos, threads, contender, rates));
 			}
 		}
 	}
 
-	private Map<String, List<Rates>> measure(int qos, int threads) throws IOException {
+	private Map<String, List<Rates>> measure(int qos, int threads, boolean baselineLeads) throws IOException {
 		Map<String, List<Rates>> runs = new LinkedHashMap<>();
-		try (BenchmarkProcess baseline = new BenchmarkProcess(this.baselineClassPath, this.properties, qos, threads);
-				BenchmarkProcess current = new BenchmarkProcess(this.classPath, this.properties, qos, threads)) {
+		try (BenchmarkProcess earlier = start(baselineLeads, qos, threads);
+				BenchmarkProcess later = start(!baselineLeads, qos, threads)) {
+			BenchmarkProcess baseline = baselineLeads ? earlier : later;
+			BenchmarkProcess current = baselineLeads ? later : earlier;
 			for (int run = 0; run < this.options.runs(); run++) {
-				boolean baselineFirst = run % 2 == 0;
+				boolean baselineFirst = (run % 2 == 0) == baselineLeads;
 				for (String contender : current.contenders()) {
 					double first = (baselineFirst ? baseline : current).messagesPerSecond(contender);
 					double second = (baselineFirst ? current : baseline).messagesPerSecond(contender);
@@ -83,6 +88,10 @@ final class BaselineComparison {
 			}
 		}
 		return runs;
+	}
+
+	private BenchmarkProcess start(boolean baseline, int qos, int threads) throws IOException {
+		return new BenchmarkProcess(baseline ? this.baselineClassPath : this.classPath, this.properties, qos, threads);
 	}
 
 	private void print(int qos, int threads, String contender, List<Rates> forks) {
