@@ -1,9 +1,5 @@
 package io.gobridge.mqtt.message;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * use, so that the call cannot change what other calls, a retry or a store get. Views of
  * the same delivery are equal. Internal.
  */
-public final class CallDelivery implements MqttDelivery {
+public final class CallDelivery implements DeliveryView {
 
 	private final MqttDelivery shared;
 
@@ -34,6 +30,11 @@ public final class CallDelivery implements MqttDelivery {
 	}
 
 	@Override
+	public MqttDelivery original() {
+		return this.shared;
+	}
+
+	@Override
 	public synchronized byte[] payload() {
 		if (this.payload == null) {
 			this.payload = this.shared.payload().clone();
@@ -51,65 +52,10 @@ public final class CallDelivery implements MqttDelivery {
 	}
 
 	@Override
-	public String topic() {
-		return this.shared.topic();
-	}
-
-	@Override
-	public int qos() {
-		return this.shared.qos();
-	}
-
-	@Override
-	public boolean retained() {
-		return this.shared.retained();
-	}
-
-	@Override
-	public boolean duplicate() {
-		return this.shared.duplicate();
-	}
-
-	@Override
-	public @Nullable String contentType() {
-		return this.shared.contentType();
-	}
-
-	@Override
 	public @Nullable String responseTopic() {
 		// A stored message may still have an empty one.
 		String topic = this.shared.responseTopic();
 		return (topic != null && !topic.isEmpty()) ? topic : null;
-	}
-
-	@Override
-	public @Nullable Duration messageExpiry() {
-		return this.shared.messageExpiry();
-	}
-
-	@Override
-	public boolean payloadIsUtf8() {
-		return this.shared.payloadIsUtf8();
-	}
-
-	@Override
-	public UserProperties userProperties() {
-		return this.shared.userProperties();
-	}
-
-	@Override
-	public List<Integer> subscriptionIdentifiers() {
-		return this.shared.subscriptionIdentifiers();
-	}
-
-	@Override
-	public String session() {
-		return this.shared.session();
-	}
-
-	@Override
-	public Instant receivedAt() {
-		return this.shared.receivedAt();
 	}
 
 	@Override
