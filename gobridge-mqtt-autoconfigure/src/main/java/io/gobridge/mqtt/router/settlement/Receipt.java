@@ -72,7 +72,7 @@ public class Receipt implements Settlement {
 	/** What the newest of its routes got; dropped with the delivery. */
 	private @Nullable Participant routed;
 
-	/** The packet received after this one; written by the wire thread only. */
+	/** The packet received after this one, or this one once it has left its line. */
 	volatile @Nullable Receipt next;
 
 	/** Its number in the line, which may wrap; set before it is linked. */

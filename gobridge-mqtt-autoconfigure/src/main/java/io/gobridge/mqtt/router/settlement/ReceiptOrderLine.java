@@ -74,14 +74,29 @@ final class ReceiptOrderLine extends SettlementLine {
 	}
 
 	private void releaseDone() {
-		Receipt next = this.released.next;
+		Receipt next = after(this.released);
 		while (next != null && next.isDone()) {
 			// Counted before it is written: the broker answers an acknowledgement with
 			// the next message at once, and must not seem to exceed our Receive Maximum.
+			Receipt before = this.released;
 			this.released = next;
+			// A dead receipt in the old generation would otherwise keep all later ones
+			// alive through young collections.
+			before.next = before;
 			release(next);
-			next = next.next;
+			next = after(next);
 		}
+	}
+
+	/** Continues at the head if the given receipt has left the line meanwhile. */
+	private @Nullable Receipt after(Receipt receipt) {
+		Receipt from = receipt;
+		Receipt next = from.next;
+		while (next == from) {
+			from = this.released;
+			next = from.next;
+		}
+		return next;
 	}
 
 	@Override
@@ -91,7 +106,7 @@ final class ReceiptOrderLine extends SettlementLine {
 
 	@Override
 	@Nullable MqttDelivery oldest() {
-		for (Receipt receipt = this.released.next; receipt != null; receipt = receipt.next) {
+		for (Receipt receipt = after(this.released); receipt != null; receipt = after(receipt)) {
 			MqttDelivery delivery = receipt.delivery;
 			if (delivery != null || !receipt.isDone()) {
 				return delivery;
@@ -102,7 +117,7 @@ final class ReceiptOrderLine extends SettlementLine {
 
 	@Override
 	void forEachUnreleased(Consumer<Receipt> visitor) {
-		for (Receipt receipt = this.released.next; receipt != null; receipt = receipt.next) {
+		for (Receipt receipt = after(this.released); receipt != null; receipt = after(receipt)) {
 			visitor.accept(receipt);
 		}
 	}

@@ -27,4 +27,16 @@ class ReceiptTests extends RouterFixture {
 		assertThat(waiting.purge()).isTrue();
 	}
 
+	/** An old receipt would otherwise make each young collection copy all later ones. */
+	@Test
+	void anAcknowledgedReceiptKeepsNoLaterOneAlive() {
+		AcknowledgmentTracker ordered = new AcknowledgmentTracker(context(AckOrder.RECEIVED, 8), this.epoch,
+				new Qos2Exchanges(), () -> false);
+		Receipt first = ordered.addQos1(delivered("a", "first", 1), 1);
+		Receipt second = ordered.addQos1(delivered("a", "second", 1), 2);
+		first.settle();
+		second.settle();
+		assertThat(first.next).isNotSameAs(second);
+	}
+
 }
