@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -122,6 +123,20 @@ public final class ReturnValues {
 	}
 
 	/**
+	 * Waits for a stage as {@link #resolve} does, and then for the work that its result
+	 * leads to.
+	 * @param next need not be called if the stage yields nothing
+	 */
+	public static CompletableFuture<?> thenCompose(CompletionStage<?> stage,
+			Function<@Nullable Object, CompletableFuture<Void>> next) {
+		CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
+		// Most work yields nothing, and is spared the further stages.
+		stage.handle((value, failure) -> (value == null && failure == null) ? end.complete(null)
+				: resolve(stage).thenCompose(next).whenComplete((none, thrown) -> Futures.complete(end, none, thrown)));
+		return end;
+	}
+
+	/**
 	 * Unwraps synchronous results: a {@code Stream} or Kotlin {@code Sequence} becomes a
 	 * list, and a Kotlin {@code Result} becomes its value. For a failed {@code Result},
 	 * its exception is thrown.
@@ -148,7 +163,7 @@ public final class ReturnValues {
 	 * nothing but publishes.
 	 */
 	public static CompletionStage<?> markPublishes(Object value, CompletionStage<?> stage) {
-		if (stage instanceof PublishStage || !isOnlyPublishes(value, MAX_CONTAINER_DEPTH)) {
+		if (value == stage || stage instanceof PublishStage || !isOnlyPublishes(value, MAX_CONTAINER_DEPTH)) {
 			return stage;
 		}
 		Publishes marked = new Publishes();

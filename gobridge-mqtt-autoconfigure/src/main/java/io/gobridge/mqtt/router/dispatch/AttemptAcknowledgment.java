@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * attempt has ended. In contrast, {@link #fail} affects only this attempt, so that a late
  * report cannot fail the next attempt.
  * <p>
- * The monitor guards the fields, and no other lock is taken under it.
+ * The monitor guards the changes, and no other lock is taken under it.
  */
 final class AttemptAcknowledgment implements SourcedAcknowledgment {
 
@@ -26,13 +26,13 @@ final class AttemptAcknowledgment implements SourcedAcknowledgment {
 	 * The failure of an attempt in which the handler did not throw: the handler has
 	 * called {@link #fail}, or its acknowledgement was rolled back.
 	 */
-	private @Nullable Throwable failure;
+	private volatile @Nullable Throwable failure;
 
 	/**
 	 * Whether the handler has called {@link #fail}. The handler can then no longer settle
 	 * the message through this acknowledgment.
 	 */
-	private boolean reported;
+	private volatile boolean reported;
 
 	private boolean ended;
 
@@ -69,8 +69,8 @@ final class AttemptAcknowledgment implements SourcedAcknowledgment {
 		if (this.reported || this.ended) {
 			return false;
 		}
-		this.reported = true;
 		this.failure = failure;
+		this.reported = true;
 		return true;
 	}
 
@@ -84,11 +84,11 @@ final class AttemptAcknowledgment implements SourcedAcknowledgment {
 		}
 	}
 
-	synchronized boolean isReported() {
+	boolean isReported() {
 		return this.reported;
 	}
 
-	synchronized @Nullable Throwable failure() {
+	@Nullable Throwable failure() {
 		return this.failure;
 	}
 

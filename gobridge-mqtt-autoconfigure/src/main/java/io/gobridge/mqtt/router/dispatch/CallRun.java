@@ -130,7 +130,9 @@ final class CallRun {
 	private void callNow(boolean awaits, CallRunner.Work work) {
 		CompletionStage<?> stage = null;
 		Throwable failure = null;
-		this.deliveries.forEach(RoutedDelivery::enterCall);
+		for (int i = 0; i < this.deliveries.size(); i++) {
+			this.deliveries.get(i).enterCall();
+		}
 		try {
 			// A call can be abandoned only if the inbox or the dead-letter store has its
 			// message.
@@ -145,11 +147,11 @@ final class CallRun {
 			stage = null;
 			failure = UnreadableFailure.replace(ex);
 		}
-		this.deliveries.forEach(RoutedDelivery::leaveCall);
-		RouteCalls.Call call = this.counted;
-		if (call != null) {
-			this.runner.life().contention().end(this.runner.route().calls(), call);
-			this.deliveries.forEach((delivery) -> delivery.called(call));
+		if (this.counted != null) {
+			this.runner.life().contention().end(this.runner.route().calls(), this.counted);
+		}
+		for (int i = 0; i < this.deliveries.size(); i++) {
+			this.deliveries.get(i).leaveCall(this.counted);
 		}
 		if (this.worker.isRelieved()) {
 			this.scope.close();

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.gobridge.mqtt.message.AckMode;
@@ -23,7 +24,6 @@ import io.gobridge.mqtt.route.TransactedMessage;
 import io.gobridge.mqtt.route.TransactionalHandler;
 import io.gobridge.mqtt.route.key.MessageKeys;
 import io.gobridge.mqtt.route.result.ReturnValues;
-import io.gobridge.mqtt.route.result.StreamedReplies;
 import io.gobridge.mqtt.router.lane.HandlerLife;
 import io.gobridge.mqtt.router.lane.Route;
 import io.gobridge.mqtt.router.lane.Worker;
@@ -79,6 +79,8 @@ public final class CallRunner {
 
 	/** Whether only the message's order key waits, and only for the work. */
 	private final boolean awaitsByKey;
+
+	private final BooleanSupplier prepareRepeat = this::prepareRepeat;
 
 	private volatile CallRecorder recorder = CallRecorder.NONE;
 
@@ -147,14 +149,15 @@ public final class CallRunner {
 		run.callHandler(awaits, (running) -> {
 			join(running, deliveries);
 			return delivery.skips() ? null : attempt(
-					new HandlerCall(deliveries, delivery.attempts(), (call) -> handle(delivery)), run, running);
+					new HandlerCall(deliveries, delivery.attempts(), (call) -> handle(deliveries)), run, running);
 		});
 	}
 
-	private @Nullable CompletionStage<?> handle(RoutedDelivery delivery) throws Exception {
+	private @Nullable CompletionStage<?> handle(List<RoutedDelivery> single) throws Exception {
+		RoutedDelivery delivery = single.get(0);
 		AttemptAcknowledgment acknowledgment = delivery.beginAttempt();
 		try {
-			CompletionStage<?> stage = intercepted(List.of(delivery), () -> invoke(delivery, acknowledgment), true);
+			CompletionStage<?> stage = intercepted(single, () -> invoke(delivery, acknowledgment), true);
 			if (stage == null) {
 				// Checks for a rolled-back acknowledgement only after the interceptors
 				// have run, since an interceptor may be the one that ends the
@@ -343,13 +346,11 @@ public final class CallRunner {
 		RoutedDelivery.abortOnError(deliveries, () -> {
 			outcome.ended(stage, failure);
 			tell(failure);
-			if (stage != null) {
-				stage.whenComplete((result, later) -> tell(later));
-			}
 		});
 	}
 
-	private void tell(@Nullable Throwable failure) {
+	/** Tells the connection pools of a failure, which may mean a failover. */
+	void tell(@Nullable Throwable failure) {
 		if (failure != null) {
 			this.context.ports().pools().failed(failure);
 		}
@@ -372,14 +373,14 @@ public final class CallRunner {
 
 	private @Nullable CompletionStage<?> intercepted(List<RoutedDelivery> deliveries,
 			Callable<@Nullable CompletionStage<?>> work, boolean repeatable) throws Exception {
+		Callable<@Nullable CompletionStage<?>> guarded = withInterceptors(deliveries, work);
 		// If the work fails with a socket timeout, pools().call() waits for the SQL
 		// statements that are still running in the database. The interceptors run inside
 		// pools().call() too, since their transactions may also time out.
 		return this.context.ports()
 			.pools()
-			.call(this.route.id(),
-					() -> this.commits.<@Nullable CompletionStage<?>>call(() -> betweenInterceptors(deliveries, work),
-							() -> repeatable && prepareRepeat()));
+			.call(this.route.id(), () -> this.commits.<@Nullable CompletionStage<?>>call(guarded,
+					repeatable ? this.prepareRepeat : () -> false));
 	}
 
 	private boolean prepareRepeat() {
@@ -390,16 +391,16 @@ public final class CallRunner {
 		return true;
 	}
 
-	private @Nullable CompletionStage<?> betweenInterceptors(List<RoutedDelivery> deliveries,
-			Callable<@Nullable CompletionStage<?>> work) throws Exception {
+	private Callable<@Nullable CompletionStage<?>> withInterceptors(List<RoutedDelivery> deliveries,
+			Callable<@Nullable CompletionStage<?>> work) {
 		Interception interception = deliveries.get(0).interception();
 		if (interception == Interception.NONE) {
-			return work.call();
+			return work;
 		}
 		List<MqttDelivery> messages = deliveries.stream().map(RoutedDelivery::delivery).toList();
 		return (this.route.definition().transactionSize() > 0)
-				? interception.aroundTransaction(this.route.id(), messages, work)
-				: interception.around(this.route.id(), messages, work);
+				? () -> interception.aroundTransaction(this.route.id(), messages, work)
+				: () -> interception.around(this.route.id(), messages, work);
 	}
 
 	private @Nullable CompletionStage<?> attempt(HandlerCall call, CallRun run, @Nullable AbandonableCall running)
@@ -476,13 +477,8 @@ public final class CallRunner {
 
 	private @Nullable CompletionStage<?> complete(HandlerCall call, CompletionStage<?> returned, CallRun run,
 			@Nullable AbandonableCall running) throws Exception {
-		CompletableFuture<@Nullable Object> work = ReturnValues.resolve(returned);
-		if (work.isDone() && !work.isCompletedExceptionally() && !(work.join() instanceof StreamedReplies)) {
-			// Only replies are left, which this lane sends in order.
-			call.first().endWork();
-		}
 		Runnable queued = call.first().workEnding();
-		CompletableFuture<?> stage = work.thenCompose((result) -> {
+		CompletableFuture<?> stage = ReturnValues.thenCompose(returned, (result) -> {
 			CompletableFuture<Void> sent = call.first().hasReportedFailure() ? null
 					: this.replies.send(result, call, running, queued);
 			if (sent == null) {
@@ -493,6 +489,9 @@ public final class CallRunner {
 			}
 			return sent;
 		});
+		if (stage.isDone() && !stage.isCompletedExceptionally()) {
+			call.first().endWork();
+		}
 		if (this.awaitCompletion) {
 			return run.await(stage) ? null : stage;
 		}

@@ -307,6 +307,7 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		stages.incrementAndGet();
 		stage.whenComplete((value, failure) -> {
 			if (failure != null) {
+				this.runner.tell(failure);
 				// Its key waits through the retries, unless the inbox holds the key for
 				// them.
 				this.recovery.failedLater(this, place, Futures.unwrap(failure), () -> {
@@ -354,15 +355,17 @@ public final class RoutedDelivery implements LaneTask, DeferredAcknowledgment.Ta
 		this.caller = Thread.currentThread();
 	}
 
-	/** An abandoned call may end while its successor has the rest of the batch. */
-	void leaveCall() {
+	/**
+	 * An abandoned call may end while its successor has the rest of the batch.
+	 * @param handlerCall the call's times, or {@code null} if it was not the handler's
+	 */
+	void leaveCall(RouteCalls.@Nullable Call handlerCall) {
+		if (handlerCall != null) {
+			this.endedCall = handlerCall;
+		}
 		if (this.caller == Thread.currentThread()) {
 			this.caller = null;
 		}
-	}
-
-	void called(RouteCalls.Call call) {
-		this.endedCall = call;
 	}
 
 	public RouteCalls.@Nullable Call endedCall() {

@@ -209,6 +209,10 @@ public final class ReplySender implements ReplyHandling {
 
 	@Override
 	public CompletableFuture<?> backlogEnd(CompletableFuture<?> call) {
+		CompletableFuture<Void> backlog = backlog();
+		if (backlog.isDone()) {
+			return backlog;
+		}
 		CompletableFuture<Void> end = new CompletableFuture<>();
 		completeAfterBacklog(end, call);
 		return end;

@@ -172,7 +172,7 @@ public final class HandlerWatch {
 		// Whatever fails here, the next connection starts over.
 		this.looking = false;
 		AcknowledgmentTracker epoch = this.connection.get();
-		this.routes.get().forEach((dispatch) -> dispatch.route().rescheduleLanes());
+		this.routes.get().forEach((dispatch) -> dispatch.route().tendLanes());
 		reportStuck(epoch);
 		windowFull(epoch);
 		recoveryPending(epoch);

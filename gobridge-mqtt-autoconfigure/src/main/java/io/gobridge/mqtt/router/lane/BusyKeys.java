@@ -8,75 +8,99 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order keys of one {@link Lane} whose handler has returned unfinished work, and the
- * tasks that wait behind that work while the lane runs other keys. A key is forgotten
- * once it has neither work nor tasks. Guarded by the lane's lock.
+ * The tasks of one {@link Lane} that wait behind their order key's {@link UnfinishedWork}
+ * while the lane runs other keys. A key is forgotten once it has no tasks. Guarded by the
+ * lane's lock.
  */
 final class BusyKeys {
 
 	private final Map<String, Key> keys = new HashMap<>(0);
 
-	/** The keys whose work has ended, and that have tasks. */
+	/** The keys whose work has ended. */
 	private final Set<Key> free = new LinkedHashSet<>(0);
+
+	private final UnfinishedWork unfinished;
+
+	private final Consumer<Runnable> lane;
 
 	private int size;
 
-	/** Makes the key's tasks wait until the matching {@link #end}. */
-	void begin(String name, CompletionStage<?> work) {
-		Key key = this.keys.computeIfAbsent(name, Key::new);
-		key.unfinished++;
-		key.work = work;
-		if (!this.free.isEmpty()) {
-			this.free.remove(key);
-		}
-	}
-
-	void end(String name) {
-		Key key = Objects.requireNonNull(this.keys.get(name));
-		key.unfinished--;
-		if (key.unfinished == 0 && key.tasks.isEmpty()) {
-			this.keys.remove(name);
-		}
-		else if (key.unfinished == 0) {
-			this.free.add(key);
-		}
-	}
-
-	private @Nullable Key keyOf(LaneTask task) {
-		String name = this.keys.isEmpty() ? null : task.laneKey();
-		return (name != null) ? this.keys.get(name) : null;
+	/**
+	 * Begins without keys.
+	 * @param lane runs a change under the lane's lock, and then begins the tasks that the
+	 * change has freed
+	 */
+	BusyKeys(UnfinishedWork unfinished, Consumer<Runnable> lane) {
+		this.unfinished = unfinished;
+		this.lane = lane;
 	}
 
 	/** Takes a task if it has to wait, and returns whether it did. */
 	boolean defers(LaneTask task) {
-		Key key = keyOf(task);
+		String name = (this.size == 0 && this.unfinished.isEmpty()) ? null : task.laneKey();
+		if (name == null) {
+			return false;
+		}
+		Key key = this.keys.get(name);
 		if (key != null) {
 			key.tasks.add(task);
 			this.size++;
+			return true;
 		}
-		return key != null;
+		CompletableFuture<?> work = this.unfinished.of(name);
+		if (work != null) {
+			key = new Key(name, task);
+			this.keys.put(name, key);
+			this.size++;
+			freeAfter(key, work);
+		}
+		return work != null;
+	}
+
+	private void freeAfter(Key key, CompletableFuture<?> work) {
+		key.work = work;
+		work.whenComplete((result, failure) -> this.lane.accept(() -> {
+			if (!key.tasks.isEmpty()) {
+				this.free.add(key);
+			}
+		}));
 	}
 
 	boolean hasNext() {
 		return !this.free.isEmpty();
 	}
 
-	/** Removes the next task whose wait is over. */
-	LaneTask next() {
+	/**
+	 * Removes the next task whose wait is over.
+	 * @return {@code null} if the task before it has left new work to wait for
+	 */
+	@Nullable LaneTask next() {
 		Key key = this.free.iterator().next();
+		CompletableFuture<?> work = this.unfinished.of(key.name);
+		if (work != null) {
+			this.free.remove(key);
+			freeAfter(key, work);
+			return null;
+		}
 		LaneTask task = key.tasks.remove();
 		this.size--;
+		forgetIfEmpty(key);
+		return task;
+	}
+
+	private void forgetIfEmpty(Key key) {
 		if (key.tasks.isEmpty()) {
 			this.free.remove(key);
 			this.keys.remove(key.name);
 		}
-		return task;
 	}
 
 	/** How many tasks wait. */
@@ -86,7 +110,7 @@ final class BusyKeys {
 
 	/** How many tasks wait with the order key of the given one. */
 	int sizeAhead(LaneTask task) {
-		Key key = (this.size > 0) ? keyOf(task) : null;
+		Key key = (this.size > 0) ? this.keys.get(task.laneKey()) : null;
 		return (key != null) ? key.tasks.size() : 0;
 	}
 
@@ -121,9 +145,7 @@ final class BusyKeys {
 		int before = key.tasks.size();
 		key.tasks.removeIf(condition);
 		this.size -= before - key.tasks.size();
-		if (key.tasks.isEmpty() && this.free.remove(key)) {
-			this.keys.remove(name);
-		}
+		forgetIfEmpty(key);
 	}
 
 	/**
@@ -141,14 +163,13 @@ final class BusyKeys {
 
 		private final String name;
 
-		private final Deque<LaneTask> tasks = new ArrayDeque<>(0);
-
-		private int unfinished;
+		private final Deque<LaneTask> tasks = new ArrayDeque<>(1);
 
 		private @Nullable CompletionStage<?> work;
 
-		Key(String name) {
+		Key(String name, LaneTask first) {
 			this.name = name;
+			this.tasks.add(first);
 		}
 
 	}

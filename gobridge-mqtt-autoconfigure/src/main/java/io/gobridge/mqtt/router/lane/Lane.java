@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,7 +55,9 @@ public final class Lane {
 
 	private final Deque<LaneTask> queue = new ArrayDeque<>(0);
 
-	private final BusyKeys busyKeys = new BusyKeys();
+	private final UnfinishedWork unfinished = new UnfinishedWork();
+
+	private final BusyKeys busyKeys = new BusyKeys(this.unfinished, this::freeKey);
 
 	/** Those that a stop interrupts. */
 	private final List<Thread> threads = new ArrayList<>(0);
@@ -201,7 +202,10 @@ public final class Lane {
 				while (next == null && tooLong == null && hasTaskToBegin()) {
 					boolean waited = this.busyKeys.hasNext();
 					LaneTask task = waited ? this.busyKeys.next() : this.queue.remove();
-					if (waited || !this.busyKeys.defers(task)) {
+					if (task == null) {
+						deferred = true;
+					}
+					else if (waited || !this.busyKeys.defers(task)) {
 						next = task;
 					}
 					else {
@@ -238,22 +242,20 @@ public final class Lane {
 	 * Begins no further task of an order key until some work has ended, and runs those of
 	 * other keys meanwhile. Only for the running task.
 	 */
-	public void holdKey(String key, CompletionStage<?> work) {
-		this.lock.lockBriefly();
-		try {
-			this.busyKeys.begin(key, work);
-		}
-		finally {
-			this.lock.unlock();
-		}
-		work.whenComplete((result, failure) -> releaseKey(key));
+	public void holdKey(String key, CompletableFuture<?> work) {
+		this.unfinished.add(key, work);
 	}
 
-	private void releaseKey(String key) {
+	/** Frees the memory of work that has ended. */
+	void forgetFinishedWork() {
+		this.unfinished.forgetFinished();
+	}
+
+	private void freeKey(Runnable change) {
 		boolean needsWorker;
 		this.lock.lockBriefly();
 		try {
-			this.busyKeys.end(key);
+			change.run();
 			needsWorker = beginsWork();
 		}
 		finally {

@@ -199,10 +199,14 @@ public final class Route {
 			.sum();
 	}
 
-	/** Restarts lanes that lost their thread and failed to get another. */
-	public void rescheduleLanes() {
+	/**
+	 * Restarts lanes that lost their thread and failed to get another, and lets idle
+	 * lanes forget finished work.
+	 */
+	public void tendLanes() {
 		for (Lane lane : this.lanes) {
 			lane.rescheduleIfNeeded();
+			lane.forgetFinishedWork();
 		}
 	}
 

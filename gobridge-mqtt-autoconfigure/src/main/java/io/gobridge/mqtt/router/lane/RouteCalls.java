@@ -2,6 +2,7 @@ package io.gobridge.mqtt.router.lane;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,10 @@ public final class RouteCalls {
 
 	private volatile AtomicInteger running = new AtomicInteger();
 
-	private volatile long lastEnd;
+	private final AtomicLong lastEnd = new AtomicLong();
 
 	/** The length of the call that ended last, or -1 if no call has ended. */
-	private volatile long lastLength = -1;
+	private final AtomicLong lastLength = new AtomicLong(-1);
 
 	private volatile boolean hadStaleVersion;
 
@@ -36,8 +37,8 @@ public final class RouteCalls {
 
 	/** Whether a call has ended after a time, and took at most the given length. */
 	boolean endedSince(long time, long longest) {
-		long length = this.lastLength;
-		return length >= 0 && length <= longest && this.lastEnd - time > 0;
+		long length = this.lastLength.get();
+		return length >= 0 && length <= longest && this.lastEnd.get() - time > 0;
 	}
 
 	/** Whether a call runs, or has ended after a time. */
@@ -76,8 +77,8 @@ public final class RouteCalls {
 		void end(long now) {
 			this.length = now - this.start;
 			this.overlapped = this.counter.get() > 1 || endedSince(this.start, Long.MAX_VALUE);
-			RouteCalls.this.lastEnd = now;
-			RouteCalls.this.lastLength = this.length;
+			RouteCalls.this.lastEnd.lazySet(now);
+			RouteCalls.this.lastLength.lazySet(this.length);
 			this.counter.decrementAndGet();
 		}
 

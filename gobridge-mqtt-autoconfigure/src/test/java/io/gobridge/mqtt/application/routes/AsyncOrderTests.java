@@ -45,7 +45,7 @@ import static org.awaitility.Awaitility.await;
 class AsyncOrderTests {
 
 	@AutoClose
-	private final MosquittoBroker broker = MosquittoBroker.builder().config("max_queued_messages 10000").start();
+	private final MosquittoBroker broker = MosquittoBroker.builder().start();
 
 	@AutoClose
 	private final TcpTap link = TcpTap.to(this.broker.port());
