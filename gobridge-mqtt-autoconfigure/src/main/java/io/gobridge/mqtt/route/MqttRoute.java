@@ -199,10 +199,14 @@ public @interface MqttRoute {
 	String transactionSize() default "";
 
 	/**
-	 * What is handled in order if {@link #concurrency()} is more than 1: a variable that
-	 * all topics of the route have, for example {@code {site}}. Messages with the same
-	 * value are then handled one after the other, whatever their topics.
-	 * @return the variable; by default messages of the same topic are handled in order
+	 * What is handled in order: a variable that all topics of the route have, for example
+	 * {@code {site}}. Messages with the same value are then handled one after the other,
+	 * whatever their topics.
+	 * <p>
+	 * By default, messages of the same topic are handled in order. If the route has
+	 * several topics, all with the same variables and no other wildcard, so are all
+	 * messages with the same values of these variables.
+	 * @return the variable; empty for the default
 	 */
 	String orderBy() default "";
 

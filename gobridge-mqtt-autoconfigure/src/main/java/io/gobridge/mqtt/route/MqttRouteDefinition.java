@@ -286,7 +286,7 @@ public final class MqttRouteDefinition {
 
 	/**
 	 * Which deliveries are handled in order.
-	 * @return those of one topic, or those with the same value of a variable
+	 * @return those of one topic, or those with the same values of variables
 	 */
 	public RouteOrder order() {
 		return this.order;

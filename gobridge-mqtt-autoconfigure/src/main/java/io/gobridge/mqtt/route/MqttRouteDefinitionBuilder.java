@@ -226,7 +226,7 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	/**
 	 * Sets what is handled in order.
 	 * @param orderBy a variable of all topics, such as {@code {site}}; empty or
-	 * {@code null} for the topic
+	 * {@code null} for {@linkplain MqttRoute#orderBy() the default}
 	 * @return this
 	 */
 	public MqttRouteDefinitionBuilder orderBy(@Nullable String orderBy) {
@@ -571,10 +571,12 @@ public final class MqttRouteDefinitionBuilder implements Cloneable {
 	 */
 	public MqttRouteDefinition build() {
 		MqttRouteHandler handler = checkedHandler();
-		List<TopicTemplate> templates = Stream.concat(checkedTemplates().stream(), this.dropped.stream()).toList();
+		List<TopicTemplate> own = checkedTemplates();
+		List<TopicTemplate> templates = Stream.concat(own.stream(), this.dropped.stream()).toList();
 		try {
-			return new MqttRouteDefinition(copy(), templates, RouteOrder.by(this.orderBy, templates), handler,
-					this.source, new HandlerReference(this));
+			RouteOrder order = (this.orderBy != null) ? RouteOrder.by(this.orderBy, templates)
+					: RouteOrder.byDefault(own, this.dropped);
+			return new MqttRouteDefinition(copy(), templates, order, handler, this.source, new HandlerReference(this));
 		}
 		catch (IllegalArgumentException ex) {
 			throw invalid(String.valueOf(ex.getMessage()), ex);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An order key whose messages wait on disk while its route handles other keys.
  *
- * @param key the topic, or the value of {@code orderBy}
+ * @param key the topic, or the values of the variables that order the route
  * @param cause why it waits
  * @param exception the classes of the last failure, without their messages; {@code null}
  * if its oldest message has not been tried

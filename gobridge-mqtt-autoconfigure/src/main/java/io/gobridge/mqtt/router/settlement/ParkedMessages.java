@@ -8,7 +8,7 @@ package io.gobridge.mqtt.router.settlement;
  */
 public interface ParkedMessages {
 
-	/** The topic, or the value of {@code orderBy}. */
+	/** The topic, or the values of the variables that order the route. */
 	String key();
 
 	/**
