@@ -248,7 +248,7 @@ public record SessionSettings(String name, SessionMode mode, SessionProtocol pro
 
 		private boolean verifyHostname = true;
 
-		private Duration expiry = Duration.ofHours(24);
+		private Duration expiry = SessionDefaults.EXPIRY;
 
 		private boolean cleanStart;
 

@@ -359,7 +359,7 @@ class ActuatorAutoConfigurationTests {
 		assertThat(session.path("connection").path("lastError").isNull()).isTrue();
 		assertThat(session.path("connection").path("lastErrors").isArray()).isTrue();
 		assertThat(session.path("connection").path("keepAlive").asString()).isEqualTo("PT30S");
-		assertThat(session.path("connection").path("sessionExpiry").asString()).isEqualTo("PT24H");
+		assertThat(session.path("connection").path("sessionExpiry").asString()).isEqualTo("PT168H");
 		assertThat(session.path("settlement").has("oldest")).isTrue();
 		assertThat(session.path("reconcile").path("state").asString()).isEqualTo("CONVERGED");
 		assertThat(session.path("reconcile").has("migration")).isTrue();

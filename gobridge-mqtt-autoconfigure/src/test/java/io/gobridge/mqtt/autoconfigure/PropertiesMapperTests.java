@@ -75,7 +75,7 @@ class PropertiesMapperTests {
 		assertThat(settings.session().clientId()).isEqualTo("orders");
 		assertThat(settings.session().addresses()).containsExactly("mqtt://localhost:1883");
 		assertThat(settings.session().mode()).isEqualTo(SessionMode.PERSISTENT);
-		assertThat(settings.session().expiry()).isEqualTo(Duration.ofHours(24));
+		assertThat(settings.session().expiry()).isEqualTo(Duration.ofDays(7));
 		assertThat(settings.session().maxPayloadSize()).isEqualTo(256 * 1024);
 		assertThat(settings.session().will()).isNull();
 		assertThat(settings.router().ackOrder()).isEqualTo(AckOrder.RECEIVED);

@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 /**
  * Mosquitto in a process of its own, on a free loopback port. Its files are in a
  * temporary folder that outlives {@link #stop()}, {@link #kill()} and {@link #restart()},
@@ -26,6 +28,8 @@ public final class MosquittoBroker implements TestBroker {
 	private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
 	private static final int BIND_ATTEMPTS = 5;
+
+	private static final Path FAKETIME = Path.of("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1");
 
 	private final Builder settings;
 
@@ -161,6 +165,11 @@ public final class MosquittoBroker implements TestBroker {
 		}
 	}
 
+	/** Sets the date of a broker with {@link Builder#adjustableClock()} ahead. */
+	public void setClockAhead(Duration offset) {
+		this.folder.write("clock", "+" + offset.toSeconds());
+	}
+
 	private void signal(Process running, String signal, String logged) {
 		int before = log().length();
 		try {
@@ -208,9 +217,15 @@ public final class MosquittoBroker implements TestBroker {
 		Path configuration = this.folder.write("mosquitto.conf", configuration());
 		int logged = log().length();
 		try {
-			Process started = new ProcessBuilder(MosquittoInstallation.command("mosquitto"), "-c",
-					configuration.toString())
-				.redirectErrorStream(true)
+			ProcessBuilder command = new ProcessBuilder(MosquittoInstallation.command("mosquitto"), "-c",
+					configuration.toString());
+			if (this.settings.adjustableClock) {
+				command.environment()
+					.putAll(Map.of("LD_PRELOAD", FAKETIME.toString(), "FAKETIME_TIMESTAMP_FILE",
+							this.folder.write("clock", "+0").toString(), "FAKETIME_NO_CACHE", "1",
+							"FAKETIME_DONT_FAKE_MONOTONIC", "1"));
+			}
+			Process started = command.redirectErrorStream(true)
 				.redirectOutput(ProcessBuilder.Redirect.appendTo(this.folder.path().resolve("mosquitto.log").toFile()))
 				.start();
 			// It listens before it has read its keys and may still give up there, so a
@@ -314,9 +329,18 @@ public final class MosquittoBroker implements TestBroker {
 
 		private boolean webSockets;
 
+		private boolean adjustableClock;
+
 		private TestCertificates.@Nullable Issued certificate;
 
 		private Builder() {
+		}
+
+		/** Allows {@link #setClockAhead}. Skips the test without Debian's faketime. */
+		public Builder adjustableClock() {
+			assumeTrue(Files.exists(FAKETIME), "faketime is not installed");
+			this.adjustableClock = true;
+			return this;
 		}
 
 		/**

@@ -553,7 +553,7 @@ abstract class ClientManagerContractTests {
 			MqttConnectionOptions options = manager.getConnectionInfo();
 			assertThat(options.getServerURIs()).containsExactly(broker().url().replace("mqtt:", "tcp:"));
 			assertThat(options.isCleanStart()).isFalse();
-			assertThat(options.getSessionExpiryInterval()).isEqualTo(86_400);
+			assertThat(options.getSessionExpiryInterval()).isEqualTo(604_800);
 			assertThat(options.getReceiveMaximum()).isEqualTo(192);
 			assertThat(manager.getUrl()).isEqualTo(broker().url());
 			assertThat(manager.getClientId()).startsWith("manager-");

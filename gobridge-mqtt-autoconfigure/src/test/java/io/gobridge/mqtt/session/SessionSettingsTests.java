@@ -29,7 +29,7 @@ class SessionSettingsTests {
 		SessionSettings settings = settings().build();
 		assertThat(settings.mode()).isEqualTo(SessionMode.PERSISTENT);
 		assertThat(settings.addresses()).containsExactly("mqtt://localhost:1883");
-		assertThat(settings.expirySeconds()).isEqualTo(86400);
+		assertThat(settings.expirySeconds()).isEqualTo(604800);
 		assertThat(settings.receiveMaximum()).isEqualTo(192);
 		assertThat(settings.maxPayloadSize()).isEqualTo(262144);
 		assertThat(settings.keepAlive()).isEqualTo(Duration.ofSeconds(30));

@@ -38,10 +38,10 @@ public final class SessionProperties {
 
 	/**
 	 * How long the broker keeps a durable session while the application is away. At least
-	 * 1s. Seconds if no unit is given.
+	 * 1s. The broker may grant less. Seconds if no unit is given.
 	 */
 	@DurationUnit(ChronoUnit.SECONDS)
-	private Duration expiry = Duration.ofHours(24);
+	private Duration expiry = Duration.ofDays(7);
 
 	private boolean ownExpiry;
 

@@ -76,7 +76,8 @@ public final class Remedies {
 	static String ofLostSession(SessionSettings settings, KeyPrefix keys, boolean expired) {
 		String key = keys.own() + "session.expiry";
 		if (expired) {
-			return " It was away for longer than the broker had granted: set a longer " + key + ".";
+			return " It was away for longer than the broker had granted: set a longer " + key
+					+ ", and raise the broker's limit for it.";
 		}
 		if (settings.addresses().size() > 1) {
 			return " Check that all addresses share their sessions, as " + keys.own() + "cluster-id declares.";

@@ -22,6 +22,7 @@ import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.OnLoss;
 import io.gobridge.mqtt.session.ReasonCodes;
 import io.gobridge.mqtt.session.Reconciler;
+import io.gobridge.mqtt.session.SessionDefaults;
 import io.gobridge.mqtt.session.SessionSettings;
 import io.gobridge.mqtt.session.SessionState;
 import org.jspecify.annotations.Nullable;
@@ -109,10 +110,11 @@ final class SessionLog {
 		long asked = this.settings.expirySeconds();
 		if (granted != null && granted < asked && !granted.equals(this.warnedExpiry)) {
 			this.warnedExpiry = granted;
-			logger.warn(
-					"The broker keeps session '{}' for {} s without a connection, not for {} s as {}session.expiry "
-							+ "says. After that the session and its messages are gone; raise the limit of the broker",
-					this.name, granted, asked, this.keys.own());
+			// A limit of the broker is no surprise unless the user has chosen the expiry.
+			logger.atLevel(this.settings.expiry().equals(SessionDefaults.EXPIRY) ? Level.INFO : Level.WARN)
+				.log("The broker keeps session '{}' for {} s without a connection, not for {} s as {}session.expiry "
+						+ "says. After that the session and its messages are gone. To keep them longer, raise the "
+						+ "limit of the broker", this.name, granted, asked, this.keys.own());
 		}
 	}
 

@@ -61,7 +61,7 @@ class BareDurationAdvisorTests {
 	@ParameterizedTest
 	@CsvSource({ "route.deduplication-retention, 30, 30d if you meant days",
 			"route.outage-timeout, 2, 2h if you meant hours",
-			"sessions.plant.session.expiry, 48, 48h if you meant hours" })
+			"sessions.plant.session.expiry, 14, 14d if you meant days" })
 	void fewSecondsForAKeyOfHoursOrDaysAreReported(String key, String value, String advice, CapturedOutput output) {
 		this.binding.withPropertyValues("gobridge.mqtt." + key + "=" + value)
 			.run((context) -> assertThat(context).hasNotFailed());

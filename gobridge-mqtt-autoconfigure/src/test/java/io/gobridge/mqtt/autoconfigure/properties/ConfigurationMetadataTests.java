@@ -101,7 +101,7 @@ class ConfigurationMetadataTests {
 		table.put("proxy.username", NONE);
 		table.put("proxy.password", NONE);
 		table.put("session.mode", "persistent");
-		table.put("session.expiry", "24h");
+		table.put("session.expiry", "7d");
 		table.put("session.clean-start", "false");
 		table.put("session.keep-alive", "30s");
 		table.put("session.connect-timeout", "30s");

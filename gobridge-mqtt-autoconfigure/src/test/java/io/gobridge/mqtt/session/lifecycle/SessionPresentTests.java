@@ -12,6 +12,8 @@ import io.gobridge.mqtt.session.event.MqttSessionConnectedEvent;
 import io.gobridge.mqtt.session.event.MqttSessionLostEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -39,7 +41,7 @@ class SessionPresentTests {
 		reconnect(true);
 		assertThat(this.fixture.connector.dials()).allSatisfy((dial) -> {
 			assertThat(dial.request().cleanStart()).isFalse();
-			assertThat(dial.request().sessionExpiry()).isEqualTo(86400);
+			assertThat(dial.request().sessionExpiry()).isEqualTo(604800);
 			assertThat(dial.request().clientId()).isEqualTo("me");
 		});
 		assertThat(this.fixture.session.snapshot().sessionsLost()).isZero();
@@ -105,8 +107,8 @@ class SessionPresentTests {
 		assertThat(output).contains("was lost while the application was down")
 			.contains("set a longer gobridge.mqtt.session.expiry", "runbooks.md#session-lost");
 		reconnect(true);
-		assertThat(this.fixture.history.seen).containsExactly("connected, kept for 86400 s", "disconnected",
-				"connected, kept for 86400 s");
+		assertThat(this.fixture.history.seen).containsExactly("connected, kept for 604800 s", "disconnected",
+				"connected, kept for 604800 s");
 	}
 
 	@Test
@@ -178,7 +180,22 @@ class SessionPresentTests {
 		this.fixture.advance(this.fixture.delay());
 		this.fixture.connector.last().accept(ScriptedConnector.ack(true, 3600L, null));
 		this.fixture.loop.runReady();
-		assertThat(output).containsOnlyOnce("keeps session 'default' for 3600 s without a connection, not for 86400 s");
+		assertThat(output)
+			.containsOnlyOnce("keeps session 'default' for 3600 s without a connection, not for 604800 s");
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "7, INFO", "3, WARN" })
+	void shorterExpiryIsAWarningOnlyIfTheUserHasChosenIt(int days, String level, CapturedOutput output) {
+		this.fixture = new SessionFixture((settings) -> settings.expiry(Duration.ofDays(days)));
+		this.fixture.start();
+		this.fixture.connector.last().accept(ScriptedConnector.ack(false, 86_400L, null));
+		this.fixture.loop.runReady();
+		assertThat(output.getAll().lines()).filteredOn((line) -> line.contains("for 86400 s without a connection"))
+			.singleElement()
+			.asString()
+			.contains(level);
+		assertThat(this.fixture.history.seen).containsExactly("connected, kept for 86400 s");
 	}
 
 	@Test
