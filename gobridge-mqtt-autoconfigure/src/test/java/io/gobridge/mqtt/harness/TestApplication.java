@@ -55,7 +55,8 @@ public final class TestApplication {
 	public static ApplicationContextRunner runner(Class<?>... autoConfigurations) {
 		return new ApplicationContextRunner()
 			.withConfiguration(AutoConfigurations.of(GoBridgeMqttAutoConfiguration.class))
-			.withConfiguration(AutoConfigurations.of(autoConfigurations));
+			.withConfiguration(AutoConfigurations.of(autoConfigurations))
+			.withPropertyValues("gobridge.mqtt.preset=none");
 	}
 
 	public TestApplication sources(Class<?>... sources) {
