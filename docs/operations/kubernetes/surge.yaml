@@ -5,7 +5,6 @@ metadata:
   name: telemetry
 data:
   application.properties: |
-    gobridge.mqtt.preset=resilient
     gobridge.mqtt.url=mqtts://broker.example.org
     gobridge.mqtt.username=telemetry
     gobridge.mqtt.client-id=telemetry

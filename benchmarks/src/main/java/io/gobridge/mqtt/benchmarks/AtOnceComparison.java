@@ -17,7 +17,7 @@ final class AtOnceComparison {
 
 	private static final List<Integer> MESSAGES_PER_DEVICE = List.of(30, 300);
 
-	private static final List<Setup> SETUPS = List.of(Setup.PRESET, Setup.REPLICATED, Setup.GOBRIDGE,
+	private static final List<Setup> SETUPS = List.of(Setup.DEFAULT, Setup.PRESET, Setup.REPLICATED, Setup.GOBRIDGE,
 			Setup.SPRING_INTEGRATION, Setup.HIVEMQ);
 
 	private static final int DEFAULT_WINDOW = 0;

@@ -20,8 +20,8 @@ import org.springframework.util.function.ThrowingConsumer;
  */
 final class EventComparison {
 
-	private static final List<Setup> BLOCKED = List.of(Setup.PRESET, Setup.REPLICATED, Setup.INBOX, Setup.GOBRIDGE,
-			Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE_WIDE, Setup.HIVEMQ_WIDE,
+	private static final List<Setup> BLOCKED = List.of(Setup.DEFAULT, Setup.PRESET, Setup.REPLICATED, Setup.INBOX,
+			Setup.GOBRIDGE, Setup.SPRING_INTEGRATION, Setup.HIVEMQ, Setup.GOBRIDGE_WIDE, Setup.HIVEMQ_WIDE,
 			Setup.INBOX.withRaisedQueue(), Setup.GOBRIDGE.withRaisedQueue(), Setup.SPRING_INTEGRATION.withRaisedQueue(),
 			Setup.HIVEMQ.withRaisedQueue());
 
@@ -40,8 +40,8 @@ final class EventComparison {
 	 * the backlog of Spring Integration and HiveMQ does not wait at the broker, but in
 	 * the unbounded queues of {@link PeerRoutes}.
 	 */
-	static final List<Setup> DEFAULT_QUEUE = List.of(Setup.PRESET, Setup.REPLICATED, Setup.INBOX, Setup.GOBRIDGE,
-			Setup.SPRING_INTEGRATION, Setup.HIVEMQ);
+	static final List<Setup> DEFAULT_QUEUE = List.of(Setup.DEFAULT, Setup.PRESET, Setup.REPLICATED, Setup.INBOX,
+			Setup.GOBRIDGE, Setup.SPRING_INTEGRATION, Setup.HIVEMQ);
 
 	/**
 	 * The applications' JVM options. The optimizing JIT compiler is off, since in so many

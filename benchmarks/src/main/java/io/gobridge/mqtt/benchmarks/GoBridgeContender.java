@@ -27,9 +27,9 @@ import org.springframework.messaging.handler.annotation.SendTo;
 
 /**
  * This project, as an application has it: a Spring Boot application with the starter, all
- * defaults but the Receive Maximum, and one route, acknowledged when its handler has
- * returned. The routes subscribe with QoS 2, so that they get every message with the QoS
- * that it was sent with.
+ * defaults but the preset and the Receive Maximum, and one route, acknowledged when its
+ * handler has returned. The routes subscribe with QoS 2, so that they get every message
+ * with the QoS that it was sent with.
  */
 final class GoBridgeContender implements Contender {
 
@@ -46,7 +46,7 @@ final class GoBridgeContender implements Contender {
 
 	private GoBridgeContender(String id, Class<?> application) {
 		// No broker outlives a run.
-		this(id, application, List.of("--gobridge.mqtt.store.path=" + STORE));
+		this(id, application, List.of("--gobridge.mqtt.preset=none", "--gobridge.mqtt.store.path=" + STORE));
 	}
 
 	private GoBridgeContender(String id, Class<?> application, List<String> arguments) {

@@ -16,7 +16,7 @@ import io.gobridge.mqtt.benchmarks.EndToEndOptions.Part;
  */
 final class ReplicaComparison {
 
-	private static final List<Setup> WITH_STANDBY = List.of(Setup.PRESET, Setup.REPLICATED);
+	private static final List<Setup> WITH_STANDBY = List.of(Setup.DEFAULT, Setup.PRESET, Setup.REPLICATED);
 
 	/**
 	 * The setups that have no standby. They are restarted at once after the kill, as by a

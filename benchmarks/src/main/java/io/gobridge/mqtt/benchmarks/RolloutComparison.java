@@ -34,12 +34,12 @@ final class RolloutComparison {
 
 	private static final String TAKEOVER = "peer.takeover=true";
 
-	private static final List<Setup> STARTED_FIRST = List.of(Setup.PRESET, Setup.REPLICATED,
+	private static final List<Setup> STARTED_FIRST = List.of(Setup.DEFAULT, Setup.PRESET, Setup.REPLICATED,
 			SPRING_INTEGRATION.with(TAKEOVER), HIVEMQ.with(TAKEOVER));
 
 	/**
-	 * The setups whose old process stops before the new one starts. Without a preset, a
-	 * second GoBridge process cannot start on the same store.
+	 * The setups whose old process stops before the new one starts. With
+	 * {@code preset=none}, a second GoBridge process cannot start on the same store.
 	 */
 	private static final List<Setup> STOPPED_FIRST = List.of(Setup.INBOX, Setup.GOBRIDGE, SPRING_INTEGRATION, HIVEMQ);
 

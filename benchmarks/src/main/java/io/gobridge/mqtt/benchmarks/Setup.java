@@ -33,13 +33,18 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	/** The HiveMQ client, with payloads converted on the handler's thread. */
 	static final Setup HIVEMQ_LATE = HIVEMQ.variant("late", "peer.converts-late=true");
 
-	static final Setup GOBRIDGE = of("gobridge");
+	private static final Setup STARTER = of("gobridge");
+
+	/** An application that sets only its name and addresses. */
+	static final Setup DEFAULT = STARTER.variant("default");
+
+	static final Setup GOBRIDGE = STARTER.with("gobridge.mqtt.preset=none");
 
 	static final Setup GOBRIDGE_WIDE = GOBRIDGE.withReceiveMaximum(WIDE_WINDOW).variant("wide");
 
 	static final Setup INBOX = GOBRIDGE.variant("inbox", "gobridge.mqtt.inbox.enabled=true");
 
-	static final Setup PRESET = GOBRIDGE.variant("preset", "gobridge.mqtt.preset=resilient");
+	static final Setup PRESET = STARTER.variant("preset", "gobridge.mqtt.preset=resilient");
 
 	static final Setup DEDUP = GOBRIDGE.deduplicating();
 
@@ -55,18 +60,18 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup PRESET_TRANSACTIONAL = PRESET.variant("transactional", "spring.profiles.include=transactional");
 
-	static final Setup RECORDING = GOBRIDGE.variant("recording", "gobridge.mqtt.preset=resilient", "recording=true");
+	static final Setup RECORDING = STARTER.variant("recording", "gobridge.mqtt.preset=resilient", "recording=true");
 
 	static final Setup RECORDING_TX = RECORDING.variant("tx", TRANSACTION_SIZE);
 
-	static final Setup PROVIDED = GOBRIDGE.variant("provided", "gobridge.mqtt.preset=resilient",
+	static final Setup PROVIDED = STARTER.variant("provided", "gobridge.mqtt.preset=resilient",
 			"provided-readings=true");
 
 	static final Setup PROVIDED_TX = PROVIDED.variant("tx", TRANSACTION_SIZE);
 
 	private static final String REPLICAS = "gobridge.mqtt.preset=replicated";
 
-	static final Setup REPLICATED = GOBRIDGE.variant("replicated", REPLICAS,
+	static final Setup REPLICATED = STARTER.variant("replicated", REPLICAS,
 			"gobridge.mqtt.jdbc.initialize-schema=always");
 
 	static final Setup REPLICATED_TX = REPLICATED.variant("tx", TRANSACTION_SIZE);
@@ -91,7 +96,7 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	private static final String WEB = "spring.main.web-application-type=servlet";
 
-	static final Setup ACTUATOR = GOBRIDGE.variant("actuator", "gobridge.mqtt.preset=resilient").withEndpoints();
+	static final Setup ACTUATOR = STARTER.variant("actuator", "gobridge.mqtt.preset=resilient").withEndpoints();
 
 	static final Setup ACTUATOR_TX = ACTUATOR.variant("tx", TRANSACTION_SIZE);
 
@@ -99,7 +104,7 @@ record Setup(String name, String client, List<String> properties, boolean raised
 
 	static final Setup SORTED = storingKeys("sorted");
 
-	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, HIVEMQ_LATE, GOBRIDGE,
+	static final List<Setup> ALL = List.of(SPRING_INTEGRATION, HIVEMQ, HIVEMQ_WIDE, HIVEMQ_LATE, DEFAULT, GOBRIDGE,
 			GOBRIDGE_WIDE, INBOX, PRESET, DEDUP, INBOX_DEDUP, PRESET_DEDUP, PRESET_TX, PRESET_TX_DEDUP,
 			PRESET_TRANSACTIONAL, RECORDING, RECORDING_TX, PROVIDED, PROVIDED_TX, REPLICATED, REPLICATED_TX,
 			SPRING_INTEGRATION_X8, HIVEMQ_X8, PRESET_X8, REPLICATED_X8, PRESET_TX_X8, REPLICATED_TX_X8, ACTUATOR,
@@ -114,8 +119,7 @@ record Setup(String name, String client, List<String> properties, boolean raised
 	 * {@link KeyedTraffic} by the given kind of key.
 	 */
 	private static Setup storingKeys(String kind) {
-		return GOBRIDGE.variant(kind, "gobridge.mqtt.preset=resilient",
-				"gobridge.mqtt.route.deduplication-keys=" + kind,
+		return STARTER.variant(kind, "gobridge.mqtt.preset=resilient", "gobridge.mqtt.route.deduplication-keys=" + kind,
 				"gobridge.mqtt.routes.batch.deduplicate-by=payload.key", "gobridge.mqtt.jdbc.initialize-schema=always");
 	}
 

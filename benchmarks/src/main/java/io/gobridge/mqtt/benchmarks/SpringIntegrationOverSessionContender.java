@@ -57,7 +57,7 @@ final class SpringIntegrationOverSessionContender implements Contender {
 					"--gobridge.mqtt.session.receive-maximum=" + broker.receiveMaximum(),
 					"--gobridge.mqtt.integration.manual-acks="
 							+ (this.acknowledging == SpringIntegrationContender.Acknowledging.MANUAL),
-					"--bench.qos=" + broker.qos(),
+					"--gobridge.mqtt.preset=none", "--bench.qos=" + broker.qos(),
 					// No broker outlives a run.
 					"--gobridge.mqtt.store.path=" + Path.of(System.getProperty("java.io.tmpdir"),
 							"gobridge-benchmarks-" + ProcessHandle.current().pid()));

@@ -300,14 +300,6 @@ public final class GoBridgeMqttAutoConfiguration {
 		return new DatabaseWarnings(mqttSessionNames.withCommonKeys(), properties, environment, dataSource);
 	}
 
-	/** Without a wire there is no broker that could drop messages. */
-	@Bean
-	@ConditionalOnMissingBean(BrokerConnector.class)
-	MissingInboxWarning mqttMissingInboxWarning(SessionEngines mqttSessionEngines, MqttProperties properties,
-			DefaultMqttRouteRegistry mqttRouteRegistry) {
-		return new MissingInboxWarning(mqttSessionEngines, properties, mqttRouteRegistry);
-	}
-
 	@Bean
 	SessionLifecycle mqttSessionLifecycle(SessionEngines mqttSessionEngines, MqttProperties properties) {
 		properties.getLifecycle().validate();

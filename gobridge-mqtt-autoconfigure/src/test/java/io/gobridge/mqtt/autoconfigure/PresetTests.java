@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.MqttProperties;
@@ -41,9 +42,9 @@ class PresetTests {
 	private static final PresetKeys RESILIENT = new PresetKeys(true, 0, true, true, OnLocked.WAIT, true);
 
 	@Test
-	void withoutAPresetTheDefaultsAreTheReleasedOnes() {
-		assertThat(PresetKeys.of(bind())).isEqualTo(RELEASED);
-		assertThat(map(bind("inbox.enabled=true")).router().inbox())
+	void noneHasNoInboxUnlessItIsSwitchedOn() {
+		assertThat(PresetKeys.of(bind("preset=none"))).isEqualTo(RELEASED);
+		assertThat(map(bind("preset=none", "inbox.enabled=true")).router().inbox())
 			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, LeaderMode.NONE, 192, null));
 	}
 
@@ -62,8 +63,8 @@ class PresetTests {
 	@ParameterizedTest
 	@CsvSource({ "resilient, cf3a79a6/preset.txt", "replicated, cf3a79a6/preset-replicated.txt" })
 	void equalsTheKeysOfItsRelease(String name, String file) throws IOException {
-		MqttProperties spelledOut = bind(Files.readAllLines(Path.of("src/test/resources/baseline", file))
-			.stream()
+		MqttProperties spelledOut = bind(Stream
+			.concat(Stream.of("preset=none"), Files.readAllLines(Path.of("src/test/resources/baseline", file)).stream())
 			.filter((line) -> !line.startsWith("#"))
 			.toArray(String[]::new));
 		MqttProperties preset = bind("preset=" + name);
@@ -91,7 +92,7 @@ class PresetTests {
 
 	@Test
 	void anInheritedKeyWinsOverThePresetOfOneSession() {
-		MqttProperties properties = bind("inbox.min-qos=1", "sessions.a.preset=resilient");
+		MqttProperties properties = bind("preset=none", "inbox.min-qos=1", "sessions.a.preset=resilient");
 		assertThat(PresetKeys.of(properties)).isEqualTo(RELEASED);
 		assertThat(PresetKeys.of(properties.connection("a")).minQos()).isOne();
 		assertThat(PresetKeys.of(properties.connection("a")).isolateFailures()).isTrue();

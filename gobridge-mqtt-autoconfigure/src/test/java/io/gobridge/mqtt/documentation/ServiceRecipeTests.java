@@ -188,7 +188,7 @@ class ServiceRecipeTests extends PresetFixture {
 	 * Returns the manual's properties, followed by this test's addresses and credentials.
 	 */
 	private List<String> properties() {
-		List<String> properties = new ArrayList<>(List.of(Recipe.properties("getting-started.md", "preset")));
+		List<String> properties = new ArrayList<>(List.of(Recipe.properties("getting-started.md", "broker-type")));
 		properties.addAll(List.of(Recipe.properties("databases.md", "spring.flyway.locations")));
 		properties.addAll(List.of(Recipe.properties("security.md", "spring.security.user")));
 		properties.addAll(List.of("recipe.modules=flyway,hibernate,security", "DATABASE_PASSWORD=secret",

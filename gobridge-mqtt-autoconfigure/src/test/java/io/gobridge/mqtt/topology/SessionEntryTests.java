@@ -224,10 +224,12 @@ class SessionEntryTests extends SiteFixture {
 	}
 
 	@Test
-	void aProvidedSessionWithoutAPresetWarnsAndNamesTheCommonKey(CapturedOutput output) {
+	void aProvidedSessionHasAnInboxByDefault() {
 		site("a", this.url);
-		subscribed(start("preset="), "a");
-		assertThat(output).contains("Session 'a' has routes but no inbox", "Set gobridge.mqtt.preset=resilient");
+		RunningTopology instance = start("preset=");
+		subscribed(instance, "a");
+		assertThat(instance.bean(SessionEngines.class).all()).singleElement()
+			.satisfies((engine) -> assertThat(engine.settings().router().inbox().enabled()).isTrue());
 	}
 
 	@Test

@@ -25,9 +25,10 @@ public class ConnectionProperties {
 	 * route.http-outages=true, store.on-locked=wait and shutdown.keep-receiving=true.
 	 * 'replicated' adds inbox.store=jdbc, ledger.store=jdbc, dead-letter.store=jdbc,
 	 * session.receive-maximum=60000, inbox.route-window=192, publish.own-connection=true
-	 * and route.transaction-idle-timeout=30s.
+	 * and route.transaction-idle-timeout=30s. With 'none', there is no inbox. That is the
+	 * default of an ephemeral session.
 	 */
-	private Preset preset = Preset.NONE;
+	private Preset preset = Preset.RESILIENT;
 
 	private boolean presetIsSet;
 
@@ -136,7 +137,7 @@ public class ConnectionProperties {
 	}
 
 	public Preset getPreset() {
-		return this.preset;
+		return (this.presetIsSet || this.session.getMode().isDurable()) ? this.preset : Preset.NONE;
 	}
 
 	public void setPreset(Preset preset) {

@@ -7,13 +7,14 @@ package io.gobridge.mqtt.autoconfigure.properties;
  */
 public enum Preset {
 
-	/** No preset: each property has its own default. */
+	/** No inbox: messages wait at the broker. The default of an ephemeral session. */
 	NONE,
 
 	/**
 	 * Keeps received messages in an inbox on disk, where they outlast failing handlers,
 	 * outages and deployments. QoS 0 messages can still be lost, as during a disconnect,
-	 * and so can messages that overflow the broker's queue.
+	 * and so can messages that overflow the broker's queue. The default of a durable
+	 * session.
 	 */
 	RESILIENT,
 
