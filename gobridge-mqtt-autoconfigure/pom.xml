@@ -213,14 +213,14 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<!-- For the lock of exclusive sessions. -->
+			<!-- For an application of an earlier release, which declares a lock registry. -->
 			<groupId>org.springframework.integration</groupId>
 			<artifactId>spring-integration-jdbc</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>org.springframework.integration</groupId>
-			<artifactId>spring-integration-redis</artifactId>
+			<groupId>org.springframework.data</groupId>
+			<artifactId>spring-data-redis</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

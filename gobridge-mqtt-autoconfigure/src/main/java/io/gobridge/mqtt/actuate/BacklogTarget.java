@@ -16,6 +16,7 @@ import io.gobridge.mqtt.inbox.queue.BacklogSelection;
 import io.gobridge.mqtt.router.inbox.BacklogControl;
 import io.gobridge.mqtt.router.inbox.InboxSnapshot;
 import io.gobridge.mqtt.router.inbox.RouteBacklog;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.store.StoreException;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ record BacklogTarget(MqttSessionParts parts, String route, BacklogControl contro
 		}
 		if (control == null) {
 			return Responses.conflict("The session has no inbox, so its backlog is at the broker. Set "
-					+ parts.session().keys().common() + parts.router().leaderMode().inboxAdvice());
+					+ parts.session().keys().common() + Remedies.INBOX);
 		}
 		return operation.apply(new BacklogTarget(parts, route, control, backlog));
 	}

@@ -186,16 +186,15 @@ final class BulkRunCoordinator {
 
 	/**
 	 * Finds a session whose dead letters the leaders cannot see or redrive, or returns
-	 * {@code null}. Such a session is not replicated, and either is exclusive or shares
-	 * its dead-letter store with no replicated session.
+	 * {@code null}. Such a session is not replicated, and shares its dead-letter store
+	 * with no replicated session.
 	 */
 	private @Nullable MqttSessionParts onlyHere() {
 		List<MqttSessionParts> replicated = this.leaders.replicated();
 		return this.leaders.sessions().all().stream().filter((parts) -> {
 			DeadLetterLevel store = parts.deadLetters();
 			return parts.replica() == null && store != null && !store.isTopic()
-					&& (parts.router().leaderMode().hasLeader()
-							|| replicated.stream().noneMatch((other) -> store.hasStoreOf(other.deadLetters())));
+					&& replicated.stream().noneMatch((other) -> store.hasStoreOf(other.deadLetters()));
 		}).findFirst().orElse(null);
 	}
 

@@ -17,14 +17,6 @@ public interface LeaderStatus {
 		return null;
 	}
 
-	/**
-	 * Whether an exclusive session waits to be elected. It already has its stores, unlike
-	 * other sessions that stand by.
-	 */
-	default boolean awaitsElection(SessionSnapshot session) {
-		return false;
-	}
-
 	/** The {@link #name} of the leader, as last seen, or {@code null} for none. */
 	default @Nullable String leader() {
 		return null;

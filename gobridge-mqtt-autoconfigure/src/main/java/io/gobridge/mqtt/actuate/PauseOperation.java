@@ -36,9 +36,6 @@ record PauseOperation(MqttSessionParts parts, String id) {
 			this.parts.pauses().pauseTemporarily(route, isActive());
 			return describe();
 		}
-		if (isFollower()) {
-			return askTheLeader();
-		}
 		return Responses.withStore(this.parts, () -> {
 			String problem = await(this.parts.pauses().pausePersistently(route));
 			OperatorPauses.Status status = this.parts.pauses().status(this.id);
@@ -55,9 +52,6 @@ record PauseOperation(MqttSessionParts parts, String id) {
 		boolean persistent = status != null && status.persistent();
 		if (route() == null && !persistent) {
 			return Responses.notFound();
-		}
-		if (persistent && isFollower()) {
-			return askTheLeader();
 		}
 		if (!isActive()) {
 			// An inactive instance cannot see the stored pauses, so it cannot end them.
@@ -93,15 +87,7 @@ record PauseOperation(MqttSessionParts parts, String id) {
 	}
 
 	private boolean isActive() {
-		return !isFollower() && this.parts.storeRefusal().get() == null;
-	}
-
-	private boolean isFollower() {
-		return this.parts.leadership().awaitsElection(this.parts.session().snapshot());
-	}
-
-	private WebEndpointResponse<Object> askTheLeader() {
-		return Responses.conflict("The session is exclusive, and this instance does not lead it: ask the leader");
+		return this.parts.storeRefusal().get() == null;
 	}
 
 	private WebEndpointResponse<Object> describe() {

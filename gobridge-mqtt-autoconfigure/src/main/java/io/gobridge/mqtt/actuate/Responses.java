@@ -3,7 +3,6 @@ package io.gobridge.mqtt.actuate;
 import java.util.Map;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.session.SessionSnapshot;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.StoreException;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +65,7 @@ final class Responses {
 			if (refusal != null) {
 				return unavailable(refusal.getMessage());
 			}
-			SessionSnapshot session = parts.session().fullSnapshot();
-			if (session.state() == SessionState.STANDBY && !parts.leadership().awaitsElection(session)) {
+			if (parts.session().state() == SessionState.STANDBY) {
 				return unavailable("This instance is still taking over its store directory. Try again");
 			}
 			return operation.get();

@@ -110,7 +110,7 @@ record SessionDescriber(ReconcileJournal journal, SessionClock clock, MessageDes
 
 	private static SessionDescription.LossDescription describe(Losses.Tally loss, Losses losses) {
 		return new SessionDescription.LossDescription(loss.kind().name(), loss.count(), loss.first(), loss.last(),
-				losses.problem(loss), losses.remedy(loss.kind()));
+				losses.problem(loss), loss.kind().remedy());
 	}
 
 	private static String deadLetterStore(MqttSessionParts parts) {

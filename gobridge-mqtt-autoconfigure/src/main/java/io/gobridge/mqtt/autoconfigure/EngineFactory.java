@@ -20,17 +20,17 @@ final class EngineFactory implements ProvidedSessions.Factory {
 
 	private final EnginePorts ports;
 
-	private final @Nullable SessionElections elections;
+	private final @Nullable LeaderRoles roles;
 
 	private final @Nullable OutboxDecorator outboxDecorator;
 
 	private final BundleReloads reloads;
 
-	EngineFactory(SessionStores stores, EnginePorts ports, @Nullable SessionElections elections,
+	EngineFactory(SessionStores stores, EnginePorts ports, @Nullable LeaderRoles roles,
 			@Nullable OutboxDecorator outboxDecorator, ObjectProvider<SslBundles> sslBundles) {
 		this.stores = stores;
 		this.ports = ports;
-		this.elections = elections;
+		this.roles = roles;
 		this.outboxDecorator = outboxDecorator;
 		this.reloads = new BundleReloads(sslBundles::getIfAvailable);
 	}
@@ -39,8 +39,11 @@ final class EngineFactory implements ProvidedSessions.Factory {
 	public SessionEngine create(EngineSettings settings) {
 		String name = settings.session().name();
 		SessionStore store = this.stores.of(settings).decorate(name, this.outboxDecorator);
-		SessionEngine engine = new SessionEngine(settings, store, SessionElections.of(settings, this.elections),
-				this.ports);
+		SessionEngine engine = new SessionEngine(settings, store, this.ports);
+		String role = settings.leaderRole();
+		if (role != null && this.roles != null) {
+			this.roles.announce(engine, role);
+		}
 		if (settings.provided()) {
 			engine.degradations().customerView().enable();
 		}

@@ -92,7 +92,7 @@ import org.springframework.validation.Validator;
 @ConditionalOnBooleanProperty(name = "gobridge.mqtt.enabled", matchIfMissing = true)
 @Conditional(SpringBootVersionCondition.class)
 @EnableConfigurationProperties(MqttProperties.class)
-@Import({ DeduplicationConfiguration.class, JacksonPayloadConfiguration.class, LockElectionConfiguration.class,
+@Import({ DeduplicationConfiguration.class, ExclusiveConfiguration.class, JacksonPayloadConfiguration.class,
 		StoreInventoryConfiguration.class, TopologyConfiguration.class, TransactionTrackingConfiguration.class })
 @ImportRuntimeHints({ PahoHints.class, StarterBuild.Hints.class })
 public final class GoBridgeMqttAutoConfiguration {
@@ -213,7 +213,7 @@ public final class GoBridgeMqttAutoConfiguration {
 			ObjectProvider<ReceiveObservations> receiveObservations,
 			ObjectProvider<PublishObservations> publishObservations, ApplicationEventPublisher events,
 			SessionStores mqttSessionStores, ObjectProvider<BrokerConnector> connector,
-			ObjectProvider<SessionElections> elections, ObjectProvider<OutboxDecorator> outboxDecorator,
+			ObjectProvider<LeaderRoles> leaderRoles, ObjectProvider<OutboxDecorator> outboxDecorator,
 			LocalChangeWarning mqttLocalChangeWarning, ProviderPoll mqttProviderPoll,
 			ApplicationThreads mqttApplicationThreads, SessionClock clock) {
 		List<MqttConnectionOptionsCustomizer> options = optionsCustomizers.orderedStream().toList();
@@ -225,7 +225,7 @@ public final class GoBridgeMqttAutoConfiguration {
 				publishObservations.getIfAvailable(() -> PublishObservations.NONE), events::publishEvent,
 				connector.getIfAvailable(), clock, new ApplicationPools(() -> dataSources(beanFactory)),
 				mqttApplicationThreads);
-		EngineFactory factory = new EngineFactory(mqttSessionStores, ports, elections.getIfAvailable(),
+		EngineFactory factory = new EngineFactory(mqttSessionStores, ports, leaderRoles.getIfAvailable(),
 				outboxDecorator.getIfAvailable(), sslBundles);
 		SessionEngines all = new SessionEngines(configured.stream().map(factory::create).toList(),
 				(name) -> properties.connectionOrCommon(name).isAutoStartup());

@@ -1,13 +1,12 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.util.Locale;
 import java.util.Objects;
 
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.PresetKeys;
 import io.gobridge.mqtt.autoconfigure.properties.ReplicaKeys;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.LeaderMode;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionMode;
 
@@ -41,34 +40,26 @@ final class InboxMapper {
 		if (replicas.isReplicated()) {
 			checkReplicated(properties, keys, mode);
 		}
+		else if (mode == SessionMode.EXCLUSIVE) {
+			throw exclusiveWithoutDatabase(properties);
+		}
 		DataSize failoverBuffer = properties.getInbox().getFailoverBuffer();
 		if (failoverBuffer != null && !replicas.isReplicated()) {
 			throw new InvalidSettingException("inbox.failover-buffer", "is set, but the inbox is not in a database",
 					"Set preset=replicated, or remove it.");
 		}
-		LeaderMode leaderMode = leaderMode(properties, mode);
 		if (!keys.inbox()) {
-			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set", leaderMode);
-			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0", leaderMode);
-			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true", leaderMode);
-			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true", leaderMode);
-			return RouterSettings.Inbox.off(maxSize, leaderMode);
-		}
-		if (leaderMode == LeaderMode.LOCK) {
-			throw exclusive(!properties.getInbox().isEnabled());
+			refuseIf(properties.getInbox().getRouteWindow() != null, "inbox.route-window", "set");
+			refuseIf(keys.minQos() == 0, "inbox.min-qos", "0");
+			refuseIf(keys.isolateFailures(), "route.isolate-failures", "true");
+			refuseIf(keys.keepReceiving(), "shutdown.keep-receiving", "true");
+			return RouterSettings.Inbox.off(maxSize);
 		}
 		return bypassed ? new RouterSettings.Inbox(false, maxSize, true)
 				: new RouterSettings.Inbox(true, maxSize, false, keys.minQos(), keys.isolateFailures(),
-						keys.keepReceiving(), leaderMode,
+						keys.keepReceiving(), replicas.isReplicated(),
 						Objects.requireNonNullElse(replicas.routeWindow(), narrowWindow),
 						(failoverBuffer != null) ? failoverBuffer.toBytes() : null);
-	}
-
-	static LeaderMode leaderMode(ConnectionProperties properties, SessionMode mode) {
-		if (mode == SessionMode.EXCLUSIVE) {
-			return LeaderMode.LOCK;
-		}
-		return ReplicaKeys.of(properties).isReplicated() ? LeaderMode.LEASE : LeaderMode.NONE;
 	}
 
 	private static void checkReplicated(ConnectionProperties properties, PresetKeys keys, SessionMode mode) {
@@ -76,10 +67,9 @@ final class InboxMapper {
 		String key = byPreset ? "preset" : "inbox.store";
 		String value = byPreset ? "is 'replicated'" : "is 'jdbc'";
 		String without = byPreset ? "set preset=none" : "remove inbox.store";
-		if (mode != SessionMode.PERSISTENT) {
+		if (!mode.isDurable()) {
 			throw new InvalidSettingException(key,
-					value + ", but session.mode is '" + mode.name().toLowerCase(Locale.ROOT)
-							+ "': replicas share one persistent session, and elect their leader without a LockRegistry",
+					value + ", but session.mode is 'ephemeral': replicas share one durable session",
 					"Remove session.mode, or " + without + " for this session.");
 		}
 		if (!keys.inbox()) {
@@ -93,22 +83,22 @@ final class InboxMapper {
 		}
 	}
 
-	private static void refuseIf(boolean set, String key, String value, LeaderMode leaderMode) {
+	private static void refuseIf(boolean set, String key, String value) {
 		if (set) {
 			throw new InvalidSettingException(key, "is " + value + ", but the session has no inbox",
-					"Set " + leaderMode.inboxAdvice() + ", or remove it.");
+					"Set " + Remedies.INBOX + ", or remove it.");
 		}
 	}
 
-	private static InvalidSettingException exclusive(boolean byPreset) {
-		return new InvalidSettingException(byPreset ? "preset" : "inbox.enabled",
-				(byPreset ? "is 'resilient', which switches the inbox on" : "is true")
-						+ ", but the session is exclusive: the inbox is on this instance's disk, so the next leader "
-						+ "could not reach its backlog",
-				(byPreset ? "Set inbox.enabled=false" : "Set it to false")
-						+ " for this session. Or use preset=replicated without session.mode, which "
-						+ "keeps the inbox in the database. Or use session.mode=persistent with shared subscriptions, and "
-						+ "give each instance its own volume.");
+	private static InvalidSettingException exclusiveWithoutDatabase(ConnectionProperties properties) {
+		if (properties.getSession().getMode() != SessionMode.EXCLUSIVE) {
+			return new InvalidSettingException("session.mode",
+					"is set to 'exclusive' by an MqttSessionCustomizer, which runs after the stores are chosen",
+					"Set this property instead.");
+		}
+		return new InvalidSettingException("inbox.store",
+				"is 'embedded', but the session is exclusive: the next leader could not reach this instance's disk",
+				"Remove it, or set it to jdbc.");
 	}
 
 }

@@ -29,6 +29,7 @@ import io.gobridge.mqtt.route.payload.ContentEncoding;
 import io.gobridge.mqtt.route.payload.ContentTypes;
 import io.gobridge.mqtt.route.payload.RouteContent;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionSettings;
 import org.jspecify.annotations.Nullable;
@@ -172,9 +173,7 @@ final class MqttRouteConfiguration implements RouteConfiguration, SmartInitializ
 			String owner = this.properties.getSessions().containsKey(session) ? session : MqttSessionNames.DEFAULT;
 			throw new MqttConfigurationException(keys(configured) + ".inbox-min-qos",
 					"is 0, but the session '" + session + "' has no inbox",
-					"Set " + SessionSettings.prefix(owner)
-							+ InboxMapper.leaderMode(connection, connection.getSession().getMode()).inboxAdvice()
-							+ ", or remove the key.");
+					"Set " + SessionSettings.prefix(owner) + Remedies.INBOX + ", or remove the key.");
 		}
 		return minQos;
 	}

@@ -18,7 +18,6 @@ import io.gobridge.mqtt.autoconfigure.properties.BirthProperties;
 import io.gobridge.mqtt.autoconfigure.properties.ClientIdentifier;
 import io.gobridge.mqtt.autoconfigure.properties.ConnectionProperties;
 import io.gobridge.mqtt.autoconfigure.properties.DeadLetterProperties;
-import io.gobridge.mqtt.autoconfigure.properties.ExclusiveProperties;
 import io.gobridge.mqtt.autoconfigure.properties.LedgerProperties;
 import io.gobridge.mqtt.autoconfigure.properties.NeedsOfMqtt5;
 import io.gobridge.mqtt.autoconfigure.properties.OutboxProperties;
@@ -35,7 +34,6 @@ import io.gobridge.mqtt.autoconfigure.properties.WillProperties;
 import io.gobridge.mqtt.autoconfigure.ssl.ReloadedBundle;
 import io.gobridge.mqtt.engine.DeadLetterStorage;
 import io.gobridge.mqtt.engine.EngineSettings;
-import io.gobridge.mqtt.engine.ExclusiveSettings;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OutboxChoice;
 import io.gobridge.mqtt.engine.RetryChoice;
@@ -54,6 +52,7 @@ import io.gobridge.mqtt.router.lane.LaneTurns;
 import io.gobridge.mqtt.router.support.InboundMemory;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.runtime.MemoryBudget;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.InvalidSettingException;
@@ -130,7 +129,7 @@ final class PropertiesMapper {
 
 	PropertiesMapper provided(String application) {
 		ReplicaIdentity identity = ReplicaIdentity.ofProvided(application, this.session);
-		this.origin = (settings) -> SessionOrigin.ofProvided(this.session, identity.clientId(), identity.name());
+		this.origin = (settings) -> SessionOrigin.ofProvided(this.session, identity.clientId());
 		return this;
 	}
 
@@ -174,7 +173,7 @@ final class PropertiesMapper {
 					publish(), replyTopic(settings), this.properties.getRoute().isErrorReplies(),
 					lanes(settings, handlers, inbox.enabled()), declared(settings),
 					this.properties.getSession().isNoLocal(), stores(settings, clusterId(builder, settings, details)),
-					outbox(), retries(), needOfMqtt5(settings), exclusive(settings), ownConnection(), narrowWindow,
+					outbox(), retries(), needOfMqtt5(settings), leaderRole(settings), ownConnection(), narrowWindow,
 					this.origin.apply(settings));
 		}
 		catch (InvalidSettingException ex) {
@@ -400,9 +399,7 @@ final class PropertiesMapper {
 			throw new InvalidSettingException("route.on-failure",
 					"is 'retry-later', but dead-letter.store is '" + store.name().toLowerCase(Locale.ROOT)
 							+ "', where no message can wait",
-					"Set dead-letter.store to "
-							+ InboxMapper.leaderMode(this.properties, this.properties.getSession().getMode())
-								.storeAdvice()
+					"Set dead-letter.store to " + Remedies.stores(ReplicaKeys.of(this.properties).isReplicated())
 							+ ".");
 		}
 		return null;
@@ -507,34 +504,15 @@ final class PropertiesMapper {
 		}
 	}
 
-	private @Nullable ExclusiveSettings exclusive(SessionSettings session) {
-		ExclusiveProperties exclusive = this.properties.getExclusive();
-		String lockKey = exclusive.getLockKey();
+	private @Nullable String leaderRole(SessionSettings session) {
 		if (session.mode() != SessionMode.EXCLUSIVE) {
-			if (lockKey != null) {
-				throw new InvalidSettingException("exclusive.lock-key",
-						"is '" + lockKey + "', but there is no lock for a session that is not exclusive",
-						"Set session.mode=exclusive, or remove it.");
-			}
 			return null;
 		}
-		if (session.failFast()) {
-			throw new InvalidSettingException("session.fail-fast",
-					"is true, but only the leading instance of an exclusive session has a connection", "Remove it.");
-		}
-		if (lockKey != null && lockKey.isBlank()) {
-			throw new InvalidSettingException("exclusive.lock-key", "is empty",
-					"Remove it for the client identifier, or set a name that all instances share.");
-		}
-		if (exclusive.getRole().isBlank()) {
+		String role = this.properties.getExclusive().getRole();
+		if (role.isBlank()) {
 			throw new InvalidSettingException("exclusive.role", "is empty", "Remove it, or set a name.");
 		}
-		if (exclusive.getTimeToLive().compareTo(Duration.ofSeconds(1)) < 0) {
-			throw new InvalidSettingException("exclusive.time-to-live", "is " + exclusive.getTimeToLive(),
-					"Set it to 1s at least; the lock is renewed ten times in that time.");
-		}
-		return new ExclusiveSettings((lockKey != null) ? lockKey : this.origin.apply(session).lockKey(),
-				exclusive.getRole(), exclusive.getTimeToLive());
+		return role;
 	}
 
 }

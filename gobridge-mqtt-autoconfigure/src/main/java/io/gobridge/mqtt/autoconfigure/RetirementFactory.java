@@ -130,7 +130,7 @@ record RetirementFactory(SessionStores stores, List<MqttConnectionOptionsCustomi
 						"is false, but " + SessionSettings.prefix(used.session().name())
 								+ "dead-letter.store is none, so that there is no place for the messages that wait in "
 								+ "the session",
-						"Set dead-letter.store to " + (used.leaderMode().hasLeader() ? "" : "embedded, ")
+						"Set dead-letter.store to " + (used.isReplicated() ? "" : "embedded, ")
 								+ "jdbc or topic, or this to true to lose them.");
 			}
 			List<TopicFilter> filters = PropertyValues.filters("filters", retired.getFilters(),

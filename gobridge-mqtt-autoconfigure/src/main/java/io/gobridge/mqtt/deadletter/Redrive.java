@@ -111,7 +111,7 @@ public interface Redrive {
 		/** It does not stand by, and no replicas share the session. */
 		ACTIVE,
 
-		/** It waits for a store directory, or for the lock of an exclusive session. */
+		/** It waits for a store directory. */
 		STANDBY,
 
 		/** It is the replica that leads. */

@@ -61,7 +61,7 @@ public final class EmptyingEngine implements Emptying {
 				store.identity(), store.earlier(),
 				(own) -> store.deadLetters().create((publisher != null) ? publisher : own), store.reserve(),
 				store.embedded(), null, null);
-		this.engine = new SessionEngine(settings, emptying, null,
+		this.engine = new SessionEngine(settings, emptying,
 				EnginePorts.of(settings.session().name(), this::happened, connector, clock));
 	}
 

@@ -13,7 +13,6 @@ import io.gobridge.mqtt.publish.ReplyTopic;
 import io.gobridge.mqtt.reconcile.ReconcileSettings;
 import io.gobridge.mqtt.router.lane.LaneSettings;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -38,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param outbox where durable messages are kept
  * @param retries how messages are handled again later, or {@code null} if they are not
  * @param needOfMqtt5 what MQTT 3.1.1 cannot keep of it, or {@code null}
- * @param exclusive how instances take turns, or {@code null} if they do not
+ * @param leaderRole the role in an exclusive session's leadership events, or {@code null}
+ * for other sessions
  * @param ownConnection whether the template publishes over a connection of its own
  * @param narrowWindow the Receive Maximum that the session would have without an inbox,
  * which its second connection and its retired sessions announce
@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 public record EngineSettings(SessionSettings session, NetworkSettings network, RouterSettings router,
 		ReconcileSettings reconcile, PublishSettings publish, ReplyTopic replyTopic, boolean errorReplies,
 		LaneSettings lanes, List<Demand> declared, boolean noLocal, StoreSettings stores, OutboxChoice outbox,
-		@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5,
-		@Nullable ExclusiveSettings exclusive, boolean ownConnection, int narrowWindow, SessionOrigin origin) {
+		@Nullable RetryChoice retries, @Nullable InvalidSettingException needOfMqtt5, @Nullable String leaderRole,
+		boolean ownConnection, int narrowWindow, SessionOrigin origin) {
 
 	/** Whether the session comes from a topology provider. */
 	public boolean provided() {
@@ -98,7 +98,4 @@ public record EngineSettings(SessionSettings session, NetworkSettings network, R
 		return this.router.inbox().shared();
 	}
 
-	public LeaderMode leaderMode() {
-		return this.router.inbox().leaderMode();
-	}
 }

@@ -13,7 +13,6 @@ import io.gobridge.mqtt.pause.PauseStores;
 import io.gobridge.mqtt.replica.lease.LeaseCandidate;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.SessionLeadership;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.session.lifecycle.ManagedSession;
@@ -22,25 +21,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers the engine's questions about who may run one session. The implementation is
  * chosen once, by {@link #of}. The defaults are those of a session without an election.
- * Such a session, and an exclusive one, may also have to wait for its store directory,
- * which {@link Takeover#arrange} decides for all sessions of that directory. Thread-safe.
+ * Such a session may have to wait for its store directory, which {@link Takeover#arrange}
+ * decides for all sessions of that directory. Thread-safe.
  */
 public interface Leadership extends SessionLeadership, LeaderStatus {
 
 	Leadership NONE = new Leadership() {
 	};
 
-	/**
-	 * Chooses the implementation.
-	 * @param election the election of an exclusive session, otherwise {@code null}
-	 */
-	static Leadership of(EngineSettings settings, SessionStore store, @Nullable Election election,
-			ElectionCoordinator coordinator, Degradations degradations, Losses losses) {
+	static Leadership of(EngineSettings settings, SessionStore store, ElectionCoordinator coordinator,
+			Degradations degradations, Losses losses) {
 		LeaseCandidate lease = store.lease();
-		if (lease != null) {
-			return new LeaseLeadership(settings, lease, coordinator, degradations, losses);
-		}
-		return (election != null) ? new LockLeadership(election) : NONE;
+		return (lease != null) ? new LeaseLeadership(settings, lease, coordinator, degradations, losses) : NONE;
 	}
 
 	/** What lets the session open its stores, unless it waits for its directory. */

@@ -45,7 +45,7 @@ final class PublishingAssembly {
 		EnginePorts own = new EnginePorts(new DefaultMqttRouteRegistry(List.of(name), name), ports.converter(),
 				ports.replyConverter(), List.of(), ReceiveObservations.NONE, ports.publishObservations(), events,
 				second.sequencer()::dialSecond, ports.clock(), ApplicationPools.NONE, ports.threads());
-		SessionAssembly assembly = SessionAssembly.create(settings, SessionStore.of(null), null, own, owner.losses);
+		SessionAssembly assembly = SessionAssembly.create(settings, SessionStore.of(null), own, owner.losses);
 		assembly.outbound.messages.refuseWhile(owner.leadership::mayBeErased);
 		String identifier = settings.session().clientId();
 		assembly.outbound.messages.adviseOnAccess("It was sent over the second connection, as "

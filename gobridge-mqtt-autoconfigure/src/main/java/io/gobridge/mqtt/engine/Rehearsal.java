@@ -51,7 +51,7 @@ final class Rehearsal {
 		ports.registry().declare(MqttRouteDefinition.builder(NAME).topic(NAME + "/+").handler((delivery) -> {
 		}).build());
 		try (EmbeddedStore embedded = new EmbeddedStore(settings.stores().path());
-				SessionEngine engine = new SessionEngine(settings, SessionStore.of(embedded), null, ports)) {
+				SessionEngine engine = new SessionEngine(settings, SessionStore.of(embedded), ports)) {
 			try {
 				SessionEngine.activate(List.of(engine), EngineState.STOPPED, Grant.PERMANENT);
 			}

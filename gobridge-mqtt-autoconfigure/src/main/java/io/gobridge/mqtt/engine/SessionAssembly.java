@@ -15,7 +15,7 @@ import io.gobridge.mqtt.route.InvalidRouteException;
 import io.gobridge.mqtt.route.RouteLimit;
 import io.gobridge.mqtt.route.RouteRegistration;
 import io.gobridge.mqtt.runtime.Losses;
-import io.gobridge.mqtt.session.Election;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.Problem;
@@ -51,22 +51,19 @@ final class SessionAssembly {
 	 * @param shared for a publish-only session, the loss counters of its main session;
 	 * otherwise {@code null}
 	 */
-	static SessionAssembly create(EngineSettings settings, SessionStore store, @Nullable Election election,
-			EnginePorts ports, @Nullable Losses shared) {
+	static SessionAssembly create(EngineSettings settings, SessionStore store, EnginePorts ports,
+			@Nullable Losses shared) {
 		// The coordinator and the outbox call later stages, but only once the session
 		// runs.
 		AtomicReference<@Nullable SessionAssembly> created = new AtomicReference<>();
 		Supplier<SessionAssembly> whole = () -> Objects.requireNonNull(created.get(), "The session is not assembled");
 
-		SessionBase base = new SessionBase(settings, store, election, ports, shared, new SessionControl(whole));
+		SessionBase base = new SessionBase(settings, store, ports, shared, new SessionControl(whole));
 		OutboundParts outbound = new OutboundParts(base, () -> whole.get().inbound);
 		InboundParts inbound = new InboundParts(base, outbound);
 		if (shared == null) {
-			// Only a main session watches the broker's queue, and asks the providers for
-			// the current routes when it is elected. A publish-only session has no
-			// routes.
+			// A publish-only session has no routes, so no queue at the broker.
 			inbound.router.watch().brokerQueue().enable();
-			inbound.router.onElected(() -> base.registry.provided().beginLead(base.name()));
 		}
 		created.set(new SessionAssembly(base, outbound, inbound));
 		return whole.get();
@@ -139,7 +136,7 @@ final class SessionAssembly {
 		KeyPrefix keys = this.base.settings.origin().keys();
 		if (this.base.store.retries() == null) {
 			this.base.registry.limit(name, RouteLimit.withoutRetryLater(name, "Set " + keys.common()
-					+ "dead-letter.store to " + this.base.settings.leaderMode().storeAdvice() + "."));
+					+ "dead-letter.store to " + Remedies.stores(this.base.settings.isReplicated()) + "."));
 		}
 		if (this.outbound.publishing != null) {
 			this.base.registry.limit(name, RouteLimit.withoutNoLocal(keys.own() + "publish.own-connection"));

@@ -15,7 +15,6 @@ import io.gobridge.mqtt.runtime.SessionLoop;
 import io.gobridge.mqtt.runtime.StorePool;
 import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.PacketIdentifiers;
 import io.gobridge.mqtt.session.lifecycle.SessionHandle;
 import io.gobridge.mqtt.transport.PahoBrokerConnector;
@@ -76,8 +75,8 @@ final class SessionBase {
 	 * @param shared for a publish-only session, the loss counters of its main session;
 	 * otherwise {@code null}
 	 */
-	SessionBase(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports,
-			@Nullable Losses shared, SessionPort control) {
+	SessionBase(EngineSettings settings, SessionStore store, EnginePorts ports, @Nullable Losses shared,
+			SessionPort control) {
 		String name = settings.session().name();
 		this.settings = settings;
 		this.store = store;
@@ -92,12 +91,11 @@ final class SessionBase {
 		this.registry.configure(name, settings.declared(), settings.noLocal());
 		this.loop = SessionLoop.pooled(name);
 		this.callers = ports.threads().callers(name);
-		this.losses = (shared != null) ? shared
-				: new Losses(name, settings.leaderMode(), this.clock, this.loop::scheduleAtLatestOnClose);
+		this.losses = (shared != null) ? shared : new Losses(name, this.clock, this.loop::scheduleAtLatestOnClose);
 		Degradations degradations = new Degradations(name, this.clock).newOwner();
 		degradations.useKeys(settings.origin().keys());
 		this.workProblems = degradations.newOwner();
-		this.leadership = Leadership.of(settings, store, election, this.coordinator, degradations, this.losses);
+		this.leadership = Leadership.of(settings, store, this.coordinator, degradations, this.losses);
 		this.handle = new SessionHandle(degradations, this.leadership);
 		this.inboxWork = new SerialQueue("gobridge-mqtt-" + name + "-inbox",
 				StorePool.of(this.leadership.inboxStore(settings.stores())));

@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -30,7 +31,6 @@ import io.gobridge.mqtt.runtime.Futures;
 import io.gobridge.mqtt.runtime.Mutex;
 import io.gobridge.mqtt.session.ConnectRequest;
 import io.gobridge.mqtt.session.Degradations;
-import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.Problem;
 import io.gobridge.mqtt.session.ProtocolVersion;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -94,15 +94,16 @@ public final class SessionEngine implements AutoCloseable {
 
 	private volatile boolean leaving;
 
+	private volatile @Nullable LeadWatch leadWatch;
+
+	/** The last stop that made a leader a standby. Guarded by the takeover's lock. */
+	private CompletableFuture<Void> revocation = CompletableFuture.completedFuture(null);
+
 	private volatile Runnable opened = () -> {
 	};
 
-	/**
-	 * Assembles an engine.
-	 * @param election decides who uses an exclusive session; {@code null} for others
-	 */
-	public SessionEngine(EngineSettings settings, SessionStore store, @Nullable Election election, EnginePorts ports) {
-		this(SessionAssembly.create(settings, store, election, ports, null), settings.router().emptying());
+	public SessionEngine(EngineSettings settings, SessionStore store, EnginePorts ports) {
+		this(SessionAssembly.create(settings, store, ports, null), settings.router().emptying());
 		if (!this.auxiliary) {
 			settings.router().memory().enter();
 		}
@@ -120,7 +121,7 @@ public final class SessionEngine implements AutoCloseable {
 		this.takeover = new Takeover(this.base.leadership.grants(), List.of(this),
 				"gobridge-mqtt-" + this.name + "-standby", new Mutex());
 		this.parts = assembly.createParts(() -> this.takeover.source);
-		this.parts.topology().standsByWhile(this::waitsForAnother);
+		this.parts.topology().standsByWhile(this::isStandingBy);
 		assembly.session.controlledBy(() -> inOrder(() -> {
 			if (this.leaving) {
 				throw new IllegalStateException("The session '" + this.name + "' has been changed or removed by its "
@@ -181,6 +182,31 @@ public final class SessionEngine implements AutoCloseable {
 		};
 	}
 
+	/**
+	 * Sets who hears when this replica begins or ceases to be certain that it leads.
+	 * Called before the start.
+	 * @param listener must not block
+	 */
+	public void watchLead(Consumer<Boolean> listener) {
+		this.leadWatch = new LeadWatch(this::leadsForCertain, this::state, listener);
+	}
+
+	/** Whether this instance leads, and no other can have taken over. */
+	public boolean leadsForCertain() {
+		return leadership().leads() && leadership().isConfirmed();
+	}
+
+	/**
+	 * Makes a leading replica hand the session over as in a stop, and then stand by.
+	 * Returns at once.
+	 */
+	public void resign() {
+		Grant held = this.grant;
+		if (held != null) {
+			this.base.callers.execute(() -> this.takeover.resign(this, held));
+		}
+	}
+
 	public Takeover takeover() {
 		return this.takeover;
 	}
@@ -210,7 +236,7 @@ public final class SessionEngine implements AutoCloseable {
 
 	/** Whether instances take turns with it, or another one has its directory. */
 	public boolean mayRunElsewhere() {
-		return settings().leaderMode().hasLeader() || storeRefusal() != null;
+		return settings().isReplicated() || storeRefusal() != null;
 	}
 
 	EngineState state() {
@@ -225,11 +251,6 @@ public final class SessionEngine implements AutoCloseable {
 	boolean isStandingBy() {
 		EngineState state = state();
 		return state == EngineState.OPENING || (state != EngineState.STOPPED && this.grant == null);
-	}
-
-	/** Whether it waits for a directory, a lease or an election. */
-	boolean waitsForAnother() {
-		return isStandingBy() || (state() == EngineState.ACTIVE && !this.base.handle.hasTenure());
 	}
 
 	Stream<RequestReplies> replies() {
@@ -493,7 +514,7 @@ public final class SessionEngine implements AutoCloseable {
 		move(EngineState.OPENING, origin);
 	}
 
-	void connect(EngineState origin) {
+	void connect(EngineState origin, Grant grant) {
 		if (origin == EngineState.STANDING_BY) {
 			session().takenOver(null);
 		}
@@ -501,6 +522,10 @@ public final class SessionEngine implements AutoCloseable {
 			session().begin();
 		}
 		releaseDurableWrites();
+		LeadWatch watch = this.leadWatch;
+		if (watch != null) {
+			watch.follow(grant);
+		}
 	}
 
 	/** The session could not take over, and the lock or lease has been given up. */
@@ -543,10 +568,16 @@ public final class SessionEngine implements AutoCloseable {
 		}
 	}
 
-	/** Stops a session whose grant has ended, unless it is being stopped anyway. */
-	CompletableFuture<Void> revoke(Grant ended) {
-		return (this.grant == ended && move(EngineState.ACTIVE, EngineState.REVOKED)) ? stopSession()
-				: CompletableFuture.completedFuture(null);
+	/**
+	 * Stops a session whose grant has ended or is to be given up, unless it is being
+	 * stopped anyway.
+	 * @return completes when the session may stand by
+	 */
+	CompletableFuture<Void> revoke(Grant revoked) {
+		if (this.grant == revoked && move(EngineState.ACTIVE, EngineState.REVOKED)) {
+			this.revocation = stopSession();
+		}
+		return this.revocation;
 	}
 
 	/** Durable publishes wait for the embedded outbox. */

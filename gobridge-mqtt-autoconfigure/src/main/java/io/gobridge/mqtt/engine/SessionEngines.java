@@ -142,14 +142,14 @@ public final class SessionEngines implements AutoCloseable {
 	 * Whether another instance may have the provided sessions, which this one would take.
 	 */
 	public boolean standsBy() {
-		return provided().filter((sessions) -> sessions.isRunning() && (sessions.blueprint().leaderMode().hasLeader()
+		return provided().filter((sessions) -> sessions.isRunning() && (sessions.blueprint().isReplicated()
 				? !leadsConfigured() : directory().map(ProvidedDirectory::refusal).isPresent()))
 			.isPresent();
 	}
 
 	private boolean leadsConfigured() {
-		return configured().anyMatch((engine) -> engine.settings().leaderMode().hasLeader()
-				&& engine.state() == EngineState.ACTIVE && !engine.waitsForAnother());
+		return configured()
+			.anyMatch((engine) -> engine.settings().isReplicated() && engine.state() == EngineState.ACTIVE);
 	}
 
 	private boolean areProvidedAutomatic() {

@@ -13,24 +13,21 @@ import io.gobridge.mqtt.transport.MqttConnectionOptionsCustomizer;
  * @param inbox the name of the session's inbox in a store directory
  * @param storageKey the key under which its lease, its inbox in a database and its pauses
  * are stored
- * @param lockKey the default key of the leader's lock, if the session is exclusive
  * @param clusterScope the prefix of its cluster id in the ledger, since two customers may
  * give their clusters the same id
  * @param keys the prefix of its configuration keys in log and error messages
  * @param provided whether it comes from a provider. If so, its broker may belong to a
  * third party
  */
-public record SessionOrigin(String inbox, String storageKey, String lockKey, String clusterScope, KeyPrefix keys,
-		boolean provided) {
+public record SessionOrigin(String inbox, String storageKey, String clusterScope, KeyPrefix keys, boolean provided) {
 
 	public static SessionOrigin ofConfigured(SessionSettings session) {
-		return new SessionOrigin(session.name(), session.clientId(), session.clientId(), "",
-				KeyPrefix.ofConfigured(session.name()), false);
+		return new SessionOrigin(session.name(), session.clientId(), "", KeyPrefix.ofConfigured(session.name()), false);
 	}
 
-	public static SessionOrigin ofProvided(String session, String storageKey, String lockKey) {
-		return new SessionOrigin(InboxName.ofProvided(session), storageKey, lockKey, storageKey,
-				KeyPrefix.ofProvided(session), true);
+	public static SessionOrigin ofProvided(String session, String storageKey) {
+		return new SessionOrigin(InboxName.ofProvided(session), storageKey, storageKey, KeyPrefix.ofProvided(session),
+				true);
 	}
 
 	/**
@@ -38,7 +35,7 @@ public record SessionOrigin(String inbox, String storageKey, String lockKey, Str
 	 * as the session behind the second connection.
 	 */
 	SessionOrigin derive(SessionSettings session) {
-		return this.provided ? ofProvided(session.name(), this.storageKey, this.lockKey) : ofConfigured(session);
+		return this.provided ? ofProvided(session.name(), this.storageKey) : ofConfigured(session);
 	}
 
 	/**

@@ -113,9 +113,9 @@ public final class Takeover {
 
 	/**
 	 * Whether a session must have the directory to itself before it runs. Instances of an
-	 * exclusive or ephemeral session that store nothing there can run side by side.
-	 * Instances of a persistent session cannot, since they share a client identifier and
-	 * would disconnect each other.
+	 * ephemeral session that store nothing there can run side by side. Instances of a
+	 * persistent session cannot, since they share a client identifier and would
+	 * disconnect each other.
 	 */
 	private static boolean needsDirectory(EngineSettings settings) {
 		return settings.session().mode() == SessionMode.PERSISTENT || settings.router().inbox().enabled()
@@ -301,7 +301,7 @@ public final class Takeover {
 
 	private void takeOver(List<SessionEngine> engines, EngineState from, Grant grant) {
 		for (SessionEngine engine : SessionEngine.activate(engines, from, grant)) {
-			engine.connect(from);
+			engine.connect(from, grant);
 			follow(engine, grant);
 		}
 	}
@@ -317,6 +317,14 @@ public final class Takeover {
 			}
 		});
 		grant.interrupted().thenRun(() -> Threads.start(follower));
+	}
+
+	/**
+	 * Stops a leader while it still has its grant. The stop hands the grant over, which
+	 * makes the session stand by, as any end of a grant does.
+	 */
+	void resign(SessionEngine engine, Grant grant) {
+		this.lock.run(() -> engine.revoke(grant));
 	}
 
 	private void returnToStandby(SessionEngine engine, Grant ended) {

@@ -73,8 +73,7 @@ final class PendingRequest<T> {
 		return "It was sent by a handler of the same session: without an inbox, once the broker's window of "
 				+ "unacknowledged messages is full (on HiveMQ CE, with one message), the reply queues behind messages "
 				+ "that wait for that handler. Ask over another session: set gobridge.mqtt.sessions.asking.url and use "
-				+ "this second session's bean askingMqttTemplate. Or set " + keys.common() + Remedies.INBOX
-				+ "; an exclusive session needs " + Remedies.REPLICATED + " for that";
+				+ "this second session's bean askingMqttTemplate. Or set " + keys.common() + Remedies.INBOX;
 	}
 
 	boolean isFromHandlerOf(String session) {

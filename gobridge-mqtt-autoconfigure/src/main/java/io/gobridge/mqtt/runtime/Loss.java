@@ -1,7 +1,5 @@
 package io.gobridge.mqtt.runtime;
 
-import java.util.function.UnaryOperator;
-
 import io.gobridge.mqtt.Runbook;
 
 /**
@@ -46,15 +44,15 @@ public enum Loss implements TagValue {
 			"The log has the exception. Check dead-letter.store.", Runbook.MESSAGES_DROPPED),
 
 	NO_ROOM("Messages that were dropped for lack of room in memory",
-			(inbox) -> "Resume or speed up their route, or let them wait on disk with " + inbox + ".",
+			"Resume or speed up their route, or let them wait on disk with " + Remedies.QOS0_INBOX + ".",
 			Runbook.MESSAGES_DROPPED),
 
 	NO_ROUTE("Messages of a subscribed filter that were dropped while no running route took them",
 			"Register or resume their route. The log names their topics.", Runbook.MESSAGES_DROPPED),
 
-	CLOSING("QoS 0 messages that were dropped because their connection or session ended", (
-			inbox) -> "Use QoS 1, since a stop or takeover can drop QoS 0 messages even with an inbox. If they do not go "
-					+ "through an inbox yet, you lose fewer with " + inbox + ".",
+	CLOSING("QoS 0 messages that were dropped because their connection or session ended",
+			"Use QoS 1, since a stop or takeover can drop QoS 0 messages even with an inbox. If they do not go "
+					+ "through an inbox yet, you lose fewer with " + Remedies.QOS0_INBOX + ".",
 			Runbook.MESSAGES_DROPPED),
 
 	INBOX_DROPPED("QoS 0 messages that the inbox could not take", "Reduce the backlog, and check the disk.",
@@ -95,19 +93,11 @@ public enum Loss implements TagValue {
 
 	private final String counted;
 
-	/**
-	 * Builds the remedy from the name of the setting that would give the session an
-	 * inbox.
-	 */
-	private final UnaryOperator<String> remedy;
+	private final String remedy;
 
 	Loss(String counted, String remedy, Runbook runbook) {
-		this(counted, (inbox) -> remedy, runbook);
-	}
-
-	Loss(String counted, UnaryOperator<String> remedy, Runbook runbook) {
 		this.counted = counted;
-		this.remedy = (inbox) -> remedy.apply(inbox) + " " + runbook;
+		this.remedy = remedy + " " + runbook;
 	}
 
 	/** Says what was lost, and how many. */
@@ -116,15 +106,7 @@ public enum Loss implements TagValue {
 	}
 
 	public String remedy() {
-		return remedy(LeaderMode.NONE);
-	}
-
-	/**
-	 * The remedy for one session. A session with {@code session.mode=exclusive} cannot
-	 * have an inbox, so its remedy recommends switching to the replicated preset.
-	 */
-	String remedy(LeaderMode mode) {
-		return this.remedy.apply(mode.qos0Advice());
+		return this.remedy;
 	}
 
 }

@@ -53,18 +53,7 @@ public final class Losses {
 	/** When the last warning of each kind was written. */
 	private final Map<Loss, Long> warned = new EnumMap<>(Loss.class);
 
-	private final LeaderMode mode;
-
 	public Losses(String session, SessionClock clock, LogLimit.Timer timer) {
-		this(session, LeaderMode.NONE, clock, timer);
-	}
-
-	/**
-	 * Creates the empty counts of a session.
-	 * @param mode decides which remedies the session can follow
-	 */
-	public Losses(String session, LeaderMode mode, SessionClock clock, LogLimit.Timer timer) {
-		this.mode = mode;
 		this.session = session;
 		this.clock = clock;
 		this.timer = timer;
@@ -151,7 +140,7 @@ public final class Losses {
 		if (losses != null) {
 			logger.warn("Session '{}': {}{}.{}", this.session, kind.problem(losses.count),
 					(losses.last != null) ? "; the last: " + losses.last : "",
-					losses.withRemedy ? " " + remedy(kind) : "");
+					losses.withRemedy ? " " + kind.remedy() : "");
 		}
 	}
 
@@ -173,11 +162,6 @@ public final class Losses {
 			topics.add(others + " on other topics");
 		}
 		return tally.kind.problem(tally.count) + topics;
-	}
-
-	/** What to do about a kind of loss in this session. */
-	public String remedy(Loss kind) {
-		return kind.remedy(this.mode);
 	}
 
 	public long count(Loss kind) {

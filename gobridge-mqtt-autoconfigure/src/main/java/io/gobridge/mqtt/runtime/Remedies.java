@@ -1,8 +1,7 @@
 package io.gobridge.mqtt.runtime;
 
 /**
- * Phrases for the advice in error messages. {@link LeaderMode} chooses among them, where
- * the kind of session is known.
+ * Phrases for the advice in error messages.
  */
 public final class Remedies {
 
@@ -19,21 +18,23 @@ public final class Remedies {
 	public static final String UNLESS_ELECTED = " (an exclusive or replicated session takes another client-id instead, "
 			+ "and ends the old one by gobridge.mqtt.retired)";
 
-	/** The setting that gives an exclusive session an inbox. */
-	public static final String REPLICATED = "preset=replicated instead of session.mode=exclusive";
-
 	private static final String PRESETS = "preset=resilient or preset=replicated";
 
-	/** The settings that give a session an inbox, unless it is exclusive. */
+	/** The settings that give a session an inbox. */
 	public static final String INBOX = PRESETS + " (without inbox.enabled=false)";
 
-	/**
-	 * The settings that take QoS 0 messages through an inbox, unless the session is
-	 * exclusive.
-	 */
-	static final String QOS0_INBOX = PRESETS + " (which set inbox.min-qos=0)";
+	/** The settings that take QoS 0 messages through an inbox. */
+	public static final String QOS0_INBOX = PRESETS + " (which set inbox.min-qos=0)";
 
 	private Remedies() {
+	}
+
+	/**
+	 * The stores in which a session can keep records.
+	 * @param shared whether replicas share the session
+	 */
+	public static String stores(boolean shared) {
+		return shared ? "jdbc" : "embedded or jdbc";
 	}
 
 }

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A period in which this process alone does something that several could do: send from an
- * outbox, or use an exclusive session. What was begun in it is not continued when it is
- * over, since another process may be doing it by then, or this one may have begun again.
- * Once over, it stays over. Safe for any thread.
+ * outbox, or redrive dead letters. What was begun in it is not continued when it is over,
+ * since another process may be doing it by then, or this one may have begun again. Once
+ * over, it stays over. Safe for any thread.
  * <p>
  * Measured by the monotonic clock, so that a process that was suspended for a while knows
  * at once when it resumes.
@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * considers the lease expired, even if their clocks run apart.
  */
 public final class Tenure {
-
-	/** The tenure of a session that nobody else uses. */
-	public static final Tenure UNBOUNDED = new Tenure(System::nanoTime, null, 0);
 
 	/** How long the outbox, a run or a claim in a shared store lasts without renewal. */
 	public static final Duration STORE_LEASE = Duration.ofSeconds(12);
@@ -67,13 +64,6 @@ public final class Tenure {
 			return false;
 		}
 		return true;
-	}
-
-	/**
-	 * How long it lasts if nobody extends it.
-	 */
-	public Duration left() {
-		return Duration.ofNanos(Math.max(this.trustedNanos - elapsed(), 0));
 	}
 
 	public boolean isRenewalDue() {

@@ -2,7 +2,6 @@ package io.gobridge.mqtt.session;
 
 import java.time.Instant;
 
-import io.gobridge.mqtt.runtime.Tenure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +19,6 @@ public final class ConnectionEpoch {
 
 	private final Instant connectedAt;
 
-	private final Tenure tenure;
-
 	private final boolean resumed;
 
 	private final ConnectionProgress progress = new ConnectionProgress();
@@ -33,17 +30,16 @@ public final class ConnectionEpoch {
 	private volatile boolean silent;
 
 	/**
-	 * Opens an epoch that also ends with a tenure; see {@link #isResumed()}.
+	 * Opens an epoch; see {@link #isResumed()}.
 	 * @param number counts the connections of a session object, from 1
 	 * @param connectedAt when the CONNACK came
 	 */
 	public ConnectionEpoch(long number, ConnAck connAck, BrokerConnection connection, Instant connectedAt,
-			Tenure tenure, boolean resumed) {
+			boolean resumed) {
 		this.number = number;
 		this.connAck = connAck;
 		this.connection = connection;
 		this.connectedAt = connectedAt;
-		this.tenure = tenure;
 		this.resumed = resumed;
 	}
 
@@ -98,12 +94,11 @@ public final class ConnectionEpoch {
 	}
 
 	/**
-	 * Whether the connection has ended, or this instance may no longer use an exclusive
-	 * session. Once {@code true}, it stays so.
+	 * Whether the connection has ended. Once {@code true}, it stays so.
 	 * @return whether this epoch is over
 	 */
 	public boolean isRetired() {
-		return this.retired || !this.tenure.isValid();
+		return this.retired;
 	}
 
 	/**

@@ -40,9 +40,6 @@ public record Degradation(Reason reason, String subject, String problem, String 
 		/** Durable messages cannot be sent, or not all of them. */
 		OUTBOX,
 
-		/** The lock that decides who leads an exclusive session cannot be requested. */
-		LEADER_LOCK,
-
 		/** A message comes back again and again. */
 		REDELIVERY_REPEATS,
 

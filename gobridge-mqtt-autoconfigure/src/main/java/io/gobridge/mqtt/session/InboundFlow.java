@@ -21,13 +21,6 @@ public interface InboundFlow {
 	OfEpoch open(ConnectionEpoch epoch);
 
 	/**
-	 * This instance has won the election for an exclusive session, and connects next.
-	 */
-	@RunsOn(RunsOn.Kind.SESSION)
-	default void elected() {
-	}
-
-	/**
 	 * Takes the messages of one epoch, in the order in which they came.
 	 */
 	interface OfEpoch {

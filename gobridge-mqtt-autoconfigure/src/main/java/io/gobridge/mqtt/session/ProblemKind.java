@@ -127,9 +127,6 @@ public enum ProblemKind {
 	/** A standby is set up for another broker than its leader. */
 	OTHER_BROKER(Reason.OTHER_BROKER, Runbook.OTHER_BROKER, Effect.STATE, Disclosure.NOTHING),
 
-	/** The lock of an exclusive session cannot be requested. */
-	LEADER_LOCK(Reason.LEADER_LOCK, null, Effect.STATE, Disclosure.NOTHING),
-
 	/** A standby could not take over its store directory or inbox. */
 	TAKEOVER_FAILED(Reason.TAKEOVER_FAILED, Runbook.TAKEOVER_FAILED, Effect.STATE, Disclosure.NOTHING),
 

@@ -2,8 +2,6 @@ package io.gobridge.mqtt.session;
 
 import java.util.concurrent.CompletableFuture;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * What a session's life cycle needs to know about the session's leader. The defaults are
  * those of a session without an election. Thread-safe. Internal.
@@ -13,15 +11,6 @@ public interface SessionLeadership {
 	/** For a session without an election. */
 	SessionLeadership NONE = new SessionLeadership() {
 	};
-
-	/**
-	 * The election that a started session has to win before it connects. Only an
-	 * exclusive session has one, since a replica gets its lease before the session's
-	 * stores open.
-	 */
-	default @Nullable Election election() {
-		return null;
-	}
 
 	/** Returns {@code false} on a replica that knows that it lacks the lease. */
 	default boolean isHeld() {

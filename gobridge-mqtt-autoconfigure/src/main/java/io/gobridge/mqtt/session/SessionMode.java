@@ -11,7 +11,10 @@ public enum SessionMode {
 	/** The broker keeps subscriptions and messages while the application is away. */
 	PERSISTENT,
 
-	/** Like persistent, but used by one instance of the application at a time. */
+	/**
+	 * Like persistent, but used by one instance of the application at a time. The
+	 * instances share its inbox in a database, and elect their leader by a lease there.
+	 */
 	EXCLUSIVE;
 
 	/**

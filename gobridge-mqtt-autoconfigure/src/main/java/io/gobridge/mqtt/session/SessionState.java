@@ -9,7 +9,7 @@ public enum SessionState {
 	STOPPED,
 
 	/**
-	 * Waiting to become the leader of an exclusive session, or for the store directory.
+	 * Waiting to become the leader of a shared session, or for the store directory.
 	 */
 	STANDBY,
 

@@ -32,7 +32,7 @@ class EmptyValueTests {
 	 * or refused.
 	 */
 	private static final String KEPT = "enabled|client-id|(jdbc\\.)?(url|username|password)|store\\.(path|import-from)"
-			+ "|proxy\\..*|ssl\\.(bundle|alpn)|subscriptions.*|retired.*|exclusive\\.(lock-key|role)|.*\\.payload"
+			+ "|proxy\\..*|ssl\\.(bundle|alpn)|subscriptions.*|retired.*|exclusive\\.role|.*\\.payload"
 			+ "|publish\\.outbox\\.name|dead-letter\\.topic|ledger\\.baseline|.*retryable|route\\.outage-exceptions"
 			+ "|session|group|order-by|deduplicate-by|formerly|content-type|content-encoding";
 

@@ -1,38 +1,30 @@
 package io.gobridge.mqtt.autoconfigure;
 
-import java.time.Duration;
-import java.util.concurrent.ConcurrentLinkedQueue;
-
 import javax.sql.DataSource;
 
 import io.gobridge.mqtt.application.Analyses;
+import io.gobridge.mqtt.broker.Ports;
+import io.gobridge.mqtt.engine.DeadLetterStorage;
+import io.gobridge.mqtt.engine.SessionEngine;
+import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.harness.TestApplication;
-import io.gobridge.mqtt.session.MqttSession;
+import io.gobridge.mqtt.session.SessionMode;
 import io.gobridge.mqtt.session.SessionState;
-import io.gobridge.mqtt.store.TestDatabase;
+import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.diagnostics.FailureAnalysis;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.context.event.EventListener;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
-import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
-import org.springframework.integration.jdbc.lock.LockRepository;
-import org.springframework.integration.leader.event.AbstractLeaderEvent;
-import org.springframework.integration.leader.event.OnGrantedEvent;
-import org.springframework.integration.leader.event.OnRevokedEvent;
-import org.springframework.integration.support.locks.DefaultLockRegistry;
-import org.springframework.integration.support.locks.LockRegistry;
-import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -41,19 +33,21 @@ import static org.awaitility.Awaitility.await;
  * Exclusive sessions of applications: what they need, and what they say without it.
  */
 @Timeout(120)
+@ExtendWith(OutputCaptureExtension.class)
 class ExclusiveConfigurationTests {
 
-	private static final DataSource DATABASE = TestDatabase.h2();
+	private static final String IGNORED = "does not switch off the inbox of an exclusive session";
 
-	private final ApplicationContextRunner contextRunner = TestApplication
-		.runner(MqttJdbcAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class)
-		.withBean(DataSource.class, () -> DATABASE)
+	private final ApplicationContextRunner withoutDatabase = TestApplication.runner(MqttJdbcAutoConfiguration.class)
 		// Nobody listens there, and who leads is not for the broker to say.
-		.withPropertyValues("gobridge.mqtt.client-id=plant", "gobridge.mqtt.url=mqtt://127.0.0.1:9",
-				"gobridge.mqtt.ledger.store=jdbc", "gobridge.mqtt.dead-letter.store=jdbc",
-				"gobridge.mqtt.session.mode=exclusive");
+		.withPropertyValues("spring.application.name=plant", "gobridge.mqtt.preset=",
+				"gobridge.mqtt.url=mqtt://127.0.0.1:" + Ports.free());
 
-	private final ApplicationContextRunner complete = this.contextRunner.withUserConfiguration(Locks.class);
+	private final ApplicationContextRunner persistent = this.withoutDatabase.withBean(DataSource.class,
+			DatabaseKind.H2::create);
+
+	private final ApplicationContextRunner exclusive = this.persistent
+		.withPropertyValues("gobridge.mqtt.session.mode=exclusive");
 
 	private static void assertRefused(ApplicationContextRunner runner, String... texts) {
 		runner.run((context) -> {
@@ -62,108 +56,92 @@ class ExclusiveConfigurationTests {
 		});
 	}
 
+	private static void assertLeadsByTheLease(ApplicationContext context, String session) {
+		SessionEngine engine = context.getBean(SessionEngines.class).get(session);
+		await().until(() -> engine.session().state() == SessionState.CONNECTING);
+		assertThat(engine.leadership().leader()).isNotNull();
+		assertThat(engine.router().inbox()).isNotNull();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "session.mode", "sessions.other.session.mode" })
+	void withoutADatabaseTheStartFailsAndSaysWhy(String key) {
+		assertRefused(
+				this.withoutDatabase.withPropertyValues("gobridge.mqtt." + key + "=exclusive",
+						"gobridge.mqtt.sessions.other.url=mqtt://127.0.0.1:" + Ports.free()),
+				"gobridge.mqtt." + key, "keeps the lease and the inbox in a database", "spring.datasource.url");
+	}
+
 	@Test
-	void oneOfTwoLeadsAndTheOtherFollows() {
-		this.complete.withPropertyValues("gobridge.mqtt.exclusive.role=plant-floor").run((first) -> {
-			MqttSession leader = first.getBean(MqttSession.class);
-			await().until(() -> leader.state() == SessionState.CONNECTING);
-			Events events = first.getBean(Events.class);
-			await().untilAsserted(() -> assertThat(events.seen).singleElement()
-				.satisfies((event) -> assertThat(event).isInstanceOf(OnGrantedEvent.class))
-				.satisfies((event) -> assertThat(event.getRole()).isEqualTo("plant-floor")));
-			this.complete.run((second) -> {
-				MqttSession follower = second.getBean(MqttSession.class);
-				await().until(() -> follower.state() == SessionState.STANDBY);
-				// Given up by whoever listens, without an end of the application.
-				events.seen.remove().getContext().yield();
-				await().until(() -> follower.state() == SessionState.CONNECTING);
-				assertThat(leader.state()).isEqualTo(SessionState.STANDBY);
-				await().untilAsserted(() -> assertThat(events.seen).singleElement().isInstanceOf(OnRevokedEvent.class));
-			});
-			// The second application has ended, long before its lock would have expired.
-			await().atMost(Duration.ofSeconds(6)).until(() -> leader.state() == SessionState.CONNECTING);
+	void springIntegrationIsNotNeeded() {
+		this.exclusive.withClassLoader(new FilteredClassLoader("org.springframework.integration")).run((context) -> {
+			assertThat(context).doesNotHaveBean(LeaderRoles.class);
+			assertLeadsByTheLease(context, "default");
 		});
 	}
 
 	@Test
-	void aRegistryThatInstancesShareIsNeeded() {
-		assertRefused(this.contextRunner, "gobridge.mqtt.session.mode", "there is no bean of type LockRegistry",
-				"JdbcLockRegistry");
-		assertRefused(this.contextRunner.withBean(DefaultLockRegistry.class), "known to this process only",
-				"JdbcLockRegistry");
-		assertRefused(this.complete.withBean(DefaultLockRegistry.class), "several beans of type LockRegistry",
-				"lockRegistry", "@Primary");
+	void aNamedSessionCanBeExclusiveAlone() {
+		this.persistent
+			.withPropertyValues("gobridge.mqtt.sessions.other.session.mode=exclusive",
+					"gobridge.mqtt.sessions.other.url=mqtt://127.0.0.1:" + Ports.free())
+			.run((context) -> {
+				assertLeadsByTheLease(context, "other");
+				assertThat(context.getBean(SessionEngines.class).get("default").settings().isReplicated()).isFalse();
+			});
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "inbox.enabled=false", "preset=none" })
+	void aSwitchedOffInboxIsIgnoredWithOneWarning(String setting, CapturedOutput output) {
+		this.exclusive
+			.withPropertyValues("gobridge.mqtt." + setting,
+					"gobridge.mqtt.sessions.other.url=mqtt://127.0.0.1:" + Ports.free())
+			.run((context) -> {
+				assertLeadsByTheLease(context, "default");
+				assertLeadsByTheLease(context, "other");
+			});
+		assertThat(output).containsOnlyOnce(IGNORED).contains("gobridge.mqtt." + setting + " " + IGNORED);
 	}
 
 	@Test
-	void withoutSpringIntegrationThereIsNoElectionAndEverythingElse() {
-		ApplicationContextRunner without = this.contextRunner
-			.withClassLoader(new FilteredClassLoader("org.springframework.integration"));
-		assertRefused(without, "spring-boot-starter-integration");
-		without.withPropertyValues("gobridge.mqtt.session.mode=persistent")
-			.run((context) -> assertThat(context).hasNotFailed());
+	void anInboxThatIsNotSwitchedOffGetsNoWarning(CapturedOutput output) {
+		this.exclusive.run((context) -> assertLeadsByTheLease(context, "default"));
+		assertThat(output).doesNotContain(IGNORED);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "lock-key", "time-to-live" })
+	void aPropertyOfTheLockIsIgnoredWithAWarning(String key, CapturedOutput output) {
+		this.exclusive.withPropertyValues("gobridge.mqtt.exclusive." + key + "=20")
+			.run((context) -> assertLeadsByTheLease(context, "default"));
+		assertThat(output).contains("gobridge.mqtt.exclusive." + key + " was removed");
 	}
 
 	@ParameterizedTest
 	@CsvSource({ "ledger.store=embedded,ledger.store,jdbc", "dead-letter.store=embedded,dead-letter.store,topic",
-			"publish.outbox.store=embedded,publish.outbox.store,jdbc",
-			"client-id-suffix=hostname,client-id-suffix,Remove", "session.fail-fast=true,session.fail-fast,Remove",
-			"exclusive.time-to-live=500ms,exclusive.time-to-live,1s",
-			"sessions.other.session.mode=exclusive,exclusive.lock-key,a name of its own" })
+			"publish.outbox.store=embedded,publish.outbox.store,jdbc", "inbox.store=embedded,inbox.store,jdbc",
+			"client-id-suffix=hostname,client-id-suffix,Remove", "exclusive.role=,exclusive.role,set a name" })
 	void whatDoesNotGoTogetherIsNamed(String property, String key, String remedy) {
-		assertRefused(this.complete.withPropertyValues("gobridge.mqtt." + property,
-				"gobridge.mqtt.sessions.other.exclusive.lock-key=plant",
-				"gobridge.mqtt.sessions.other.url=mqtt://127.0.0.1:9", "gobridge.mqtt.sessions.other.ledger.store=jdbc",
-				"gobridge.mqtt.sessions.other.dead-letter.store=jdbc", "gobridge.mqtt.sessions.other.client-id=other"),
-				key, remedy);
+		assertRefused(this.exclusive.withPropertyValues("gobridge.mqtt." + property), key, remedy);
+	}
+
+	@Test
+	void aCustomizerCannotMakeASessionExclusive() {
+		assertRefused(
+				this.persistent.withBean(MqttSessionCustomizer.class,
+						() -> (session, settings) -> settings.mode(SessionMode.EXCLUSIVE)),
+				"gobridge.mqtt.session.mode", "MqttSessionCustomizer", "Set this property");
 	}
 
 	@ParameterizedTest
-	@CsvSource({ "topic", "none" })
-	void deadLettersNeedNoDatabase(String store) {
-		this.complete.withPropertyValues("gobridge.mqtt.dead-letter.store=" + store)
-			.run((context) -> assertThat(context).hasNotFailed());
-	}
-
-	/**
-	 * What an application brings.
-	 */
-	@Configuration(proxyBeanMethods = false)
-	static class Locks {
-
-		@Bean
-		DefaultLockRepository lockRepository(DataSource dataSource) {
-			ResourceDatabasePopulator tables = new ResourceDatabasePopulator(
-					new ClassPathResource("org/springframework/integration/jdbc/schema-h2.sql"));
-			tables.setContinueOnError(true);
-			DatabasePopulatorUtils.execute(tables, dataSource);
-			return new DefaultLockRepository(dataSource);
-		}
-
-		@Bean
-		LockRegistry<?> lockRegistry(LockRepository lockRepository) {
-			return new JdbcLockRegistry(lockRepository);
-		}
-
-		@Bean
-		Events events() {
-			return new Events();
-		}
-
-	}
-
-	/**
-	 * Who leads, as Spring Integration tells it.
-	 */
-	static final class Events {
-
-		private final ConcurrentLinkedQueue<AbstractLeaderEvent> seen = new ConcurrentLinkedQueue<>();
-
-		@EventListener
-		void told(AbstractLeaderEvent event) {
-			this.seen.add(event);
-		}
-
+	@EnumSource(names = { "TOPIC", "NONE" })
+	void aPropertyChoosesAnotherPlaceForDeadLetters(DeadLetterStorage store) {
+		this.exclusive.withPropertyValues("gobridge.mqtt.dead-letter.store=" + store).run((context) -> {
+			assertLeadsByTheLease(context, "default");
+			assertThat(context.getBean(SessionEngines.class).get("default").settings().stores().deadLetters())
+				.isEqualTo(store);
+		});
 	}
 
 }

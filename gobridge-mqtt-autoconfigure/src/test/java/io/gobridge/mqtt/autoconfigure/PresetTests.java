@@ -15,7 +15,6 @@ import io.gobridge.mqtt.engine.EngineSettings;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.engine.OnLocked;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +44,7 @@ class PresetTests {
 	void noneHasNoInboxUnlessItIsSwitchedOn() {
 		assertThat(PresetKeys.of(bind("preset=none"))).isEqualTo(RELEASED);
 		assertThat(map(bind("preset=none", "inbox.enabled=true")).router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, LeaderMode.NONE, 192, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 1, false, false, false, 192, null));
 	}
 
 	@Test
@@ -54,7 +53,7 @@ class PresetTests {
 		assertThat(PresetKeys.of(properties)).isEqualTo(RESILIENT);
 		EngineSettings settings = map(properties);
 		assertThat(settings.router().inbox())
-			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true, LeaderMode.NONE, 192, null));
+			.isEqualTo(new RouterSettings.Inbox(true, 1 << 30, false, 0, true, true, false, 192, null));
 		assertThat(settings.router().outages().http()).isTrue();
 		assertThat(settings.stores().onLocked()).isEqualTo(OnLocked.WAIT);
 	}
@@ -114,13 +113,15 @@ class PresetTests {
 	}
 
 	@Test
-	void anExclusiveSessionHasToSwitchTheInboxOff() {
-		MqttConfigurationException refused = catchThrowableOfType(MqttConfigurationException.class,
-				() -> map(bind("preset=resilient", "session.mode=exclusive")));
-		assertThat(refused.key()).isEqualTo("gobridge.mqtt.preset");
-		assertThat(refused.action()).contains("inbox.enabled=false");
-		assertThat(map(bind("preset=resilient", "session.mode=exclusive", "inbox.enabled=false")).router().inbox())
-			.isEqualTo(RouterSettings.Inbox.off(1L << 30, LeaderMode.LOCK));
+	void anExclusiveSessionIsAReplicaWithoutASecondConnection() {
+		EngineSettings replica = map(
+				bind("preset=resilient", "inbox.store=jdbc", "ledger.store=jdbc", "dead-letter.store=jdbc"));
+		EngineSettings exclusive = map(bind("session.mode=exclusive", "inbox.enabled=false"));
+		assertThat(exclusive).usingRecursiveComparison()
+			.ignoringFields("session.mode", "leaderRole")
+			.isEqualTo(replica);
+		assertThat(exclusive.ownConnection()).isFalse();
+		assertThat(map(bind("preset=replicated", "session.mode=exclusive")).ownConnection()).isTrue();
 	}
 
 	@Test
@@ -147,7 +148,6 @@ class PresetTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			session.mode=exclusive   | preset              | Remove session.mode
 			session.mode=ephemeral   | preset              | preset=none
 			inbox.enabled=false      | preset              | Remove inbox.enabled=false
 			client-id-suffix=random  | client-id-suffix    | its own client-id

@@ -8,10 +8,7 @@ import javax.sql.DataSource;
 import io.gobridge.mqtt.broker.Ports;
 import io.gobridge.mqtt.engine.MqttConfigurationException;
 import io.gobridge.mqtt.harness.TestApplication;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.runtime.Loss;
-import io.gobridge.mqtt.runtime.Losses;
-import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -80,7 +77,7 @@ class ReplicaAdviceTests {
 	@ParameterizedTest
 	@EnumSource(names = { "NO_ROOM", "CLOSING" })
 	void theRemedyOfALossAdvisesAPreset(Loss loss) {
-		assertThat(Losses.unobserved().remedy(loss)).contains("preset=resilient").doesNotContain("inbox.enabled");
+		assertThat(loss.remedy()).contains("preset=resilient").doesNotContain("inbox.enabled");
 	}
 
 	@ParameterizedTest
@@ -96,8 +93,6 @@ class ReplicaAdviceTests {
 
 	@ParameterizedTest
 	@CsvSource(delimiter = '|', textBlock = """
-			inbox.min-qos=0                                     | preset=replicated
-			route.isolate-failures=true                         | preset=replicated
 			route.on-failure=retry-later dead-letter.store=none | to jdbc
 			ledger.store=jdbc                                   | spring.datasource.url
 			""")
@@ -110,15 +105,6 @@ class ReplicaAdviceTests {
 			assertThat(((MqttConfigurationException) failure).action()).contains(remedy)
 				.doesNotContain("inbox.enabled", "embedded");
 		});
-	}
-
-	@ParameterizedTest
-	@EnumSource
-	void theRemedyOfALossAdvisesNoInboxToAnExclusiveSession(Loss loss) {
-		Losses losses = new Losses("default", LeaderMode.LOCK, SessionClock.SYSTEM, (task, delay) -> {
-		});
-
-		assertThat(losses.remedy(loss)).doesNotContain("inbox.enabled", "inbox.min-qos");
 	}
 
 }

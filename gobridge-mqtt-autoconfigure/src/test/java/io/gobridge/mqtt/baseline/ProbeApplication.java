@@ -35,8 +35,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
-import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -236,20 +234,7 @@ record ProbeApplication(ApplicationContext context, ScriptedBroker broker, Scrip
 
 		@Bean
 		EmbeddedDatabase dataSource() {
-			return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2)
-				.generateUniqueName(true)
-				.addScript("org/springframework/integration/jdbc/schema-h2.sql")
-				.build();
-		}
-
-		@Bean
-		DefaultLockRepository lockRepository(EmbeddedDatabase dataSource) {
-			return new DefaultLockRepository(dataSource);
-		}
-
-		@Bean
-		JdbcLockRegistry lockRegistry(DefaultLockRepository lockRepository) {
-			return new JdbcLockRegistry(lockRepository);
+			return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build();
 		}
 
 		@Bean

@@ -5,9 +5,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,7 +13,6 @@ import java.util.function.Function;
 
 import javax.sql.DataSource;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.gobridge.mqtt.autoconfigure.MqttJdbcAutoConfiguration;
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -33,7 +29,6 @@ import io.gobridge.mqtt.route.MqttRouteSnapshot;
 import io.gobridge.mqtt.session.MqttSession;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
-import io.gobridge.mqtt.store.MariaDb;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,9 +43,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -216,52 +209,6 @@ class FailureRecipeTests {
 			awaitActive(context);
 			assertThat(context.getBean(MqttDeadLetters.class).count()).isOne();
 		});
-	}
-
-	@Test
-	void anIdleTimeoutFreesTheLockOfAFrozenLeader() throws SQLException {
-		String setting = Recipe.properties("without-inbox.md", "connection-init-sql")[0];
-		assertLockIsFreed(DatabaseKind.POSTGRESQL, setting.split("=", 2)[1], "SELECT 1");
-	}
-
-	@Test
-	void anIdleTimeoutFreesTheLockOfAFrozenLeaderOnMariaDb() throws SQLException {
-		assertLockIsFreed(DatabaseKind.MARIADB,
-				MariaDb.isMySql() ? "SET wait_timeout = 5" : "SET idle_transaction_timeout = 5", "SELECT 1");
-	}
-
-	@Test
-	void theOperatorsQueryFreesTheLockOfAFrozenLeader() throws SQLException {
-		assertLockIsFreed(DatabaseKind.POSTGRESQL, "SELECT 1",
-				Recipe.block("without-inbox.md", "sql", "pg_terminate_backend"));
-	}
-
-	/**
-	 * Leaves a transaction open on the lock table, as a leader does that freezes while it
-	 * renews its lock, and checks that the row lock is freed.
-	 */
-	private static void assertLockIsFreed(DatabaseKind kind, String onConnect, String afterTheFreeze)
-			throws SQLException {
-		DataSource database = kind.createEmpty();
-		String platform = (kind == DatabaseKind.MARIADB) ? "mysql" : kind.platform();
-		new ResourceDatabasePopulator(
-				new ClassPathResource("org/springframework/integration/jdbc/schema-" + platform + ".sql"))
-			.execute(database);
-		JdbcTemplate standby = new JdbcTemplate(database);
-		standby.execute("INSERT INTO INT_LOCK VALUES ('key', 'region', 'leader', now(), now())");
-		try (HikariDataSource leader = new HikariDataSource()) {
-			leader.setDataSource(database);
-			leader.setMaximumPoolSize(1);
-			leader.setConnectionInitSql(onConnect);
-			Connection frozen = leader.getConnection();
-			frozen.setAutoCommit(false);
-			frozen.createStatement().execute("UPDATE INT_LOCK SET EXPIRED_AFTER = now()");
-			String free = "SELECT CLIENT_ID FROM INT_LOCK FOR UPDATE SKIP LOCKED";
-			assertThat(standby.queryForList(free)).isEmpty();
-			standby.execute(afterTheFreeze);
-			await().pollInterval(Duration.ofMillis(200))
-				.untilAsserted(() -> assertThat(standby.queryForList(free)).hasSize(1));
-		}
 	}
 
 	private ApplicationContextRunner application(String recipe) throws ClassNotFoundException {

@@ -73,7 +73,7 @@ class PropertiesPageTests {
 			- **Placeholders.** An unset `${NAME}` stays literal text, even in a password. The log names the property.
 			- **Empty values.** An empty value, as from `${PRESET:}`, gives the property its default, or what a named session inherits. An empty
 			  list has no elements, text such as a `password`, `group` or `payload` stays empty, and an empty `enabled` is `false`. An empty
-			  `url`, `jdbc.url`, `client-id` of a durable session, `store.path`, `exclusive.lock-key` or `publish.outbox.name` fails the start,
+			  `url`, `jdbc.url`, `client-id` of a durable session, `store.path` or `publish.outbox.name` fails the start,
 			  since the default would lead elsewhere.
 			- **Units.** Give each duration its unit, as in `30d`. The log names a number that looks like another unit.
 			- **Refresh.** Properties are read at the start, but [credentials can rotate](../security.md#tokens-and-passwords).

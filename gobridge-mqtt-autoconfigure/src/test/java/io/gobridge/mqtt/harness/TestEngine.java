@@ -85,7 +85,7 @@ public final class TestEngine implements AutoCloseable {
 		version.registered.forEach(this.registry::register);
 		EngineSettings settings = version.settings();
 		SessionStore store = version.remembers ? this.stores.of(settings) : NO_STORE;
-		this.engine = new SessionEngine(settings, version.decorate(store), null,
+		this.engine = new SessionEngine(settings, version.decorate(store),
 				new EnginePorts(this.registry, new StringMessageConverter(),
 						new PayloadReader(DefaultConversionService.getSharedInstance(), List.of(), null)::read,
 						List.of(), ReceiveObservations.NONE, PublishObservations.NONE, this.events::add, null,

@@ -32,7 +32,6 @@ import io.gobridge.mqtt.router.inbound.RoutePlanner;
 import io.gobridge.mqtt.router.inbound.Router;
 import io.gobridge.mqtt.router.support.RouterSettings;
 import io.gobridge.mqtt.router.support.RouterStatistics;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.runtime.Loss;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -105,7 +104,7 @@ final class InboxProcess {
 		RouterSettings.Retry retry = new RouterSettings.Retry(setup.maxRetries(), firstPause, 2.0, GRACE,
 				List.of(HandlerFaults.NotRetryableException.class), List.of());
 		RouterSettings.Inbox inbox = this.preset
-				? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true, LeaderMode.NONE, null, 64L << 20)
+				? new RouterSettings.Inbox(true, 1 << 20, false, 0, true, true, false, null, 64L << 20)
 				: new RouterSettings.Inbox(true, 1 << 20, false);
 		this.router = new TestRouter().session("model")
 			.loop(this.loop)

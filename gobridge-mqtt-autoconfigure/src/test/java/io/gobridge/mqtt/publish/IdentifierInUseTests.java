@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.gobridge.mqtt.publish.MqttPublishException.Kind;
-import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener.PublishAnswer;
 import io.gobridge.mqtt.session.OutboundPublish;
@@ -75,7 +74,7 @@ class IdentifierInUseTests {
 	void anotherLeaderMayHaveLeftAnyIdentifier() {
 		this.fixture.connect(false, 10).disconnect();
 		this.fixture.messages.opened(new ConnectionEpoch(2, PublishFixture.connAck(true, 10, 2, true, null),
-				this.fixture.connection, Instant.EPOCH, Tenure.UNBOUNDED, false));
+				this.fixture.connection, Instant.EPOCH, false));
 		assertNextMessageReleasesItsIdentifier();
 	}
 

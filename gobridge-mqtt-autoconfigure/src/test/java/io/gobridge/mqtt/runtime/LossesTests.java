@@ -61,9 +61,7 @@ class LossesTests {
 
 	@Test
 	void theRemedyForALossAtAStopDoesNotPromiseThatAnInboxPreventsIt() {
-		assertThat(Loss.CLOSING.remedy(LeaderMode.NONE)).contains("Use QoS 1", "even with an inbox");
-		assertThat(Loss.CLOSING.remedy(LeaderMode.LOCK)).contains("even with an inbox", "preset=replicated")
-			.doesNotContain("inbox.enabled");
+		assertThat(Loss.CLOSING.remedy()).contains("Use QoS 1", "even with an inbox");
 	}
 
 	@Test

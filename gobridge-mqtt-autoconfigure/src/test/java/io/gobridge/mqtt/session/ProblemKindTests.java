@@ -20,7 +20,7 @@ class ProblemKindTests {
 			.as("kinds without a runbook; give a new kind one")
 			.containsOnly(ProblemKind.INBOX_GONE, ProblemKind.SUBSCRIPTIONS, ProblemKind.MESSAGES_WAIT,
 					ProblemKind.DEAD_LETTERS, ProblemKind.REDELIVERY_REPEATS, ProblemKind.OUTBOX,
-					ProblemKind.LEADER_LOCK, ProblemKind.IMPORT_PENDING);
+					ProblemKind.IMPORT_PENDING);
 	}
 
 	/** A pending removal is reported as {@code SUBSCRIPTIONS}. */

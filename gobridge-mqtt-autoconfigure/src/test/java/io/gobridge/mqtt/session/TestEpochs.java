@@ -2,8 +2,6 @@ package io.gobridge.mqtt.session;
 
 import java.time.Instant;
 
-import io.gobridge.mqtt.runtime.Tenure;
-
 /**
  * Creates a {@link ConnectionEpoch}, which represents one broker connection, for tests of
  * sessions without leader election.
@@ -15,7 +13,7 @@ public final class TestEpochs {
 
 	/** Returns an epoch that counts as resumed if the CONNACK has Session Present. */
 	public static ConnectionEpoch of(long number, ConnAck ack, BrokerConnection connection) {
-		return new ConnectionEpoch(number, ack, connection, Instant.EPOCH, Tenure.UNBOUNDED, ack.sessionPresent());
+		return new ConnectionEpoch(number, ack, connection, Instant.EPOCH, ack.sessionPresent());
 	}
 
 }

@@ -9,37 +9,24 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import javax.sql.DataSource;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.gobridge.mqtt.deadletter.DeadLetterStore;
 import io.gobridge.mqtt.deadletter.JdbcDeadLetterStore;
 import io.gobridge.mqtt.store.StoreException.Kind;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.mariadb.jdbc.message.server.ErrorPacket;
-import org.slf4j.LoggerFactory;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
-import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
  * Tests the stores where databases and their drivers differ.
@@ -119,43 +106,6 @@ class DatabaseBehaviorTests {
 		UncategorizedSQLException failure = new UncategorizedSQLException("", null,
 				new SQLException(message, state, code));
 		assertThat(new JdbcFailures(DatabaseKind.H2.createEmpty()).of(failure)).hasMessageContaining(explanation);
-	}
-
-	@Test
-	@ExtendWith(OutputCaptureExtension.class)
-	void insertIgnoreKeepsAStandbyOnMariaDbQuietAndTheLockExclusive(CapturedOutput output) {
-		assumeFalse(MariaDb.isMySql(), "MySQL's driver logs no errors");
-		DataSource database = DatabaseKind.MARIADB.createEmpty();
-		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/integration/jdbc/schema-mysql.sql"))
-			.execute(database);
-		DefaultLockRepository leader = lockRepository(database, "INSERT IGNORE");
-		DefaultLockRepository standby = lockRepository(database, "INSERT IGNORE");
-		Duration timeToLive = Duration.ofHours(1);
-		// With Spring Boot 4.2, the MariaDB driver logs server errors at DEBUG, and no
-		// longer as warnings.
-		Logger errors = (Logger) LoggerFactory.getLogger(ErrorPacket.class);
-		errors.setLevel(Level.DEBUG);
-		try {
-			assertThat(leader.acquire("lock", timeToLive)).isTrue();
-			assertThat(standby.acquire("lock", timeToLive)).isFalse();
-			assertThat(output).doesNotContain("Duplicate entry");
-			assertThat(lockRepository(database, "INSERT").acquire("lock", timeToLive)).isFalse();
-			assertThat(output).as("with the default query").contains("Duplicate entry");
-		}
-		finally {
-			errors.setLevel(null);
-		}
-		leader.delete("lock");
-		assertThat(standby.acquire("lock", timeToLive)).isTrue();
-	}
-
-	private static DefaultLockRepository lockRepository(DataSource database, String insert) {
-		DefaultLockRepository repository = new DefaultLockRepository(database);
-		repository.setInsertQuery(repository.getInsertQuery().replace("INSERT", insert));
-		repository.setTransactionManager(new JdbcTransactionManager(database));
-		repository.afterPropertiesSet();
-		repository.afterSingletonsInstantiated();
-		return repository;
 	}
 
 }

@@ -1,8 +1,6 @@
 package io.gobridge.mqtt.topology;
 
 import java.sql.SQLException;
-import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 
 import javax.sql.DataSource;
@@ -22,7 +20,6 @@ import io.gobridge.mqtt.route.MqttRouteRegistry;
 import io.gobridge.mqtt.session.SessionState;
 import io.gobridge.mqtt.store.DatabaseKind;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,13 +29,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.endpoint.MessageProducerSupport;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
-import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -59,12 +52,6 @@ class ProviderStandbyTests extends ProviderFixture {
 	private final MosquittoBroker mosquitto = MosquittoBroker.run();
 
 	private final DataSource database = DatabaseKind.H2.create();
-
-	@BeforeEach
-	void createLockTable() {
-		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/integration/jdbc/schema-h2.sql"))
-			.execute(this.database);
-	}
 
 	@ParameterizedTest
 	@ValueSource(strings = { "resilient", "replicated", "exclusive" })
@@ -93,31 +80,6 @@ class ProviderStandbyTests extends ProviderFixture {
 		this.gate.complete(null);
 		standby.awaitRoutes("a", "b");
 		assertThat(output).doesNotContain(WARNING);
-	}
-
-	@Test
-	void exclusiveStandbyGivesNoMessageToRoutesThatWereRemovedWhileItStoodBy() throws Exception {
-		this.answer = topics(Map.of("deleted", "t/1", "moved", "t/2", "back", "t/3"));
-		RunningTopology leader = instance("exclusive").reach(SessionState.ACTIVE).settled();
-		RunningTopology standby = instance("exclusive").reach(SessionState.STANDBY);
-		standby.refresh().join();
-		this.answer = topics(Map.of("moved", "t/9"));
-		standby.refresh().join();
-		this.answer = topics(Map.of("moved", "t/9", "first", "t/1", "second", "t/2", "back", "t/3"));
-		standby.refresh().join();
-		List.of("deleted", "moved", "back").forEach(leader.bean(MqttRouteRegistry.class)::pause);
-		try (TestClient device = TestClient.connect(this.mosquitto.port())) {
-			List.of("1", "2", "3").forEach((number) -> device.publish("t/" + number, 1, number));
-		}
-		leader.close();
-		await().until(() -> this.handled.size() >= 3);
-		standby.close();
-		assertThat(this.handled).containsExactlyInAnyOrder("first:1", "second:2", "back:3");
-	}
-
-	private MqttTopologyProvider topics(Map<String, String> byId) {
-		return (topology) -> byId.forEach((id, topic) -> topology.route(id, (route) -> route.topic(topic)
-			.handler(String.class, (text, context) -> this.handled.add(id + ":" + text))));
 	}
 
 	@Test
@@ -176,27 +138,11 @@ class ProviderStandbyTests extends ProviderFixture {
 		}
 		application.sources(Jdbc.class).bean(DataSource.class, this.database);
 		this.volume = UUID.randomUUID().toString();
-		return kind.equals("replicated") ? start(application, "preset=replicated")
-				: start(application.sources(Locks.class), "preset=none", "session.mode=exclusive", "ledger.store=jdbc",
-						"dead-letter.store=jdbc");
+		return start(application, kind.equals("replicated") ? "preset=replicated" : "session.mode=exclusive");
 	}
 
 	@ImportAutoConfiguration({ DataSourceTransactionManagerAutoConfiguration.class, MqttJdbcAutoConfiguration.class })
 	static class Jdbc {
-
-	}
-
-	static class Locks {
-
-		@Bean
-		DefaultLockRepository lockRepository(DataSource database) {
-			return new DefaultLockRepository(database);
-		}
-
-		@Bean
-		JdbcLockRegistry lockRegistry(DefaultLockRepository repository) {
-			return new JdbcLockRegistry(repository);
-		}
 
 	}
 

@@ -48,7 +48,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.dao.*;
 import org.springframework.integration.*;
 import org.springframework.integration.dsl.*;
-import org.springframework.integration.jdbc.lock.*;
 import org.springframework.integration.mqtt.core.ClientManager;
 import org.springframework.integration.mqtt.inbound.Mqttv5PahoMessageDrivenChannelAdapter;
 import org.springframework.jdbc.core.*;

@@ -65,7 +65,10 @@ final class RouteTesterProperties {
 			for (String place : List.of("ledger", "dead-letter", "publish.outbox")) {
 				replace(session + "." + place + ".store", "jdbc", "embedded");
 			}
-			replace(session + ".session.mode", "exclusive", "persistent");
+			if (is(session + ".session.mode", "exclusive")) {
+				this.enforced.put(session + ".session.mode", "persistent");
+				this.enforced.put(session + ".inbox.enabled", true);
+			}
 			enforce(session + ".preset", "replicated", "resilient");
 			enforce(session + ".inbox.store", "jdbc", "embedded");
 			this.enforced.put(session + ".publish.own-connection", false);

@@ -95,6 +95,18 @@ class ReplicatedPresetTests {
 	}
 
 	@Nested
+	@MqttTest(properties = "gobridge.mqtt.session.mode=exclusive")
+	@ContextConfiguration(classes = Meters.class)
+	class ExclusiveSlice {
+
+		@Test
+		void needsNoDataSource(@Autowired MqttRouteTester tester) {
+			assertHandlesAndPublishes(tester);
+		}
+
+	}
+
+	@Nested
 	@SpringBootTest(classes = Application.class,
 			properties = { "gobridge.mqtt.inbox.enabled=true", "gobridge.mqtt.inbox.store=jdbc",
 					"gobridge.mqtt.publish.own-connection=true", "gobridge.mqtt.jdbc.url=jdbc:absent:inbox",

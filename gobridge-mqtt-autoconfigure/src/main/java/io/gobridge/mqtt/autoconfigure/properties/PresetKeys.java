@@ -3,6 +3,7 @@ package io.gobridge.mqtt.autoconfigure.properties;
 import java.util.Objects;
 
 import io.gobridge.mqtt.engine.OnLocked;
+import io.gobridge.mqtt.session.SessionMode;
 
 /**
  * The effective values of the session properties for which a {@link Preset} has defaults:
@@ -21,13 +22,31 @@ public record PresetKeys(boolean inbox, int minQos, boolean isolateFailures, boo
 	public static PresetKeys of(ConnectionProperties session) {
 		RouteProperties route = session.getRoute();
 		boolean resilient = session.getPreset() != Preset.NONE;
-		boolean inbox = session.getInbox().enabledOr(resilient);
+		boolean inbox = isExclusive(session) || asksForInbox(session);
 		boolean resilientInbox = resilient && inbox;
 		return new PresetKeys(inbox, Objects.requireNonNullElse(session.getInbox().getMinQos(), resilientInbox ? 0 : 1),
 				Objects.requireNonNullElse(route.getIsolateFailures(), resilientInbox),
 				Objects.requireNonNullElse(session.getShutdown().getKeepReceiving(), resilientInbox),
 				Objects.requireNonNullElse(session.getStore().getOnLocked(), resilient ? OnLocked.WAIT : OnLocked.FAIL),
 				Objects.requireNonNullElse(route.getHttpOutages(), resilient));
+	}
+
+	/** Whether the properties switch off an inbox that the session has all the same. */
+	public static boolean ignoresSwitchedOffInbox(ConnectionProperties session) {
+		return isExclusive(session) && !asksForInbox(session);
+	}
+
+	/** Whether {@code inbox.enabled} is set. */
+	public static boolean setsInbox(ConnectionProperties session) {
+		return session.getInbox().enabledIsSet();
+	}
+
+	private static boolean asksForInbox(ConnectionProperties session) {
+		return session.getInbox().enabledOr(session.getPreset() != Preset.NONE);
+	}
+
+	private static boolean isExclusive(ConnectionProperties session) {
+		return session.getSession().getMode() == SessionMode.EXCLUSIVE;
 	}
 
 	/**

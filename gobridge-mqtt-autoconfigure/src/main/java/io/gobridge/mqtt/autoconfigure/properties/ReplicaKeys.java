@@ -5,12 +5,14 @@ import java.util.Objects;
 
 import io.gobridge.mqtt.engine.DeadLetterStorage;
 import io.gobridge.mqtt.engine.LedgerStorage;
+import io.gobridge.mqtt.session.SessionMode;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The effective values of the properties for which only {@link Preset#REPLICATED} has
  * defaults: the user's value if set, otherwise the preset's. {@link PresetKeys} has the
- * properties for which both presets have defaults.
+ * properties for which both presets have defaults. An exclusive session has the same
+ * defaults for its stores, whatever its preset.
  *
  * @param inboxStore {@code inbox.store}
  * @param ledgerStore {@code ledger.store}
@@ -28,6 +30,7 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 
 	public static ReplicaKeys of(ConnectionProperties session) {
 		boolean replicated = session.getPreset() == Preset.REPLICATED;
+		boolean shared = replicated || session.getSession().getMode() == SessionMode.EXCLUSIVE;
 		InboxProperties inbox = session.getInbox();
 		Integer receiveMaximum = session.getSession().receiveMaximumOr(replicated ? 60_000 : null);
 		Integer routeWindow = inbox.getRouteWindow();
@@ -38,10 +41,10 @@ public record ReplicaKeys(InboxStorage inboxStore, LedgerStorage ledgerStore, De
 			routeWindow = 192;
 		}
 		return new ReplicaKeys(
-				Objects.requireNonNullElse(inbox.getStore(), replicated ? InboxStorage.JDBC : InboxStorage.EMBEDDED),
-				session.getLedger().storeOr(replicated ? LedgerStorage.JDBC : null),
-				session.getDeadLetter().storeOr(replicated ? DeadLetterStorage.JDBC : null), receiveMaximum,
-				routeWindow, Objects.requireNonNullElse(session.getPublish().getOwnConnection(), replicated),
+				Objects.requireNonNullElse(inbox.getStore(), shared ? InboxStorage.JDBC : InboxStorage.EMBEDDED),
+				session.getLedger().storeOr(shared ? LedgerStorage.JDBC : null),
+				session.getDeadLetter().storeOr(shared ? DeadLetterStorage.JDBC : null), receiveMaximum, routeWindow,
+				Objects.requireNonNullElse(session.getPublish().getOwnConnection(), replicated),
 				Objects.requireNonNullElse(session.getRoute().getTransactionIdleTimeout(),
 						Duration.ofSeconds(replicated ? 30 : 0)));
 	}

@@ -37,6 +37,10 @@ public final class OnDatabaseStoreCondition extends SpringBootCondition {
 				return ConditionOutcome.match(message.because(key + " is jdbc"));
 			}
 		}
+		String mode = find(context, "session.mode", "exclusive"::equalsIgnoreCase);
+		if (mode != null) {
+			return ConditionOutcome.match(message.because(mode + " is exclusive"));
+		}
 		String preset = find(context, "preset", "replicated"::equalsIgnoreCase);
 		return (preset != null) ? ConditionOutcome.match(message.because(preset + " is replicated"))
 				: ConditionOutcome.noMatch(message.because("no store is jdbc"));

@@ -235,26 +235,28 @@ public final class SessionStores implements AutoCloseable {
 
 	private DatabaseStores database(SessionSettings session, String key) {
 		DatabaseStores stores = this.database.get();
+		String prefix = SessionSettings.prefix(session.name());
+		boolean exclusive = session.mode() == SessionMode.EXCLUSIVE && key.equals("inbox.store");
+		String cause = prefix + (exclusive ? "session.mode" : key);
+		String value = exclusive ? "is 'exclusive', which keeps the lease and the inbox in a database" : "is 'jdbc'";
 		if (stores == null && this.application != null && this.application.hasOnlyR2dbc()) {
-			String prefix = SessionSettings.prefix(session.name());
-			throw new MqttConfigurationException(prefix + key, "is 'jdbc', but " + MissingDataSource.BESIDE_R2DBC,
+			throw new MqttConfigurationException(cause, value + ", but " + MissingDataSource.BESIDE_R2DBC,
 					key.equals("publish.outbox.store") ? "Declare a DataSource bean, or set it to embedded."
 							: "Set " + prefix
 									+ "jdbc.url, jdbc.username and jdbc.password. That needs the JDBC driver and "
 									+ "spring-boot-starter-jdbc.");
 		}
 		if (stores == null && key.equals("inbox.store")) {
-			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + key,
-					"is 'jdbc', as preset=replicated sets it, but there is no DataSource to be used",
+			throw new MqttConfigurationException(cause,
+					value + (exclusive ? "" : ", as preset=replicated sets it")
+							+ ", but there is no DataSource to be used",
 					"Add spring-boot-starter-jdbc and configure spring.datasource.url or gobridge.mqtt.jdbc.url; if "
 							+ "there are several DataSources, mark one as @Primary.");
 		}
 		if (stores == null) {
-			throw new MqttConfigurationException(SessionSettings.prefix(session.name()) + key,
-					"is 'jdbc', but there is no DataSource to be used",
+			throw new MqttConfigurationException(cause, value + ", but there is no DataSource to be used",
 					"Add spring-boot-starter-jdbc and configure spring.datasource.url; if there are several "
-							+ "DataSources, mark one as @Primary."
-							+ ((session.mode() == SessionMode.EXCLUSIVE) ? "" : " Or set it to embedded."));
+							+ "DataSources, mark one as @Primary. Or set it to embedded.");
 		}
 		return stores;
 	}
@@ -420,7 +422,7 @@ public final class SessionStores implements AutoCloseable {
 		private @Nullable RetryLater retries() {
 			RetryChoice choice = this.settings.retries();
 			boolean embedded = this.stores.deadLetters() == DeadLetterStorage.EMBEDDED;
-			if (choice == null || (embedded && this.settings.leaderMode().hasLeader())) {
+			if (choice == null || (embedded && this.settings.isReplicated())) {
 				return null;
 			}
 			// It opens nothing until there is something to store.
@@ -433,10 +435,10 @@ public final class SessionStores implements AutoCloseable {
 		 * The next leader would not find what this one has stored.
 		 */
 		private void refuseIfShared(String key, String others) {
-			if (this.settings.leaderMode().hasLeader()) {
+			if (this.settings.isReplicated()) {
 				throw new MqttConfigurationException(this.prefix + key,
 						"is 'embedded', a file of this instance, but the instances that take turns with "
-								+ (this.settings.isReplicated() ? "a replicated" : "an exclusive")
+								+ ((this.session.mode() == SessionMode.EXCLUSIVE) ? "an exclusive" : "a replicated")
 								+ " session have to share it",
 						"Set it to " + others + ".");
 			}

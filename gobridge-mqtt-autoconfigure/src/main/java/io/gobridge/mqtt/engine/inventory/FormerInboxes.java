@@ -140,7 +140,7 @@ final class FormerInboxes implements AutoCloseable {
 	 * the local inbox of a session that is not replicated.
 	 */
 	void moveToDisk() {
-		if (this.inventory.leaderMode(this.session).hasLeader()) {
+		if (this.inventory.isReplicated(this.session)) {
 			// Import nothing if the instances elect a leader for this session, since the
 			// next leader could not reach this disk.
 			return;

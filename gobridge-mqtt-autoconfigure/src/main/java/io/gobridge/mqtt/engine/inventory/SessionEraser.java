@@ -168,10 +168,6 @@ final class SessionEraser implements AutoCloseable {
 
 		private boolean attempt() {
 			StoreInventory inventory = SessionEraser.this.inventory;
-			if (inventory.provided().settings().exclusive() != null) {
-				throw refusal("an exclusive session has no lease that keeps other instances out. "
-						+ "Use gobridge.mqtt.preset=replicated");
-			}
 			if (this.erasure == null) {
 				this.erasure = new Erasure(inventory, this.session, SessionEraser.this.clock);
 			}

@@ -20,7 +20,6 @@ import io.gobridge.mqtt.ledger.LedgerHistory;
 import io.gobridge.mqtt.ledger.LedgerIdentity;
 import io.gobridge.mqtt.ledger.SubscriptionLedger;
 import io.gobridge.mqtt.replica.volume.InboxCatalog;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.topic.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -233,8 +232,8 @@ public final class StoreInventory {
 		return (isShared(store) && isShared(inboxStore(assignment(session)))) ? ImportNames.ONLY_DATABASE + name : name;
 	}
 
-	LeaderMode leaderMode(String session) {
-		return assignment(session).settings().leaderMode();
+	boolean isReplicated(String session) {
+		return assignment(session).settings().isReplicated();
 	}
 
 	boolean isShared(RecordStore store) {

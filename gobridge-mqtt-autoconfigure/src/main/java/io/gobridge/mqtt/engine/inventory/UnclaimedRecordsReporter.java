@@ -15,6 +15,7 @@ import io.gobridge.mqtt.engine.SessionEngines;
 import io.gobridge.mqtt.ledger.LastSeen;
 import io.gobridge.mqtt.ledger.LedgerEntry;
 import io.gobridge.mqtt.ledger.LedgerHistory;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.SessionClock;
 import io.gobridge.mqtt.runtime.Threads;
 import io.gobridge.mqtt.session.SessionSettings;
@@ -214,7 +215,7 @@ public final class UnclaimedRecordsReporter implements ApplicationListener<MqttS
 				remedy.append("set ")
 					.append(prefix)
 					.append(type.property())
-					.append(" to " + this.inventory.leaderMode(session).storeAdvice() + ", ");
+					.append(" to " + Remedies.stores(this.inventory.isReplicated(session)) + ", ");
 			}
 		});
 		logger.warn("The {} holds records of '{}' that no session is configured for ({}). "

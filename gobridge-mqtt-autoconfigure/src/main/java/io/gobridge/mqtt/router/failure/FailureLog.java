@@ -12,9 +12,9 @@ import io.gobridge.mqtt.route.MqttFailureDecision;
 import io.gobridge.mqtt.router.dispatch.FailureCause;
 import io.gobridge.mqtt.router.dispatch.RoutedDelivery;
 import io.gobridge.mqtt.router.lane.Route;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.LogText;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +37,7 @@ public final class FailureLog {
 
 	private final LogLimit limit;
 
-	private final LeaderMode mode;
-
-	public FailureLog(String session, KeyPrefix keys, LeaderMode mode, LogLimit limit) {
-		this.mode = mode;
+	public FailureLog(String session, KeyPrefix keys, LogLimit limit) {
 		this.session = session;
 		this.keys = keys;
 		this.limit = limit;
@@ -198,8 +195,8 @@ public final class FailureLog {
 						+ "To keep them on disk, set {}. Otherwise raise {}route.queue-capacity or the concurrency "
 						+ "of the route. Large messages may need a larger heap",
 				this.session, route.id(),
-				(this.mode != LeaderMode.LOCK && route.registration().inboxMinQos() != null)
-						? "gobridge.mqtt.routes[" + route.id() + "].inbox-min-qos=0" : prefix + this.mode.qos0Advice(),
+				(route.registration().inboxMinQos() != null)
+						? "gobridge.mqtt.routes[" + route.id() + "].inbox-min-qos=0" : prefix + Remedies.QOS0_INBOX,
 				prefix),
 				(rest) -> logger.warn("Session '{}', route '{}': {} QoS 0 messages were dropped in the last {} s",
 						this.session, route.id(), rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));
@@ -217,7 +214,7 @@ public final class FailureLog {
 								+ "{}session.receive-maximum, which is how many may wait if the heap allows. "
 								+ "With {}{} they wait on disk",
 						this.session, room, TopicNames.printable(topic), this.keys.own(), this.keys.common(),
-						this.mode.qos0Advice()),
+						Remedies.QOS0_INBOX),
 				(rest) -> logger.warn(
 						"Session '{}': {} QoS 0 messages that waited for a route were dropped in the last {} s",
 						this.session, rest + LogLimit.LINES, LogLimit.WINDOW.toSeconds()));

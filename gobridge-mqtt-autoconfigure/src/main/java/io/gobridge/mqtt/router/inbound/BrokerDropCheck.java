@@ -194,7 +194,7 @@ final class BrokerDropCheck {
 	private void warn() {
 		Loss kind = Loss.BROKER_DROPPED;
 		logger.warn("Session '{}': {}. That is the total of this process. {}", this.context.settings().session(),
-				kind.problem(this.losses.count(kind)), this.losses.remedy(kind));
+				kind.problem(this.losses.count(kind)), kind.remedy());
 	}
 
 }

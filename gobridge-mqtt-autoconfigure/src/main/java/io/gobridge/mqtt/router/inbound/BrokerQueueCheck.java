@@ -17,6 +17,7 @@ import io.gobridge.mqtt.router.support.BrokerQuirks;
 import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.runtime.LogLimit;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.session.ConnAck;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Problem;
@@ -273,8 +274,7 @@ public final class BrokerQueueCheck {
 						: ". The oldest message waits for the routes " + oldest.routes();
 		return new Cause(waitsFor,
 				"Raise the broker's queue limit (1,000 by default on Mosquitto and HiveMQ CE), raise the concurrency of "
-						+ "slow routes, or set " + prefix + this.context.settings().inbox().leaderMode().inboxAdvice()
-						+ ".");
+						+ "slow routes, or set " + prefix + Remedies.INBOX + ".");
 	}
 
 	private record Cause(String waitsFor, String remedy) {

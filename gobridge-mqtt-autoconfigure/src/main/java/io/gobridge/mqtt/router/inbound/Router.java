@@ -53,7 +53,6 @@ import io.gobridge.mqtt.router.support.RouterStatistics;
 import io.gobridge.mqtt.router.support.UnsettledDelivery;
 import io.gobridge.mqtt.router.support.WaitingTopic;
 import io.gobridge.mqtt.router.traffic.Traffic;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.runtime.LogLimit;
 import io.gobridge.mqtt.runtime.Losses;
 import io.gobridge.mqtt.runtime.SessionClock;
@@ -124,9 +123,6 @@ public final class Router implements InboundFlow, ContinuedIntake {
 
 	private volatile boolean intakeClosed;
 
-	private volatile Runnable elected = () -> {
-	};
-
 	/** Completes when the last stop has logged the backlog that it leaves. */
 	private final AtomicReference<CompletableFuture<Void>> reported = new AtomicReference<>(
 			CompletableFuture.completedFuture(null));
@@ -149,7 +145,7 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		this.context = new RouterContext(settings, ports, new RouterStatistics(losses), loop, clock);
 		this.losses = losses;
 		this.countsBrokerDrops = countsBrokerDrops;
-		FailureLog log = new FailureLog(settings.session(), this.context.keys(), settings.inbox().leaderMode(),
+		FailureLog log = new FailureLog(settings.session(), this.context.keys(),
 				new LogLimit(clock, loop::scheduleAtLatestOnClose));
 		DeadLetterStore store = ports.deadLetters();
 		DeadLetterWriter deadLetters = (store != null) ? new DeadLetterWriter(this.context, store, this::connection)
@@ -296,10 +292,6 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		}
 	}
 
-	public LeaderMode leaderMode() {
-		return this.context.settings().inbox().leaderMode();
-	}
-
 	public boolean isInboxEnabled() {
 		return this.context.settings().inbox().enabled();
 	}
@@ -403,11 +395,6 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		return (inbox != null) ? inbox.routesStored() : CompletableFuture.completedFuture(null);
 	}
 
-	/** Sets what runs when this instance is elected for an exclusive session. */
-	public void onElected(Runnable listener) {
-		this.elected = listener;
-	}
-
 	@Override
 	@RunsOn(RunsOn.Kind.WIRE)
 	public OfEpoch open(ConnectionEpoch epoch) {
@@ -431,12 +418,6 @@ public final class Router implements InboundFlow, ContinuedIntake {
 		IntakeGate gate = new IntakeGate(packets, () -> this.intakeClosed);
 		this.gate = gate;
 		return gate;
-	}
-
-	@Override
-	public void elected() {
-		this.traffic.elected();
-		this.elected.run();
 	}
 
 	private boolean isStopping() {

@@ -27,6 +27,7 @@ import io.gobridge.mqtt.router.support.RouterContext;
 import io.gobridge.mqtt.router.support.RouterStatistics.FailureOutcome;
 import io.gobridge.mqtt.runtime.AbandonableCall;
 import io.gobridge.mqtt.runtime.Futures;
+import io.gobridge.mqtt.runtime.Remedies;
 import io.gobridge.mqtt.runtime.RetriedWrite;
 import io.gobridge.mqtt.topic.TopicNames;
 import org.jspecify.annotations.Nullable;
@@ -105,8 +106,8 @@ public final class MessageSkipper {
 	public CompletableFuture<SkipResult> skip(@Nullable InboxRouting routing, String route, long sequence) {
 		String prefix = this.context.keys().common();
 		if (routing == null && !this.context.settings().inbox().enabled()) {
-			throw new IllegalStateException("The session has no inbox, so there is no backlog to skip in. Set " + prefix
-					+ this.context.settings().inbox().leaderMode().inboxAdvice());
+			throw new IllegalStateException(
+					"The session has no inbox, so there is no backlog to skip in. Set " + prefix + Remedies.INBOX);
 		}
 		if (routing == null || !routing.isOpen()) {
 			throw new IllegalStateException("The session is stopped. Start it first");

@@ -54,8 +54,8 @@ public final class HandlerLife {
 	}
 
 	/**
-	 * Whether a handler may begin. Another instance may have an exclusive session by now,
-	 * even if nobody has noticed yet.
+	 * Whether a handler may begin. Another replica may have the session by now, even if
+	 * nobody has noticed yet.
 	 */
 	public boolean mayBegin() {
 		return this.ours.getAsBoolean();

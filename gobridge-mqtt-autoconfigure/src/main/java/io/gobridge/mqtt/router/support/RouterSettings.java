@@ -10,7 +10,6 @@ import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.route.OnOutage;
 import io.gobridge.mqtt.router.AckOrder;
 import io.gobridge.mqtt.runtime.Backoff;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.session.InvalidSettingException;
 import org.jspecify.annotations.Nullable;
 
@@ -90,15 +89,13 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 	 * @param minQos the lowest QoS that is written to it, unless the route says otherwise
 	 * @param isolateFailures whether a failing message holds back only its own order key
 	 * @param keepReceiving whether it takes messages while a closing application drains
-	 * @param leaderMode how the leader of the session is elected, which decides whether
-	 * and where it can have an inbox
+	 * @param shared whether it is in a database, for replicas that elect a leader
 	 * @param routeWindow the window of each route, or {@code null} for the Receive
 	 * Maximum
 	 * @param failoverBuffer in bytes, or {@code null} for the default
 	 */
 	public record Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
-			boolean keepReceiving, LeaderMode leaderMode, @Nullable Integer routeWindow,
-			@Nullable Long failoverBuffer) {
+			boolean keepReceiving, boolean shared, @Nullable Integer routeWindow, @Nullable Long failoverBuffer) {
 
 		private static final long LEAST_SIZE = 1L << 20;
 
@@ -115,17 +112,12 @@ public record RouterSettings(String session, boolean durable, int receiveMaximum
 		/** On a disk, with the window of the session. */
 		public Inbox(boolean enabled, long maxSize, boolean bypassed, int minQos, boolean isolateFailures,
 				boolean keepReceiving) {
-			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, LeaderMode.NONE, null, null);
+			this(enabled, maxSize, bypassed, minQos, isolateFailures, keepReceiving, false, null, null);
 		}
 
 		/** No inbox. One that an earlier start has left is drained. */
-		public static Inbox off(long maxSize, LeaderMode leaderMode) {
-			return new Inbox(false, maxSize, false, 1, false, false, leaderMode, null, null);
-		}
-
-		/** Whether it is in a database, for replicas that elect a leader. */
-		public boolean shared() {
-			return this.leaderMode == LeaderMode.LEASE;
+		public static Inbox off(long maxSize) {
+			return new Inbox(false, maxSize, false);
 		}
 
 		public Inbox {

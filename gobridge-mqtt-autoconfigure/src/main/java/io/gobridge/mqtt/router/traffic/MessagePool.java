@@ -159,18 +159,12 @@ final class MessagePool {
 			}
 		}
 
-		void clear() {
-			synchronized (MessagePool.this) {
-				while (!this.arrivals.isEmpty()) {
-					dropOldest();
-				}
-			}
-		}
-
 		void close() {
 			synchronized (MessagePool.this) {
 				this.closed = true;
-				clear();
+				while (!this.arrivals.isEmpty()) {
+					dropOldest();
+				}
 			}
 		}
 

@@ -26,7 +26,7 @@ public final class RouteTraffic {
 
 	private final AtomicLong lastReceivedAt = new AtomicLong(NEVER);
 
-	private volatile Instant since;
+	private final Instant since;
 
 	/**
 	 * The sequence number of the first message that was recorded on its way to the inbox.
@@ -159,13 +159,6 @@ public final class RouteTraffic {
 
 	public TopicList topics() {
 		return this.topics;
-	}
-
-	void restart(Instant now) {
-		this.since = now;
-		this.lastReceivedAt.set(NEVER);
-		this.recent.clear();
-		this.topics.clear();
 	}
 
 	void close() {

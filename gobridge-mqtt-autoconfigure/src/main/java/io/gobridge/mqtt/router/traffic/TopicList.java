@@ -71,16 +71,12 @@ public final class TopicList {
 		return this.unlisted;
 	}
 
-	synchronized void clear() {
+	synchronized void close() {
+		this.closed = true;
 		this.topics.clear();
 		this.room.add(-this.bytes);
 		this.bytes = 0;
 		this.unlisted = 0;
-	}
-
-	synchronized void close() {
-		this.closed = true;
-		clear();
 	}
 
 }

@@ -65,16 +65,6 @@ public final class Traffic {
 	}
 
 	/**
-	 * Clears the records when this instance becomes the leader of a session that only one
-	 * instance may run at a time. The routes stay registered while another instance
-	 * leads, so their records would be out of date.
-	 */
-	public synchronized void elected() {
-		Instant now = this.clock.now();
-		this.routes.values().forEach((route) -> route.restart(now));
-	}
-
-	/**
 	 * Begins the record of a route. While the session is not active, returns a record
 	 * that keeps no messages and is not listed.
 	 */

@@ -1,8 +1,8 @@
 package io.gobridge.mqtt.session.event;
 
 /**
- * An exclusive session stands by: it has no connection, since another instance of the
- * application may use it. Published after the start, and whenever leadership ends.
+ * A session stands by: it has no connection, since another instance of the application
+ * may use it. Published after the start, and whenever leadership ends.
  */
 public class MqttSessionStandbyEvent extends MqttSessionEvent {
 

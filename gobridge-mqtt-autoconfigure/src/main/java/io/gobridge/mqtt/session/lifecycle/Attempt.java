@@ -8,7 +8,6 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.gobridge.mqtt.RunsOn;
 import io.gobridge.mqtt.message.MqttDelivery;
-import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.BrokerAddress;
 import io.gobridge.mqtt.session.BrokerConnection;
 import io.gobridge.mqtt.session.BrokerConnector;
@@ -55,8 +54,6 @@ final class Attempt implements ConnectionListener {
 
 	private final Handlers handlers;
 
-	private final Tenure tenure;
-
 	private final CompletableFuture<BrokerConnection> connection = new CompletableFuture<>();
 
 	private final AtomicBoolean reported = new AtomicBoolean();
@@ -87,14 +84,12 @@ final class Attempt implements ConnectionListener {
 
 	private volatile @Nullable MigrationRequired objection;
 
-	Attempt(String address, ProtocolVersion protocol, boolean cleanStart, boolean ended, Handlers handlers,
-			Tenure tenure) {
+	Attempt(String address, ProtocolVersion protocol, boolean cleanStart, boolean ended, Handlers handlers) {
 		this.address = address;
 		this.protocol = protocol;
 		this.cleanStart = cleanStart;
 		this.ended = ended;
 		this.handlers = handlers;
-		this.tenure = tenure;
 	}
 
 	/**
@@ -309,7 +304,7 @@ final class Attempt implements ConnectionListener {
 
 	@Override
 	public boolean mayConnect() {
-		if (this.over || !this.tenure.isValid()) {
+		if (this.over) {
 			return false;
 		}
 		if (!this.handlers.mayDial()) {

@@ -6,19 +6,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a session connect when it may: at once, or after standing by for the takeover of
- * its store directory or inbox. {@link LockCandidacy} adds the election of an exclusive
- * session.
+ * its store directory or inbox.
  */
 @RunsOn(RunsOn.Kind.SESSION)
-class Candidacy {
+final class Candidacy {
 
-	final SessionHandle handle;
+	private final SessionHandle handle;
 
-	final ConnectionCycle cycle;
+	private final ConnectionCycle cycle;
 
-	final SessionStatus status;
-
-	boolean awaitsTakeover;
+	private final SessionStatus status;
 
 	Candidacy(SessionHandle handle, ConnectionCycle cycle, SessionStatus status) {
 		this.handle = handle;
@@ -27,7 +24,6 @@ class Candidacy {
 	}
 
 	void start(boolean standsBy) {
-		this.awaitsTakeover = standsBy;
 		if (!standsBy) {
 			stand();
 			return;
@@ -39,7 +35,6 @@ class Candidacy {
 	/** The stores are open, or could not be opened. A stop comes only after this. */
 	void takenOver(@Nullable Throwable failure) {
 		if (failure == null) {
-			this.awaitsTakeover = false;
 			stand();
 			return;
 		}
@@ -50,24 +45,15 @@ class Candidacy {
 					problem);
 	}
 
-	void stayDisconnected() {
+	private void stayDisconnected() {
 		this.cycle.stopDialling(() -> {
 		}, true);
 		// There is one only if the previous stop was abandoned halfway.
 		this.cycle.cut();
 	}
 
-	void stand() {
+	private void stand() {
 		this.cycle.start(!this.handle.leadership().handsOver());
-	}
-
-	void stop(GracefulStop stop) {
-		stop.begin();
-	}
-
-	/** The session has stopped. */
-	void end(Runnable then) {
-		then.run();
 	}
 
 }

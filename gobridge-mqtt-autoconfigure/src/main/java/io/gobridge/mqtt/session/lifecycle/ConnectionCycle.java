@@ -227,8 +227,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 		String address = this.addresses.current();
 		this.status.dialling(address);
-		Attempt attempt = new Attempt(address, this.handle.protocol(), clean, this.sessionEnded, this,
-				this.handle.tenure());
+		Attempt attempt = new Attempt(address, this.handle.protocol(), clean, this.sessionEnded, this);
 		this.current = attempt;
 		this.dialledAt = this.clock.nanoTime();
 		if (unreadable != null) {
@@ -276,7 +275,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 	@Override
 	public ConnectionEpoch newEpoch(ConnAck ack, BrokerConnection connection) {
 		return new ConnectionEpoch(this.epochs.incrementAndGet(), ack, connection, this.clock.now(),
-				this.handle.tenure(), this.resumes && ack.sessionPresent());
+				this.resumes && ack.sessionPresent());
 	}
 
 	@Override
@@ -538,13 +537,7 @@ final class ConnectionCycle implements Attempt.Handlers {
 		}
 	}
 
-	/**
-	 * Ends the connection when the running handlers have ended.
-	 */
-	void leave() {
-		leave(this.settings.drainTimeout());
-	}
-
+	/** Ends the connection when the running handlers have ended. */
 	private void leave(Duration drainTimeout) {
 		Attempt attempt = this.current;
 		Runnable since = this.stopping;

@@ -19,7 +19,6 @@ import io.gobridge.mqtt.session.BrokerConnector;
 import io.gobridge.mqtt.session.ConnectionClosedException;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
-import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.KeyPrefix;
 import io.gobridge.mqtt.session.MigrationRequired;
@@ -55,11 +54,11 @@ import org.slf4j.LoggerFactory;
  * ends its epoch is retired before the next is dialled.
  * <p>
  * Whatever the state of the broker, stop takes at most the drain timeout plus three
- * seconds, four if a lock is given up, and sends DISCONNECT without UNSUBSCRIBE (MQTT 5,
- * section 3.14): a durable session stays at the broker. It can be started again. One that
- * keeps receiving waits up to eleven seconds longer for handlers, disk and broker. A slow
- * store adds up to five seconds if the stop turns a reply into a dead letter, and a
- * replica waits up to twenty for its database and its successor.
+ * seconds, and sends DISCONNECT without UNSUBSCRIBE (MQTT 5, section 3.14): a durable
+ * session stays at the broker. It can be started again. One that keeps receiving waits up
+ * to eleven seconds longer for handlers, disk and broker. A slow store adds up to five
+ * seconds if the stop turns a reply into a dead letter, and a replica waits up to twenty
+ * for its database and its successor.
  * <p>
  * Not guaranteed: that the broker has received what was written before the end of a
  * connection.
@@ -156,10 +155,7 @@ public final class ManagedSession implements MqttSession {
 		this.runs = new ReconcileRuns(reconciler, loop, this.requests, this.status::reconciled);
 		this.cycle = new ConnectionCycle(handle, settings, connector, identifiers, inbound, outbound, history, clock,
 				loop, this.requests, this.runs, this.status, random);
-		Election election = this.leadership.election();
-		this.candidacy = (election != null)
-				? new LockCandidacy(election, handle, settings, history, inbound, clock, loop, this.cycle, this.status)
-				: new Candidacy(handle, this.cycle, this.status);
+		this.candidacy = new Candidacy(handle, this.cycle, this.status);
 		handle.attach(this);
 	}
 
@@ -452,9 +448,9 @@ public final class ManagedSession implements MqttSession {
 			CompletableFuture<Void> quiesced = this.quiesced;
 			GracefulStop stop = new GracefulStop(this.settings.drainTimeout(), this.leadership, this.inbound,
 					this.outbound, this.clock, this.loop, this.cycle, this.status, this.callbacks,
-					() -> quiesced.complete(null), () -> this.candidacy.end(this::ended));
+					() -> quiesced.complete(null), this::ended);
 			this.stop = stop;
-			this.loop.execute(() -> this.candidacy.stop(stop));
+			this.loop.execute(stop::begin);
 		}
 		return (this.life == Life.STOPPING) ? this.stop : null;
 	}

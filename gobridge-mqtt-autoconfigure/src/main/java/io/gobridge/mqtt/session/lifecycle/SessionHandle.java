@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-import io.gobridge.mqtt.runtime.Tenure;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.MqttSession;
@@ -32,8 +31,6 @@ public final class SessionHandle {
 
 	private volatile Set<String> silentAddressesOfOther = ConcurrentHashMap.newKeySet();
 
-	private volatile Tenure tenure = Tenure.UNBOUNDED;
-
 	private volatile @Nullable ManagedSession session;
 
 	private volatile ProtocolVersion protocol = ProtocolVersion.MQTT_5;
@@ -57,27 +54,14 @@ public final class SessionHandle {
 		return this.leadership;
 	}
 
-	Tenure tenure() {
-		return this.tenure;
-	}
-
-	void tenure(Tenure tenure) {
-		this.tenure = tenure;
-	}
-
 	/**
-	 * Whether this instance may use the session at this moment. Only one instance may use
-	 * an exclusive session: no other begins a handler, connects or changes what is
+	 * Whether this instance may use the session at this moment. Only the leader may use a
+	 * shared session: no other replica begins a handler, connects or changes what is
 	 * recorded about the session. Any thread.
 	 * @return whether the session is ours
 	 */
 	public boolean isOurs() {
-		return this.tenure.isValid() && this.leadership.isHeld();
-	}
-
-	/** Returns {@code false} while an exclusive session waits for its election. */
-	public boolean hasTenure() {
-		return this.tenure.isValid();
+		return this.leadership.isHeld();
 	}
 
 	/**

@@ -209,10 +209,6 @@ final class SessionLog {
 					: ". Its health shows which subscriptions are still to be made or removed, which is retried");
 	}
 
-	void standingBy() {
-		logger.info("Session '{}' stands by, and connects when this instance becomes the leader", this.name);
-	}
-
 	void stopped() {
 		logger.info("Session '{}' is stopped", this.name);
 	}

@@ -374,15 +374,6 @@ final class SessionStatus {
 		this.requests.completeFirstConnection();
 	}
 
-	/** Another instance may use the session from now on. */
-	void standingBy() {
-		if (this.machine.state() != SessionState.STANDBY) {
-			disconnectTo(SessionState.STANDBY);
-			this.log.standingBy();
-			this.callbacks.publish(new MqttSessionStandbyEvent(this.session, this.name));
-		}
-	}
-
 	/** Another process uses the store directory. A fail-fast start does not wait. */
 	void awaitingTakeover() {
 		disconnectTo(SessionState.STANDBY);

@@ -18,7 +18,7 @@ const STORE_REMEDY = "Set gobridge.mqtt.dead-letter.store to embedded or jdbc (a
 const STORAGE_LIMITS = [{
 	feature: "Backlogs",
 	applies: ({ inbox, state }) => !inbox && !["STANDBY", "STOPPED", "UNKNOWN"].includes(state),
-	explain: (names) => `Messages of session ${names} wait at the broker. To keep them in an inbox, set gobridge.mqtt.preset to resilient for one instance, or to replicated for several. Remove any gobridge.mqtt.inbox.enabled=false or session.mode=exclusive.`
+	explain: (names) => `Messages of session ${names} wait at the broker. To keep them in an inbox, set gobridge.mqtt.preset to resilient for one instance, or to replicated for several. Remove any gobridge.mqtt.inbox.enabled=false.`
 }, {
 	feature: "Dead letters, skip",
 	applies: ({ deadLetterStore }) => deadLetterStore === "none",

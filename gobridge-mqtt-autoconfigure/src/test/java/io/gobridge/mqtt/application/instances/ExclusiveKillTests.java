@@ -2,8 +2,6 @@ package io.gobridge.mqtt.application.instances;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,20 +31,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
  * Instances take turns with one session while messages flow, and the one that has it is
- * killed, or stopped for longer than its lock lives and woken again. No message is lost,
+ * killed, or stopped for longer than its lease lasts and woken again. No message is lost,
  * and who was stopped does nothing more with the session. For figures run it with
- * {@code -Dleader.times=10 -Dleader.life=10 -Dleader.rate=500}: how often, how many
- * seconds the lock lives, and how many messages there are in a second.
+ * {@code -Dleader.times=10 -Dleader.rate=500}: how often, and how many messages there are
+ * in a second.
  */
 @Tag("slow")
 @Tag("promise")
@@ -56,8 +51,6 @@ import static org.awaitility.Awaitility.await;
 class ExclusiveKillTests {
 
 	private static final int TIMES = Integer.getInteger("leader.times", 1);
-
-	private static final int LIFE = Integer.getInteger("leader.life", 6);
 
 	private static final int RATE = Integer.getInteger("leader.rate", 50);
 
@@ -81,13 +74,7 @@ class ExclusiveKillTests {
 	void start() {
 		this.database = PostgreSql.shared();
 		this.dataSource = (PGSimpleDataSource) this.database.dataSource();
-		// For the instances too, which are told its URL.
-		this.dataSource.setOptions("-c idle_in_transaction_session_timeout=3s");
 		TestDatabase.create(this.dataSource, "postgresql");
-		DatabasePopulatorUtils.execute(
-				new ResourceDatabasePopulator(
-						new ClassPathResource("org/springframework/integration/jdbc/schema-postgresql.sql")),
-				this.dataSource);
 		audit(new JdbcTemplate(this.dataSource));
 		this.broker = MosquittoBroker.builder().config("max_queued_messages 0").start();
 		this.tap = TcpTap.to(this.broker.port());
@@ -116,7 +103,7 @@ class ExclusiveKillTests {
 
 	@Test
 	void noMessageIsLostWhateverHappensToTheLeader() {
-		List.of(new Contender("first"), new Contender("second")).forEach(this::awaitStandby);
+		List.of(new Contender("first"), new Contender("second")).forEach(this::awaitStart);
 		// What is published before the first SUBSCRIBE is nobody's.
 		await().pollInterval(Duration.ofMillis(100))
 			.atMost(ExclusiveProcess.PATIENCE)
@@ -124,7 +111,7 @@ class ExclusiveKillTests {
 		try (Publisher publisher = new Publisher()) {
 			for (int time = 0; time < TIMES; time++) {
 				if (time > 0) {
-					awaitStandby(new Contender("replacement-" + time));
+					awaitStart(new Contender("replacement-" + time));
 				}
 				stopAndWake();
 				kill();
@@ -134,9 +121,8 @@ class ExclusiveKillTests {
 				.atMost(Duration.ofSeconds(300))
 				.untilAsserted(() -> assertThat(handled()).containsAll(publisher.confirmed));
 			System.out.printf(
-					"leader: %d messages, %d times stopped and killed, lock lives %d s, handed over in %s ms, "
-							+ "%d handled twice%n",
-					publisher.confirmed.size(), TIMES, LIFE, this.handOvers,
+					"leader: %d messages, %d times stopped and killed, handed over in %s ms, " + "%d handled twice%n",
+					publisher.confirmed.size(), TIMES, this.handOvers,
 					this.instances.stream().mapToInt((instance) -> instance.begun().size()).sum() - handled().size());
 		}
 	}
@@ -144,38 +130,16 @@ class ExclusiveKillTests {
 	private void stopAndWake() {
 		Contender stopped = leader();
 		stopped.process.freeze();
-		stopInTransaction();
 		awaitNext(stopped, System.currentTimeMillis());
 		int begun = stopped.begun().size();
 		int connections = this.tap.connectionCount();
 		int changes = stopped.changes();
 		stopped.process.wake();
-		// Everything that it would do with the session it would do before it says this.
-		await().pollInterval(Duration.ofMillis(100))
-			.atMost(Duration.ofSeconds(60))
-			.until(() -> stopped.standsBy() > stopped.stoodBy);
-		stopped.stoodBy = stopped.standsBy();
+		stopped.process.awaitAnswer("state", "STANDBY");
 		// One may have been about to begin when all threads were stopped.
 		assertThat(stopped.begun().size()).isBetween(begun, begun + 1);
 		assertThat(this.tap.connectionCount()).isEqualTo(connections);
 		assertThat(stopped.changes()).isEqualTo(changes);
-	}
-
-	/**
-	 * Keeps the row of the lock, as a process does that is stopped in the middle of a
-	 * renewal. The database has to end that, or nobody can follow.
-	 */
-	private void stopInTransaction() {
-		try {
-			// Closed by the database.
-			Connection connection = this.dataSource.getConnection();
-			connection.setAutoCommit(false);
-			assertThat(connection.createStatement().executeUpdate("UPDATE INT_LOCK SET EXPIRED_AFTER = EXPIRED_AFTER"))
-				.isOne();
-		}
-		catch (SQLException ex) {
-			throw new IllegalStateException(ex);
-		}
 	}
 
 	private void kill() {
@@ -185,11 +149,8 @@ class ExclusiveKillTests {
 		awaitNext(killed, at);
 	}
 
-	private void awaitStandby(Contender instance) {
-		await().pollInterval(Duration.ofMillis(100))
-			.atMost(ExclusiveProcess.PATIENCE)
-			.failFast(() -> assertThat(instance.process.isAlive()).as(instance.log()).isTrue())
-			.until(() -> instance.standsBy() > 0);
+	private void awaitStart(Contender instance) {
+		instance.process.awaitAnswer("started", "true");
 	}
 
 	/** The one that handles messages. */
@@ -209,7 +170,7 @@ class ExclusiveKillTests {
 	 */
 	private void awaitNext(Contender before, long since) {
 		OptionalLong next = await().pollInterval(Duration.ofMillis(100))
-			.atMost(Duration.ofSeconds(LIFE + 60L))
+			.atMost(ExclusiveProcess.PATIENCE)
 			.until(() -> this.instances.stream()
 				.filter((instance) -> instance != before)
 				.flatMap((instance) -> instance.begun().stream())
@@ -231,20 +192,12 @@ class ExclusiveKillTests {
 
 		private final ChildProcess process;
 
-		/** How often it has said that it stands by. */
-		private int stoodBy = 1;
-
 		Contender(String name) {
 			this.name = name;
 			this.process = ExclusiveProcess.start(name, ExclusiveKillTests.this.folder.resolve(name),
 					ExclusiveKillTests.this.dataSource.getUrl(), "url=" + ExclusiveKillTests.this.tap.url(),
-					"client-id=plant", "session.mode=exclusive", "exclusive.time-to-live=" + LIFE, "ledger.store=jdbc",
-					"dead-letter.store=jdbc");
+					"client-id=plant", "preset=", "session.mode=exclusive");
 			ExclusiveKillTests.this.instances.add(this);
-		}
-
-		int standsBy() {
-			return log().split("Session 'default' stands by", -1).length - 1;
 		}
 
 		int changes() {

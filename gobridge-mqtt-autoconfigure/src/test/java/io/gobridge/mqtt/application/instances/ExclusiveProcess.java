@@ -27,10 +27,6 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
-import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
-import org.springframework.integration.jdbc.lock.LockRepository;
-import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
@@ -111,18 +107,6 @@ final class ExclusiveProcess {
 		@Bean
 		PlatformTransactionManager transactionManager(DataSource dataSource) {
 			return new JdbcTransactionManager(dataSource);
-		}
-
-		@Bean
-		DefaultLockRepository lockRepository(DataSource dataSource) {
-			DefaultLockRepository repository = new DefaultLockRepository(dataSource);
-			repository.setInsertQuery(repository.getInsertQuery() + " ON CONFLICT DO NOTHING");
-			return repository;
-		}
-
-		@Bean
-		LockRegistry<?> lockRegistry(LockRepository lockRepository) {
-			return new JdbcLockRegistry(lockRepository);
 		}
 
 		@Bean

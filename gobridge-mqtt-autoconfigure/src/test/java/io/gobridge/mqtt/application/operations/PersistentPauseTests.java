@@ -32,10 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
-import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static io.gobridge.mqtt.application.operations.OperatedApplication.PERSIST;
 import static io.gobridge.mqtt.application.operations.OperatedApplication.await;
@@ -181,20 +177,10 @@ class PersistentPauseTests {
 	@ParameterizedTest
 	@EnumSource
 	void theNextLeaderOfAnExclusiveSessionKeepsThePause(DatabaseKind kind) {
-		DataSource database = kind.create();
-		String platform = kind.platform().replace("mariadb", "mysql");
-		new ResourceDatabasePopulator(
-				new ClassPathResource("org/springframework/integration/jdbc/schema-" + platform + ".sql"))
-			.execute(database);
-		Consumer<GenericApplicationContext> beans = database(database).andThen((context) -> {
-			context.registerBean(DefaultLockRepository.class, () -> new DefaultLockRepository(database));
-			context.registerBean(JdbcLockRegistry.class,
-					() -> new JdbcLockRegistry(context.getBean(DefaultLockRepository.class)));
-		});
-		String[] exclusive = { JDBC, "gobridge.mqtt.dead-letter.store=jdbc", "gobridge.mqtt.session.mode=exclusive" };
+		Consumer<GenericApplicationContext> beans = database(kind.create());
+		String exclusive = "gobridge.mqtt.session.mode=exclusive";
 		try (OperatedApplication leader = start("a", beans, exclusive).reach("ACTIVE");
 				OperatedApplication follower = start("b", beans, exclusive).reach("STANDBY")) {
-			assertThat(follower.pause("readings", PERSIST).status()).isEqualTo(409);
 			pauseWithOneMessage(leader);
 			leader.stop();
 			assertPausedUntilResumed(follower, "readings");

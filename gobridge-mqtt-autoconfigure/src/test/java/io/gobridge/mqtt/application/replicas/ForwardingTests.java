@@ -36,7 +36,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static io.gobridge.mqtt.application.replicas.Operator.LETTERS;
 import static io.gobridge.mqtt.application.replicas.Operator.ROUTE;
@@ -431,25 +430,20 @@ class ForwardingTests extends ResourceFixture {
 	}
 
 	@Test
-	void aStandbyThatCannotForwardRefusesARedriveAndLeavesTheRecordAlone() {
-		String[] exclusive = { "gobridge.mqtt.preset=resilient", "gobridge.mqtt.inbox.enabled=false",
-				"gobridge.mqtt.session.mode=exclusive", "gobridge.mqtt.client-id=fleet",
-				"gobridge.mqtt.ledger.store=jdbc", "gobridge.mqtt.dead-letter.store=jdbc" };
+	void aStandbyOfAnExclusiveSessionPassesARedriveToTheLeader() {
 		this.database = DatabaseKind.H2.create();
-		new ResourceDatabasePopulator(new ClassPathResource("org/springframework/integration/jdbc/schema-h2.sql"))
-			.execute(this.database);
-		startBoth(exclusive);
+		startBoth("gobridge.mqtt.preset=resilient", "gobridge.mqtt.session.mode=exclusive");
 		Operator through = this.standby.operator;
 		send("readings/1", "bad");
 		String id = through.awaitDeadLetters(1).at("/0/id").asString();
 		MqttDeadLetters letters = this.standby.bean(MqttDeadLetters.class);
 
-		assertThat(through.post(LETTERS + "/" + id + "/redrive", null).expect(409).toString()).contains("stands by");
-		assertThat(through.post(LETTERS, "{'action': 'redrive'}").expect(409).toString()).contains("stands by");
+		// Only the endpoints pass requests on.
 		assertThat(letters.redrive(id).join().outcome()).isEqualTo(RedriveResult.Outcome.FAILED);
 		assertThatIllegalStateException().isThrownBy(() -> letters.redriveAll(DeadLetterFilter.ALL, 1));
 		assertThat(letters.lastRedrives(List.of(id))).isEmpty();
-		this.leader.operator.post(LETTERS, "{'action': 'redrive'}").expect(202);
+		through.post(LETTERS, "{'action': 'redrive'}").expect(202);
+		await().until(() -> !letters.lastRedrives(List.of(id)).isEmpty());
 	}
 
 }

@@ -21,8 +21,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
-import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.CsrfConfigurer;
@@ -70,8 +68,7 @@ final class OperatedReplica extends RunningApplication {
 		TestApplication application = (broker != null) ? TestApplication.of(Routes.class).mqtt("url=" + broker)
 				: TestApplication.of(OperatedSitesFixture.Sites.class);
 		return application
-			.sources(ActuatorConfiguration.class, Application.class, Election.class, ServletLogin.class,
-					ReactiveLogin.class)
+			.sources(ActuatorConfiguration.class, Application.class, ServletLogin.class, ReactiveLogin.class)
 			.web(WebApplicationType.SERVLET)
 			.properties("gobridge.mqtt.preset=replicated", "spring.application.name=fleet", "server.shutdown=immediate",
 					"gobridge.mqtt.keep-jvm-alive=never", "gobridge.mqtt.route.retry.max-retries=0",
@@ -114,21 +111,6 @@ final class OperatedReplica extends RunningApplication {
 		@ConditionalOnProperty("gobridge.mqtt.sessions.second.url")
 		SecondRoute secondRoute(Routes routes) {
 			return new SecondRoute(routes);
-		}
-
-	}
-
-	@ConditionalOnProperty(name = "gobridge.mqtt.session.mode", havingValue = "exclusive")
-	static class Election {
-
-		@Bean
-		DefaultLockRepository lockRepository(DataSource database) {
-			return new DefaultLockRepository(database);
-		}
-
-		@Bean
-		JdbcLockRegistry locks(DefaultLockRepository repository) {
-			return new JdbcLockRegistry(repository);
 		}
 
 	}

@@ -25,10 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.integration.jdbc.lock.DefaultLockRepository;
-import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 import static io.gobridge.mqtt.application.standby.StoreContender.await;
@@ -44,8 +40,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("slow")
 class StandbyDatabaseTests {
 
-	private static final String[] EXCLUSIVE = { "session.mode=exclusive", "inbox.enabled=false", "ledger.store=jdbc" };
-
 	private static MosquittoBroker broker;
 
 	private static PostgreSql database;
@@ -60,9 +54,6 @@ class StandbyDatabaseTests {
 		broker = MosquittoBroker.run();
 		database = PostgreSql.start();
 		TestDatabase.create(database.dataSource(), "postgresql");
-		new ResourceDatabasePopulator(
-				new ClassPathResource("org/springframework/integration/jdbc/schema-postgresql.sql"))
-			.execute(database.dataSource());
 	}
 
 	@AfterAll
@@ -123,27 +114,12 @@ class StandbyDatabaseTests {
 	}
 
 	@Test
-	void exclusiveSessionIsElectedByItsOwnLock() {
-		try (DirectoryHolder holder = DirectoryHolder.of(this.store); StoreContender leader = start(EXCLUSIVE)) {
+	void exclusiveSessionDoesNotWaitForTheDirectory() {
+		try (DirectoryHolder holder = DirectoryHolder.of(this.store);
+				StoreContender leader = start("session.mode=exclusive")) {
 			leader.awaitState(SessionState.ACTIVE);
 			holder.kill();
 			assertThat(DirectoryHolder.canLock(this.store)).isTrue();
-		}
-	}
-
-	@Test
-	void exclusiveSessionThatSharesADirectoryStandsForElectionAfterTheTakeover() {
-		List<String> settings = new ArrayList<>(List.of("sessions.x.url=" + broker.url(),
-				"sessions.x.client-id=" + this.id + "-x", "sessions.x.dead-letter.store=jdbc"));
-		List.of(EXCLUSIVE).forEach((setting) -> settings.add("sessions.x." + setting));
-		try (DirectoryHolder holder = DirectoryHolder.of(this.store);
-				StoreContender standby = start(settings.toArray(String[]::new)).awaitState(SessionState.STANDBY)) {
-			standby.context().stop();
-			standby.context().start();
-			standby.awaitState(SessionState.STANDBY);
-			assertThat(broker.log()).doesNotContain(this.id);
-			holder.kill();
-			standby.awaitState(SessionState.ACTIVE);
 		}
 	}
 
@@ -165,16 +141,6 @@ class StandbyDatabaseTests {
 		@Bean
 		JdbcTransactionManager transactionManager(DataSource dataSource) {
 			return new JdbcTransactionManager(dataSource);
-		}
-
-		@Bean
-		DefaultLockRepository lockRepository(DataSource dataSource) {
-			return new DefaultLockRepository(dataSource);
-		}
-
-		@Bean
-		JdbcLockRegistry lockRegistry(DefaultLockRepository lockRepository) {
-			return new JdbcLockRegistry(lockRepository);
 		}
 
 	}

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.locks.Lock;
 
 import io.gobridge.mqtt.broker.EnabledIfMosquitto;
 import io.gobridge.mqtt.broker.MosquittoBroker;
@@ -25,8 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
-import org.springframework.integration.support.locks.DefaultLockRegistry;
-import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static io.gobridge.mqtt.engine.inventory.Sites.eventually;
@@ -166,13 +163,10 @@ class ProvidedIdentityTests {
 	}
 
 	@Test
-	void exclusiveSessionsWithOneClientIdEachHaveALockAlsoAfterAChange() {
+	void exclusiveSessionsWithOneClientIdEachHaveALeaseAlsoAfterAChange() {
 		this.sites = new Sites("none", DatabaseKind.POSTGRESQL, this.store);
-		DefaultLockRegistry locks = new DefaultLockRegistry();
-		LockRegistry<Lock> shared = locks::obtain;
-		this.sites.start(
-				TestApplication.of().beans((context) -> context.getBeanFactory().registerSingleton("locks", shared)),
-				"session.mode=exclusive", "ledger.store=jdbc", "dead-letter.store=jdbc", "publish.outbox.store=none");
+		this.sites.start(TestApplication.of(), "session.mode=exclusive", "ledger.store=jdbc", "dead-letter.store=jdbc",
+				"publish.outbox.store=none");
 		try (MosquittoBroker other = MosquittoBroker.run()) {
 			this.sites.connect("a", Map.of("url", this.sites.broker.url(), "client-id", "same"));
 			this.sites.connect("b", Map.of("url", other.url(), "client-id", "same"));

@@ -9,7 +9,6 @@ import java.util.Queue;
 import io.gobridge.mqtt.deadletter.StoredDelivery;
 import io.gobridge.mqtt.message.UserProperties;
 import io.gobridge.mqtt.router.support.RouterSettings;
-import io.gobridge.mqtt.runtime.LeaderMode;
 import io.gobridge.mqtt.session.Degradation;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.Problem;
@@ -83,14 +82,6 @@ class InboxQueueCheckTests extends RouterFixture {
 	@Test
 	void backlogOfARouteOnABusyDiskIsNoQueueAtTheBroker() {
 		assertThat(warningWithin(12, 30)).isNull();
-	}
-
-	@Test
-	void anExclusiveSessionIsNotToldToEnableAnInbox() {
-		stop();
-		start(RouterSettings.Inbox.off(1 << 30, LeaderMode.LOCK));
-
-		assertThat(warningWithin(8, 1000).text()).contains("preset=replicated").doesNotContain("inbox.enabled");
 	}
 
 	@Test

@@ -148,20 +148,6 @@ class TrafficTests {
 	}
 
 	@Test
-	void anElectionBeginsAnew() {
-		start(SMALL, false);
-		RouteTraffic route = this.traffic.add("r");
-		route.arrived(message("t", 1, 1));
-		this.clock.advance(Duration.ofHours(1));
-		this.traffic.elected();
-
-		assertThat(route.since()).isEqualTo(this.clock.now());
-		assertThat(route.lastReceivedAt()).isNull();
-		assertThat(route.recent()).isEmpty();
-		assertThat(route.topics().stream()).isEmpty();
-	}
-
-	@Test
 	void withoutARecordingOnlyTheLastTimeIsKept() {
 		this.traffic.start();
 		RouteTraffic route = this.traffic.add("r");

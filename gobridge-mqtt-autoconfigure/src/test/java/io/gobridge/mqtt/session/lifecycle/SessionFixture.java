@@ -14,7 +14,6 @@ import io.gobridge.mqtt.session.ConnectionEpoch;
 import io.gobridge.mqtt.session.ConnectionListener;
 import io.gobridge.mqtt.session.Degradations;
 import io.gobridge.mqtt.session.Disconnection;
-import io.gobridge.mqtt.session.Election;
 import io.gobridge.mqtt.session.InboundFlow;
 import io.gobridge.mqtt.session.MigrationRequired;
 import io.gobridge.mqtt.session.OutboundFlow;
@@ -76,17 +75,6 @@ final class SessionFixture {
 
 	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer) {
 		this(customizer, SessionLeadership.NONE);
-	}
-
-	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, Election election) {
-		this(customizer, new SessionLeadership() {
-
-			@Override
-			public Election election() {
-				return election;
-			}
-
-		});
 	}
 
 	SessionFixture(UnaryOperator<SessionSettings.Builder> customizer, SessionLeadership leadership) {
