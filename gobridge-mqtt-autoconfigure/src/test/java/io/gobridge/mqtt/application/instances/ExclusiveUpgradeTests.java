@@ -1,6 +1,7 @@
 package io.gobridge.mqtt.application.instances;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,6 +17,8 @@ import io.gobridge.mqtt.harness.TestApplication;
 import io.gobridge.mqtt.route.MqttRoute;
 import io.gobridge.mqtt.route.OnFailure;
 import io.gobridge.mqtt.store.EnabledIfPostgreSql;
+import io.gobridge.mqtt.topology.MqttTopology;
+import io.gobridge.mqtt.topology.MqttTopologyProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +65,26 @@ class ExclusiveUpgradeTests extends ExclusiveFixture {
 		}
 	}
 
+	@Test
+	void aProvidedSessionOfTheReleaseContinues() {
+		TestApplication application = PressLine.asInTheReleasedManual(application(Site.class), this.database);
+		try (ChildProcess release = application.fork(EngineVersion.RELEASE.jvm())) {
+			eventually().until(() -> {
+				this.device.publish("site", 1, "before");
+				return release.ask("handled").contains("before");
+			});
+			assertThat(rows("INT_LOCK")).isPositive();
+			release.terminate();
+			release.awaitExit();
+		}
+		this.device.publish("site", 1, "at the broker");
+
+		try (RunningApplication upgraded = application.start()) {
+			eventually().until(() -> upgraded.bean(Site.class).handled.contains("at the broker"));
+			upgraded.awaitActive();
+		}
+	}
+
 	/** Leaves a ledger, a dead letter, a retry, a pause and a publish in the outbox. */
 	private void storeWithTheRelease(TestApplication application, TcpTap tap) {
 		try (ChildProcess release = application.fork(EngineVersion.RELEASE.jvm()).awaitAnswer("state", "ACTIVE")) {
@@ -81,6 +104,29 @@ class ExclusiveUpgradeTests extends ExclusiveFixture {
 		}
 		assertThat(this.device.count()).isZero();
 		tap.welcome();
+	}
+
+	static class Site implements MqttTopologyProvider, ChildApplication.Answers {
+
+		final Set<String> handled = ConcurrentHashMap.newKeySet();
+
+		@Value("${gobridge.mqtt.url}")
+		private String url;
+
+		@Override
+		public void provide(MqttTopology topology) {
+			topology.session("site", (keys) -> keys.putAll(Map.of("url", this.url, "client-id", "site")));
+			topology.route("site",
+					(route) -> route.session("site")
+						.topic("site")
+						.handler(String.class, (text, context) -> this.handled.add(text)));
+		}
+
+		@Override
+		public Object answer(RunningApplication application, String question) {
+			return this.handled;
+		}
+
 	}
 
 	static class Orders implements ChildApplication.Answers {
